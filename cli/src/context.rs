@@ -260,7 +260,8 @@ impl ContextView {
 
 fn read_leaf(path: &Path) -> Result<Leaf, String> {
     let pem = key_file::read_public(path).map_err(|e| e.to_string())?;
-    let der = CertificateDer::from_pem_slice(&pem).map_err(|e| format!("{}: {e}", path.display()))?;
+    let der = CertificateDer::from_pem_slice(&pem)
+        .map_err(|_| format!("{}: expected a whole certificate in PEM", path.display()))?;
     Leaf::from_der(&der).map_err(|e| format!("{}: {e}", path.display()))
 }
 

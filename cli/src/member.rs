@@ -15,7 +15,7 @@ mod submit;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use comity_client::{read_genesis, read_row};
+use comity_client::read_genesis;
 use comity_core::MemberId;
 use comity_core::list::{Motion, ReplacedKeys};
 use comity_core::rule::{BallotKind, Rule};
@@ -239,7 +239,7 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
         MemberCommand::Invite { out, force } => invite::run(session, &out, force).await,
         MemberCommand::Join(options) => join::run(options, session).await,
         MemberCommand::Admit { file, statement } => {
-            let row = read_row(&file)?;
+            let row = crate::pki::read_usable_row(&file)?;
             if row.endpoint.is_empty() {
                 return Err(Failure::error(format!("{}: no endpoint", file.display()))
                     .next("comity pki init --member CODE --endpoint HOST:PORT"));
@@ -290,7 +290,7 @@ async fn replacement(
     file: &std::path::Path,
     next_incarnation: bool,
 ) -> Result<Motion, Failure> {
-    let row = read_row(file)?;
+    let row = crate::pki::read_usable_row(file)?;
     if row.member != member {
         return Err(Failure::usage(format!("{}: the keys of {}, not of {member}", file.display(), row.member)));
     }

@@ -11,7 +11,9 @@ mod holder;
 mod init;
 mod inspect;
 mod issue;
+mod local_node;
 mod new_authority;
+mod node_lists;
 mod overwrite;
 mod passphrase;
 mod person;
@@ -34,7 +36,8 @@ pub(crate) use self::clock::now;
 pub(crate) use self::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder};
 pub(crate) use self::founding::{Founding, default_trust_domain, found};
 pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
-pub(crate) use self::roots::read_roots;
+pub(crate) use self::revoked::{Revoked, Standing};
+pub(crate) use self::roots::{read_roots, read_usable_row};
 use crate::failure::Failure;
 use crate::session::Session;
 
@@ -143,9 +146,9 @@ pub(crate) async fn run(command: PkiCommand, session: &mut Session<'_>) -> Resul
         PkiCommand::Init(options) => init::run(session, options),
         PkiCommand::NewAuthority(options) => new_authority::run(session, &options),
         PkiCommand::Issue(options) => issue::run(session, &options),
-        PkiCommand::Renew(options) => renew::run(session, &options, now()),
+        PkiCommand::Renew(options) => Box::pin(renew::run(session, &options, now())).await,
         PkiCommand::Request(options) => request::run(session, options),
-        PkiCommand::Sign(options) => sign::run(session, &options),
+        PkiCommand::Sign(options) => Box::pin(sign::run(session, &options)).await,
         PkiCommand::Revoke(options) => Box::pin(revoke::run(session, &options)).await,
         PkiCommand::SubmitCrl(options) => Box::pin(submit_crl::run(session, &options)).await,
         PkiCommand::Revocations => Box::pin(revocations::run(session)).await,

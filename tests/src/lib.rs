@@ -19,6 +19,7 @@ pub mod initial_data;
 pub mod liar;
 pub mod load;
 pub mod node_console;
+pub mod partitions;
 pub mod postgres;
 pub mod reader;
 pub mod seed;

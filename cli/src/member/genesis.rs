@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::read_row;
 use comity_core::counted;
 use comity_core::genesis::{Genesis, GenesisDocument, RosterMember};
 use comity_core::list::ListState;
@@ -110,7 +109,7 @@ pub(super) fn run(options: GenesisOptions, session: &mut Session<'_>) -> Result<
 }
 
 fn members(fragments: &[PathBuf], endpoints: Vec<(MemberId, String)>) -> Result<Vec<RosterMember>, Failure> {
-    let mut members = fragments.iter().map(|path| read_row(path)).collect::<Result<Vec<_>, _>>()?;
+    let mut members = fragments.iter().map(|path| crate::pki::read_usable_row(path)).collect::<Result<Vec<_>, _>>()?;
     for (code, endpoint) in endpoints {
         let option = format!("--endpoint {code}={endpoint}");
         row_of(&mut members, code, &option)?.endpoint = endpoint;

@@ -9,7 +9,7 @@ use comity_core::Role;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
 use comity_core::roster::PersonName;
-use comity_identity::{SigningKeyFile, key_file};
+use comity_identity::SigningKeyFile;
 use serde::Serialize;
 
 use crate::approve;
@@ -86,7 +86,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
             .next("comity member rotate-keys --help"));
     }
     let node = session.node().await?;
-    let roots_pem = options.root.iter().map(|path| read_root(path)).collect::<Result<Vec<_>, _>>()?;
+    let roots_pem = crate::pki::read_roots(&options.root)?;
     let decision = options.decision.then(|| new_key_file(session, "decision", &options.dir)).transpose()?;
     let node_key = options.node.then(|| new_key_file(session, "node", &options.dir)).transpose()?;
     let command = Command::RotateKeys(RotateKeys {
@@ -118,11 +118,6 @@ fn new_key_file(session: &mut Session<'_>, name: &str, dir: &Path) -> Result<(Si
     key.save(&path, false).map_err(|e| Failure::error(e).next("comity member rotate-keys --dir DIR"))?;
     session.output.note(&format!("{}: a new {name} key, {}", path.display(), key.verifying_key_hex()));
     Ok((key, path))
-}
-
-fn read_root(path: &Path) -> Result<String, Failure> {
-    let pem = key_file::read_public(path).map_err(Failure::error)?;
-    String::from_utf8(pem).map_err(|_| Failure::error(format!("{}: not PEM", path.display())))
 }
 
 pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) -> Result<(), Failure> {

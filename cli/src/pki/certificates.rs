@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_identity::key_file::{self, KeyFileError};
-use comity_identity::pki::CertificateInfo;
+use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, CertificateInfo};
 
 use super::folder::{PEOPLE_FOLDER, entries};
 use super::roots::{BEGIN, END};
@@ -54,6 +54,21 @@ pub(super) fn current_files(folder: &Path) -> Result<Vec<PathBuf>, Failure> {
     }
     files.retain(|path| is_pem(path));
     Ok(files)
+}
+
+/// The certificate files of the current authority and the former ones, with their contents.
+pub(super) fn authorities(folder: &Path) -> Result<Vec<(PathBuf, String)>, Failure> {
+    let is_former = |path: &PathBuf| {
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        name.starts_with("ca-former") && name.ends_with(".pem")
+    };
+    let paths =
+        std::iter::once(folder.join(AUTHORITY_CERTIFICATE_FILE)).chain(entries(folder)?.into_iter().filter(is_former));
+    let read = |path: PathBuf| {
+        let pem = key_file::read_public(&path).map_err(Failure::error)?;
+        Ok((path, String::from_utf8_lossy(&pem).into_owned()))
+    };
+    paths.map(read).collect()
 }
 
 fn is_pem(path: &Path) -> bool {

@@ -46,7 +46,7 @@ fn certificates(file: &Path, pem: &[u8]) -> Result<Vec<CertificateView>, Failure
     };
     let mut views = Vec::new();
     for der in CertificateDer::pem_slice_iter(pem).take(MAX_CERTIFICATES) {
-        let der = der.map_err(|e| malformed(&e.to_string()))?;
+        let der = der.map_err(|_| malformed("it is truncated or damaged"))?;
         views.push(CertificateView::new(&der).ok_or_else(|| malformed("not an X.509 certificate"))?);
     }
     if views.is_empty() { Err(malformed("no certificate in it")) } else { Ok(views) }

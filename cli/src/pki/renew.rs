@@ -7,7 +7,7 @@ mod report;
 
 use std::collections::BTreeMap;
 use std::fs::{File, TryLockError};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use clap::Args;
 use comity_client::read_row;
@@ -16,8 +16,10 @@ use comity_identity::{key_file, pki};
 
 use self::place::Place;
 use self::renewal::{Renewal, Rules, Status};
-use super::certificates::{certificates_in, current_files};
+use super::certificates::current_files;
 use super::folder::{FolderOptions, MEMBER_FILE};
+use super::local_node::LocalNode;
+use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revoked::Revoked;
 use crate::exit::Exit;
@@ -38,15 +40,13 @@ pub(crate) struct RenewOptions {
     /// Only show what is due; no passphrase is needed
     #[arg(long)]
     dry_run: bool,
-    /// The configuration of the node whose certificates are renewed in place [default: /etc/comity/node.toml, if it
-    /// exists]
-    #[arg(long, value_name = "FILE")]
-    node_config: Option<PathBuf>,
+    #[command(flatten)]
+    node: NodeOptions,
     #[command(flatten)]
     passphrase: PassphraseOptions,
 }
 
-pub(super) fn run(session: &mut Session<'_>, options: &RenewOptions, now: Timestamp) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: Timestamp) -> Result<(), Failure> {
     options.folder.ensure_authority()?;
     let folder = options.folder.path();
     let root = folder.join(pki::AUTHORITY_CERTIFICATE_FILE);
@@ -54,12 +54,14 @@ pub(super) fn run(session: &mut Session<'_>, options: &RenewOptions, now: Timest
     let _lock = lock(&root)?;
     let row = folder.join(MEMBER_FILE);
     let former_roots = if row.exists() { read_row(&row)?.roots_pem } else { Vec::new() };
-    let revoked = Revoked::read(&folder, &certificates_in(&folder)?)?;
+    let risk = "somebody who was revoked since gets a working certificate";
+    let NodeLists { local, lists, .. } = options.node.read(session, &options.folder, risk).await?;
+    let revoked = Revoked::read(&folder, options.folder.member, lists.as_deref().unwrap_or_default())?;
     let rules = Rules { root_pem, former_roots, revoked, all: options.all, now };
 
     let mut problems = Vec::new();
     let mut renewals = Vec::new();
-    for places in places(session, options, &mut problems)?.into_values() {
+    for places in places(local.as_ref(), options, &mut problems)?.into_values() {
         renewals.extend(Renewal::plan(places, &rules));
     }
     if !options.dry_run && renewals.iter().any(|renewal| renewal.status == Status::Due) {
@@ -78,22 +80,33 @@ pub(super) fn run(session: &mut Session<'_>, options: &RenewOptions, now: Timest
         }
     }
     report::show(session, &options.folder, &renewals, options.dry_run)?;
+    for renewal in renewals.iter().filter(|renewal| renewal.status == Status::MaybeRevoked) {
+        let why = "it has expired, and certificates are revoked that this folder lacks: use the newest copy of the folder, or \
+                   `comity pki issue --force` if the person stays";
+        problems.push((renewal.label(), why.to_owned()));
+    }
+    let title = if problems.is_empty() { "a revocation is not in force" } else { "not everything was renewed" };
+    for (path, serial) in lists.iter().flat_map(|lists| rules.revoked.not_in_force(lists, now)) {
+        let submit = format!("comity pki revoke{} --serial {serial}", options.folder.typed());
+        let why = format!(
+            "this list is newer than the node's, which still accepts what it revokes. Submit it with  {submit}"
+        );
+        problems.push((path.display().to_string(), why));
+    }
     if problems.is_empty() {
         return Ok(());
     }
-    let failure = problems
-        .into_iter()
-        .fold(Failure::error("not everything was renewed"), |all, (what, why)| all.field(what, why));
+    let failure = problems.into_iter().fold(Failure::error(title), |all, (what, why)| all.field(what, why));
     Err(failure.next("correct this, and repeat the command"))
 }
 
 /// The files of each certificate, by its name. A file that cannot be used is a problem, and does not stop the others.
 fn places(
-    session: &mut Session<'_>,
+    local: Option<&LocalNode>,
     options: &RenewOptions,
     problems: &mut Vec<(String, String)>,
 ) -> Result<BTreeMap<String, Vec<Place>>, Failure> {
-    let of_node = installed::places(session, options.node_config.as_deref(), options.folder.member)?;
+    let of_node = local.map(installed::places).unwrap_or_default();
     let in_folder =
         current_files(&options.folder.path())?.into_iter().filter_map(|path| Place::in_folder(&path).transpose());
     let mut by_name: BTreeMap<String, Vec<Place>> = BTreeMap::new();

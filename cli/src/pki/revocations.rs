@@ -37,9 +37,10 @@ pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String
     let row = |list: &RevocationListInfo| {
         let kind = if list.is_of_root { "root" } else { "intermediate" };
         let overdue = if list.next_due.is_some_and(|due| due < now) { ", overdue" } else { "" };
+        let partition = list.partition.as_ref().map(|scope| format!(", partition {scope}")).unwrap_or_default();
         vec![
             list.member.to_string(),
-            format!("{kind} {}", list.issuer),
+            format!("{kind} {}{partition}", list.issuer),
             list.number.clone(),
             list.revoked.to_string(),
             when::minute(list.made_at),
@@ -52,7 +53,7 @@ pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String
 pub(super) fn note_cannot_enforce(session: &mut Session<'_>, partners: &[MemberId]) {
     if let Some(names) = names(partners) {
         session.output.note(&format!(
-            "warning: the nodes of {names} are too old to enforce revocations, and accept a revoked node certificate until it expires"
+            "warning: the nodes of {names} are too old to enforce revocations, or those in partitions, and accept a revoked node certificate until it expires"
         ));
     }
 }

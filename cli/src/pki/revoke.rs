@@ -6,18 +6,19 @@ mod selection;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::Node;
-use comity_client::answer::{RevocationListInfo, RevocationStatus};
+use comity_client::answer::RevocationStatus;
 use comity_core::MemberId;
 use comity_identity::Authority;
+use comity_identity::revocation::RevocationList;
 use serde::Serialize;
 
 use self::list_file::ListFile;
 use self::selection::{Selected, SelectionOptions};
 use super::clock::now;
 use super::folder::FolderOptions;
+use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
-use super::revocations::{asked, note_cannot_enforce};
+use super::revocations::note_cannot_enforce;
 use super::submit_crl::submit;
 use crate::failure::Failure;
 use crate::output::in_shell;
@@ -30,9 +31,8 @@ pub(crate) struct RevokeOptions {
     folder: FolderOptions,
     #[command(flatten)]
     selection: SelectionOptions,
-    /// Only write the list, and call no node; submit it with `comity pki submit-crl`
-    #[arg(long)]
-    offline: bool,
+    #[command(flatten)]
+    node: NodeOptions,
     /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
@@ -45,18 +45,22 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
     options.folder.ensure_authority().map_err(|failure| {
         failure.field("with a ministry's own PKI", "revoke there, then  comity pki submit-crl FILE")
     })?;
+    if let Some(limit) = options.selection.limit(&options.folder)? {
+        session.output.note(&limit);
+    }
     let by_authority = options.selection.select(&options.folder, now())?;
     let all: Vec<&Selected> = by_authority.iter().flat_map(|(_, selected)| selected).collect();
     let named: Vec<String> = all.iter().map(|selected| selected.to_string()).collect();
     let what = format!("these certificates will be revoked, which cannot be undone: {}", named.join("; "));
     session.confirm(&what, member.as_str(), options.yes)?;
-    let node = if options.offline { None } else { Some(Box::pin(session.node()).await) };
+    let risk =
+        "the new list lacks what was revoked since. Nodes that know this refuse it: do not use --allow-removals then";
+    let NodeLists { local, node, lists } = options.node.read(session, &options.folder, risk).await?;
 
     // One authority that fails does not stop the others.
     let (mut view, mut failures, mut written) = (View::default(), Vec::new(), Vec::new());
     for (certificate, selected) in by_authority {
-        let reached = node.as_ref().and_then(|node| node.as_ref().ok());
-        match Box::pin(write_list(session, options, &certificate, &selected, reached)).await {
+        match write_list(session, options, &certificate, &selected, lists.as_deref().unwrap_or_default()) {
             Ok(list) => {
                 view.revoked.extend(selected);
                 written.push(list);
@@ -64,20 +68,24 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
             Err(failure) => failures.push(failure),
         }
     }
-    if let Some(Ok(node)) = &node {
-        // Asked first, because the caller's own certificate may be on the list.
-        view.cannot_enforce = RevocationStatus::get(node).await.map(|status| status.cannot_enforce).unwrap_or_default();
-    }
-    for (list, pem) in written {
-        let refusal = match &node {
-            Some(Ok(node)) => {
-                submit(node, pem.into_bytes(), false).await.err().map(|why| not_submitted(&list.file, &why))
-            }
-            Some(Err(why)) => Some(not_submitted(&list.file, why)),
-            None => None,
-        };
-        view.lists.push(ListView { is_submitted: node.is_some() && refusal.is_none(), ..list });
-        failures.extend(refusal);
+    for (mut list, pem, authority) in written {
+        if !options.node.offline {
+            let submitted = async {
+                let node = match (&node, &local) {
+                    (Err(_), Some(local)) => local.connect(session, &options.folder, &authority).await?,
+                    _ => node.clone()?,
+                };
+                // Asked first, because the caller's own certificate may be on the list.
+                if let Ok(status) = RevocationStatus::get(&node).await {
+                    view.cannot_enforce = status.cannot_enforce;
+                }
+                submit(&node, pem.into_bytes(), false).await
+            };
+            let refusal = Box::pin(submitted).await.err().map(|why| not_submitted(&list.file, &why));
+            list.is_submitted = refusal.is_none();
+            failures.extend(refusal);
+        }
+        view.lists.push(list);
     }
     if !view.lists.is_empty() {
         show(session, &view)?;
@@ -93,31 +101,23 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
     Ok(())
 }
 
-/// Adds to the list of the authority with this certificate. Returns the list in PEM, too.
-async fn write_list(
+/// Adds to the list of the authority with this certificate. Returns the list in PEM and the authority, too.
+fn write_list(
     session: &mut Session<'_>,
     options: &RevokeOptions,
     certificate: &Path,
     selected: &[Selected],
-    node: Option<&Node>,
-) -> Result<(ListView, String), Failure> {
+    of_node: &[RevocationList],
+) -> Result<(ListView, String, Authority), Failure> {
     let passphrase = options.passphrase.for_key(session, &certificate.with_extension("key"))?;
     let authority = Authority::load_files(certificate, passphrase.as_ref()).map_err(|error| {
         Failure::error(error)
             .next("if that key is lost, remove its authority instead:  comity member rotate-keys --root FILE")
     })?;
-    let mut file = ListFile::read(&options.folder, &authority)?;
-    if let Some(node) = node {
-        // The folder may be an old copy. If this fails, the node still refuses a list that lacks something.
-        match RevocationListInfo::file(node, authority.member(), file.issuer()).await {
-            Ok(Some(pem)) => file.include(pem.as_bytes())?,
-            Ok(None) => {}
-            Err(error) => session.output.note(&format!("warning: {}", asked().refused(error).message())),
-        }
-    }
+    let file = ListFile::read(&options.folder, &authority, of_node)?;
     let (path, list) = file.write(selected.iter().map(|selected| selected.serial.clone()), now())?;
     let (number, revoked) = (list.number.to_string(), list.serials.len());
-    Ok((ListView { file: path, number, revoked, is_submitted: false }, list.pem))
+    Ok((ListView { file: path, number, revoked, is_submitted: false }, list.pem, authority))
 }
 
 fn show(session: &mut Session<'_>, view: &View) -> Result<(), Failure> {

@@ -1,53 +1,98 @@
 //! What a member's authorities have revoked, so that it gets no new certificate.
 
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 
+use comity_core::{MemberId, Role, Timestamp};
 use comity_identity::pki::CertificateInfo;
-use rustls_pki_types::CertificateRevocationListDer;
-use rustls_pki_types::pem::PemObject as _;
+use comity_identity::revocation::{CrlFile, RevocationList, Serial, folder};
 
-use super::folder::entries;
+use super::certificates::certificates_in;
 use crate::failure::Failure;
 
-pub(super) struct Revoked {
-    serials: BTreeSet<Vec<u8>>,
+/// The revocations in a member's folder and at its node.
+pub(crate) struct Revoked {
+    known: Vec<CertificateInfo>,
+    serials: BTreeSet<Serial>,
     keys: BTreeSet<Vec<u8>>,
+    of_folder: Vec<(PathBuf, RevocationList)>,
+    /// The lists that have certificates which the folder lacks.
+    with_unknown: Vec<RevocationList>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Standing {
+    NotRevoked,
+    /// It had expired when a list was made that has certificates which the folder lacks. One of them may be its renewal.
+    Unknown,
+    /// It is revoked, or another certificate for its key.
+    Revoked,
 }
 
 impl Revoked {
-    /// Reads the revocation lists in a member's folder. `known` gives the keys of the certificates on them.
-    pub(super) fn read(folder: &Path, known: &[(PathBuf, CertificateInfo)]) -> Result<Self, Failure> {
-        let mut serials = BTreeSet::new();
-        for path in entries(folder)?.iter().filter(|path| path.extension().is_some_and(|extension| extension == "crl"))
-        {
-            serials.extend(serials_in(path).ok_or_else(|| {
-                let message = format!(
-                    "{}: cannot be read as a revocation list, so it is unknown what is revoked",
-                    path.display()
-                );
-                Failure::error(message).next("restore the file from a copy of the keys folder")
-            })?);
+    pub(crate) fn read(keys: &Path, member: MemberId, of_node: &[RevocationList]) -> Result<Self, Failure> {
+        let unreadable = |path: &Path| {
+            let message =
+                format!("{}: cannot be read as a revocation list, so it is unknown what is revoked", path.display());
+            Failure::error(message).next("restore the file from a copy of the keys folder")
+        };
+        let mut serials: BTreeSet<Serial> = of_node.iter().flat_map(|list| list.serials.iter().cloned()).collect();
+        let mut of_folder = Vec::new();
+        for path in folder::files(keys).map_err(|_| unreadable(keys))? {
+            let bytes = folder::bytes_of(&path).map_err(|_| unreadable(&path))?;
+            serials.extend(CrlFile::parse(&bytes).and_then(|file| file.serials()).map_err(|_| unreadable(&path))?);
+            of_folder.extend(RevocationList::with_own_root(&bytes, member).ok().map(|list| (path, list)));
         }
-        let revoked = known.iter().filter(|(_, certificate)| serials.contains(&certificate.serial));
-        let keys = revoked.map(|(_, certificate)| certificate.public_key.clone()).collect();
-        Ok(Self { serials, keys })
+        let known: Vec<CertificateInfo> = certificates_in(keys)?.into_iter().map(|(_, known)| known).collect();
+        let revoked = known.iter().filter(|known| serials.contains(&Serial::new(&known.serial)));
+        let keys = revoked.map(|known| known.public_key.clone()).collect();
+        let known_serials = known.iter().map(|known| Serial::new(&known.serial)).collect();
+        let lists = of_node.iter().chain(of_folder.iter().map(|(_, list)| list));
+        let with_unknown = lists.filter(|list| !list.serials.is_subset(&known_serials)).cloned().collect();
+        Ok(Self { known, serials, keys, of_folder, with_unknown })
     }
 
-    /// Whether this certificate, or another one for its key, is revoked.
-    pub(super) fn has(&self, certificate: &CertificateInfo) -> bool {
-        self.serials.contains(&certificate.serial) || self.has_key(&certificate.public_key)
+    pub(super) fn standing(&self, certificate: &CertificateInfo) -> Standing {
+        if self.serials.contains(&Serial::new(&certificate.serial)) || self.keys.contains(&certificate.public_key) {
+            Standing::Revoked
+        } else if self
+            .with_unknown
+            .iter()
+            .any(|list| certificate.not_after < list.made_at && certificate.is_issued_by(&list.pem))
+        {
+            Standing::Unknown
+        } else {
+            Standing::NotRevoked
+        }
     }
 
-    pub(super) fn has_key(&self, public_key: &[u8]) -> bool {
-        self.keys.contains(public_key)
+    /// By the newest certificate for this key.
+    pub(super) fn of_key(&self, public_key: &[u8]) -> Standing {
+        self.of_newest(|known| known.public_key == public_key)
     }
-}
 
-fn serials_in(path: &Path) -> Option<Vec<Vec<u8>>> {
-    let bytes = fs::read(path).ok()?;
-    let der = CertificateRevocationListDer::from_pem_slice(&bytes).unwrap_or_else(|_| bytes.as_slice().into());
-    let (_, list) = x509_parser::parse_x509_crl(&der).ok()?;
-    Some(list.iter_revoked_certificates().map(|revoked| revoked.raw_serial().to_vec()).collect())
+    /// By their newest certificate, because a person who stays gets a new one after a revocation.
+    pub(crate) fn of_person(&self, role: Role, name: &str) -> Standing {
+        self.of_newest(|known| known.id.role() == role && known.id.name() == name)
+    }
+
+    fn of_newest(&self, is_meant: impl Fn(&&CertificateInfo) -> bool) -> Standing {
+        let newest = self.known.iter().filter(&is_meant).map(|known| known.not_before).max();
+        let newest = self.known.iter().filter(&is_meant).filter(|known| Some(known.not_before) == newest);
+        newest.map(|known| self.standing(known)).min().unwrap_or(Standing::NotRevoked)
+    }
+
+    /// The folder's lists that the node lacks an entry of, each with one such entry. Expired certificates do not count.
+    pub(super) fn not_in_force<'a>(
+        &'a self,
+        of_node: &'a [RevocationList],
+        now: Timestamp,
+    ) -> impl Iterator<Item = (&'a Path, &'a Serial)> {
+        let has_expired =
+            move |serial: &Serial| self.known.iter().any(|it| it.not_after < now && Serial::new(&it.serial) == *serial);
+        let lists = self.of_folder.iter();
+        lists.filter_map(move |(path, list)| {
+            Some((path.as_path(), list.missing_in(of_node).find(|it| !has_expired(it))?))
+        })
+    }
 }

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::genesis::RosterMember;
-use comity_identity::key_file;
+use comity_identity::{key_file, public_key};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
-use x509_parser::prelude::{FromDer as _, X509Certificate};
+use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
 use super::clock::now;
 use crate::failure::Failure;
@@ -62,8 +62,35 @@ fn check(file: &Path, pem: &str) -> Result<(), Failure> {
     if not_after.timestamp() < now().as_seconds() {
         return Err(refused(&format!("`{subject}` expired on {not_after}")));
     }
+    if let Some(problem) = why_unusable(&certificate) {
+        return Err(refused(&problem));
+    }
     if pem.len() > RosterMember::ROOT_MAX_BYTES {
         return Err(refused(&format!("`{subject}` is larger than {} bytes", RosterMember::ROOT_MAX_BYTES)));
     }
     Ok(())
+}
+
+/// Reads a member.json, whose root another tool or an older version may have accepted.
+pub(crate) fn read_usable_row(file: &Path) -> Result<RosterMember, Failure> {
+    let row = comity_client::read_row(file)?;
+    let mut roots = row.roots_pem.iter().filter_map(|pem| CertificateDer::from_pem_slice(pem.as_bytes()).ok());
+    match roots.find_map(|der| why_unusable(&X509Certificate::from_der(&der).ok()?.1)) {
+        None => Ok(row),
+        Some(problem) => Err(Failure::error(format!("{}: {problem}", file.display()))
+            .next(format!("ask {} for a file with another root", row.member))),
+    }
+}
+
+/// Why nodes would refuse every certificate under a root.
+fn why_unusable(root: &X509Certificate<'_>) -> Option<String> {
+    if let Err(problem) = public_key::ensure_usable(root.public_key().raw) {
+        return Some(format!("`{}`: {problem}", root.subject()));
+    }
+    let constraints = root.name_constraints().ok()??.value;
+    let mut subtrees = constraints.permitted_subtrees.iter().chain(&constraints.excluded_subtrees).flatten();
+    let is_refused = subtrees.any(|it| matches!(it.base, GeneralName::URI(_) | GeneralName::DirectoryName(_)));
+    is_refused.then(|| {
+        format!("`{}` has name constraints on URIs or directory names, which nodes do not accept", root.subject())
+    })
 }

@@ -6,13 +6,15 @@ use clap::Args;
 use comity_core::SpiffeId;
 use comity_identity::key_file;
 use comity_identity::pki::{CertificateInfo, ReceivedRequest};
+use comity_identity::revocation::RevocationList;
 use serde::Serialize;
 
 use super::certificates::certificates_in;
 use super::clock::now;
 use super::holder::HolderOptions;
+use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
-use super::revoked::Revoked;
+use super::revoked::{Revoked, Standing};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Page;
@@ -28,16 +30,18 @@ pub(crate) struct SignOptions {
     /// Sign only if the key has this fingerprint, or at least its first 16 digits
     #[arg(long, value_name = "HEX")]
     fingerprint: Option<String>,
+    #[command(flatten)]
+    node: NodeOptions,
 }
 
-pub(super) fn run(session: &mut Session<'_>, options: &SignOptions) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, options: &SignOptions) -> Result<(), Failure> {
     let (holder, file) = (&options.holder, options.request.display());
     holder.check()?;
     let pem = key_file::read_public(&options.request).map_err(Failure::error)?;
     let request = ReceivedRequest::from_pem(&pem).map_err(|e| Failure::error(format!("{file}: {e}")))?;
     let fingerprint = fingerprint(&request.public_key);
     compare(options, &fingerprint)?;
-    ensure_key_is_free(options, &request.public_key)?;
+    ensure_key_is_free(session, options, &request.public_key).await?;
     let authority = holder.folder.open_authority(session, &holder.passphrase)?;
     let id = SpiffeId::new(authority.trust_domain().clone(), holder.role, &holder.name);
     let id = id.map_err(|error| holder.not_issued(&error.into()))?;
@@ -87,13 +91,25 @@ fn compare(options: &SignOptions, found: &str) -> Result<(), Failure> {
 
 /// Refuses a key that was revoked, and one that has a certificate under another name: its holder could approve their
 /// own requests.
-fn ensure_key_is_free(options: &SignOptions, public_key: &[u8]) -> Result<(), Failure> {
+async fn ensure_key_is_free(
+    session: &mut Session<'_>,
+    options: &SignOptions,
+    public_key: &[u8],
+) -> Result<(), Failure> {
     let folder = options.holder.folder.path();
     let known = certificates_in(&folder)?;
     let other =
         known.iter().find(|(_, known)| known.public_key == public_key && known.id.name() != options.holder.name);
+    let mut of_node: Vec<RevocationList> = Vec::new();
+    // A list names no keys, so it says nothing of a key that the folder does not know.
+    if known.iter().any(|(_, known)| known.public_key == public_key) {
+        let read = options.node.read(session, &options.holder.folder, "this key may have been revoked since").await?;
+        of_node = read.lists.unwrap_or_default();
+    }
+    let standing = Revoked::read(&folder, options.holder.folder.member, &of_node)?.of_key(public_key);
     let problem = match other {
-        _ if Revoked::read(&folder, &known)?.has_key(public_key) => "is that of a revoked certificate".to_owned(),
+        _ if standing == Standing::Revoked => "is that of a revoked certificate".to_owned(),
+        _ if standing == Standing::Unknown => "may be that of a revoked certificate which this folder lacks".to_owned(),
         Some((_, other)) => format!("already belongs to {}", other.id),
         None => return Ok(()),
     };

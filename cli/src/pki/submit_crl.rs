@@ -1,17 +1,15 @@
 //! `comity pki submit-crl`: puts any member's revocation list in force at a node.
 
-use std::fs::File;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::SubmittedRevocationList;
+use comity_client::answer::{RevocationStatus, SubmittedRevocationList};
 use comity_core::FieldProblem;
 use comity_identity::key_file;
-use comity_identity::revocation::CrlFile;
+use comity_identity::revocation::{CrlFile, folder};
 
-use super::revocations::{asked, lists_table};
+use super::revocations::{asked, lists_table, note_cannot_enforce};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -40,6 +38,10 @@ pub(super) async fn run(session: &mut Session<'_>, options: &SubmitCrlOptions) -
     let node = Box::pin(session.node()).await?;
     let submitted = submit(&node, file.to_pem().into_bytes(), options.allow_removals).await?;
     session.output.show(&submitted, |style| lists_table(style, &submitted.lists))?;
+    // This fails if the caller's own certificate is on the list.
+    if let Ok(status) = RevocationStatus::get(&node).await {
+        note_cannot_enforce(session, &status.cannot_enforce);
+    }
     session.output.note(match submitted.is_new {
         true => "in force at this node; the others fetch it from here\nnext:  comity pki revocations",
         false => "this node had the list already",
@@ -72,9 +74,7 @@ pub(super) async fn submit(
 }
 
 pub(super) fn read_list(path: &Path) -> Result<CrlFile, Failure> {
-    let mut bytes = Vec::new();
-    File::open(path)
-        .and_then(|file| file.take(CrlFile::MAX_BYTES as u64 + 1).read_to_end(&mut bytes))
+    let bytes = folder::bytes_of(path)
         .map_err(|error| Failure::error(format!("{}: cannot be read: {error}", path.display())))?;
     CrlFile::parse(&bytes).map_err(|error| Failure::error(format!("{}: {error}", path.display())))
 }

@@ -306,3 +306,72 @@ async fn a_member_with_its_own_pki_gets_no_authority() {
     assert_eq!(comity_client::read_row(&safe.at("fr/member.json")).unwrap().roots_pem, [root]);
     assert!(!safe.at("fr/ca.key").exists() && safe.at("fr/signing-recovery.key").exists());
 }
+
+#[tokio::test]
+async fn an_old_copy_of_the_folder_renews_nobody_whom_the_nodes_list_has_or_may_have() {
+    let safe = Safe::new().await;
+    safe.install(&safe.aged(Role::Node, "node-1", 0), "");
+    let config = fs::read_to_string(safe.at("node.toml")).unwrap();
+    fs::write(safe.at("node.toml"), format!("data_dir = 'data'\n{config}")).unwrap();
+    for (name, age_days) in [("anna", 4), ("bob", 4), ("carla", 9)] {
+        safe.aged(Role::Operator, name, age_days).save(&safe.at("fr"), false).unwrap();
+    }
+    // Only the node has the list. One of its entries was issued with the newer copy.
+    safe.ok("revoke --member FR --keys @ --name bob --serial 4f:09 --offline --yes").await;
+    fs::create_dir_all(safe.at("data/revocations")).unwrap();
+    fs::rename(safe.at("fr/revoked.crl"), safe.at("data/revocations/fr-1.crl")).unwrap();
+    assert!(safe.run("renew --member FR --keys @ --offline --dry-run").await.2.contains("list was not checked"));
+
+    let at_node = "--member FR --keys @ --offline --node-config @/node.toml";
+    let renewed = safe.refused(&format!("renew {at_node}"), "use the newest copy").await;
+    let statuses: Vec<_> = renewed["certificates"].as_array().unwrap().iter().map(|it| &it["status"]).collect();
+    assert_eq!(statuses, ["not-due", "renewed", "revoked", "maybe-revoked"]);
+    let (_, revoked, notes) = safe.run(&format!("revoke {at_node} --name anna --yes")).await;
+    assert!(
+        revoked["lists"][0]["revoked"] == 4 && notes.contains("only the certificates that this folder knows"),
+        "{notes}"
+    );
+    safe.refused(&format!("renew {at_node}"), "newer than the node's").await;
+}
+
+#[tokio::test]
+async fn a_revoked_persons_expired_role_is_not_renewed() {
+    let safe = Safe::new().await;
+    for (role, age_days) in [(Role::Approver, 9), (Role::Operator, 1)] {
+        safe.aged(role, "bob", age_days).save(&safe.at("fr"), false).unwrap();
+    }
+    safe.ok("revoke --member FR --keys @ --name bob --offline --yes").await;
+    assert_eq!(safe.ok("renew --member FR --keys @ --offline").await["certificates"][0]["status"], "revoked");
+}
+
+#[tokio::test]
+async fn keys_of_roots_and_requests_are_judged_by_their_kind() {
+    let Some(openssl) = comity_testkit::need(comity_testkit::Need::Program("openssl")) else { return };
+    for (key, refusal) in [
+        ("ec -pkeyopt ec_paramgen_curve:P-521 -sha512", None),
+        ("ed25519", None),
+        ("rsa:2048 -sha1", None),
+        ("rsa:2048 -sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:digest", None),
+        ("rsa:1024 -sha1", Some("RSA of 1024 bits")),
+        ("rsa:1024 -sha256", Some("RSA of 1024 bits")),
+        ("rsa-pss -pkeyopt rsa_keygen_bits:2048", Some("restricted to PSS")),
+        ("ec -pkeyopt ec_paramgen_curve:brainpoolP384r1", Some("Brainpool")),
+        ("ec -pkeyopt ec_paramgen_curve:secp256k1", Some("expected ECDSA on P-256")),
+        ("ed448", Some("Ed448")),
+    ] {
+        let safe = Safe::new().await;
+        for (kind, command) in [
+            ("-x509", "init --member DE --keys @ --root @/made.pem"),
+            ("-new", "sign @/made.pem --member FR --keys @ --role operator --name anna"),
+        ] {
+            let line = format!("req {kind} -newkey {key} -nodes -subj /CN=Ministry -keyout made.key");
+            let made =
+                std::process::Command::new(&openssl).args(line.split(' ')).current_dir(&safe.0).output().unwrap();
+            fs::write(safe.at("made.pem"), ["\u{feff}".as_bytes(), &made.stdout].concat()).unwrap();
+            match refusal {
+                Some(words) => safe.refused(command, words).await,
+                None => safe.ok(command).await,
+            };
+        }
+    }
+}

@@ -104,6 +104,8 @@ pub struct Keys {
     pub node: PathBuf,
     /// Signs deciding commands.
     pub decision: PathBuf,
+    /// Where the keys folder is mounted from time to time. Only the doctor reads it.
+    pub folder: Option<PathBuf>,
 }
 
 impl Config {

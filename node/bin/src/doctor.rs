@@ -10,10 +10,11 @@ mod finding;
 mod installation;
 mod partners;
 mod permissions;
+mod revocations;
 mod running;
 
 use std::io::Write as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use comity_core::counted;
 use comity_identity::with_causes;
@@ -24,6 +25,7 @@ use crate::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;
 use finding::{Finding, Report, Verdict};
 use installation::{Installation, quoted};
+use revocations::FolderLists;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Args {
@@ -32,6 +34,9 @@ pub(crate) struct Args {
     /// Write the findings as one JSON document
     #[arg(long)]
     json: bool,
+    /// The keys folder, whose revocation lists must be in force [default: keys.folder of the configuration]
+    #[arg(long, value_name = "DIR")]
+    keys: Option<PathBuf>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -45,7 +50,7 @@ pub(crate) enum DoctorError {
 pub(crate) fn run(args: Args) -> Result<(), DoctorError> {
     let path = args.config.path;
     let findings = match Config::load(&path, std::env::vars()) {
-        Ok(config) => examine_as_node(&path, &config)?,
+        Ok(config) => examine_as_node(&path, &config, args.keys.as_deref())?,
         Err(error) => {
             let fix = match std::fs::File::open(&path).map_err(|error| error.kind()) {
                 Err(std::io::ErrorKind::NotFound) => "comity-node setup".to_owned(),
@@ -71,7 +76,7 @@ pub(crate) fn run(args: Args) -> Result<(), DoctorError> {
     }
 }
 
-fn examine_as_node(path: &Path, config: &Config) -> std::io::Result<Vec<Finding>> {
+fn examine_as_node(path: &Path, config: &Config, keys: Option<&Path>) -> std::io::Result<Vec<Finding>> {
     let user = NodeUser::nearest_owner(&config.data_dir);
     let is_packaged = NodeUser::named("comity").is_ok_and(|packaged| packaged.uid == user.uid);
     let installation =
@@ -81,9 +86,10 @@ fn examine_as_node(path: &Path, config: &Config) -> std::io::Result<Vec<Finding>
         let message = format!("only root and user {} can examine this node", installation.user);
         return Ok(vec![Finding::failed("permissions", message, format!("sudo {}", installation.command("doctor")))]);
     }
+    let lists = FolderLists::read(&installation, keys);
     user.run(|| {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let findings = examine(&installation, &runtime);
+        let findings = examine(&installation, lists.as_ref(), &runtime);
         // A lookup of a name may still be waiting.
         runtime.shutdown_background();
         Ok(findings)
@@ -91,11 +97,16 @@ fn examine_as_node(path: &Path, config: &Config) -> std::io::Result<Vec<Finding>
 }
 
 /// Causes come before what follows from them.
-fn examine(installation: &Installation<'_>, runtime: &tokio::runtime::Runtime) -> Vec<Finding> {
+fn examine(
+    installation: &Installation<'_>,
+    lists: Option<&FolderLists>,
+    runtime: &tokio::runtime::Runtime,
+) -> Vec<Finding> {
     let mut findings = permissions::check(installation);
     let has_access = findings.iter().all(|finding| finding.verdict != Verdict::Failed);
     let (materials, of_files) = credentials::check(installation, has_access);
     findings.extend(of_files);
+    findings.extend(lists.zip(materials.as_ref()).map(|(lists, materials)| lists.check(installation, materials)));
     findings.extend(console::check(installation));
     findings.extend(permissions::stray_keys(installation));
     findings.extend(disk::check(installation));

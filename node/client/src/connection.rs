@@ -117,8 +117,21 @@ impl Node {
     /// # Errors
     /// A file of the context cannot be used, or the node was not reached or has a wrong identity.
     pub async fn connect(context: &Context, calling: Calling, freshness: Freshness) -> Result<Self, NotConnected> {
+        Self::connect_as(None, context, calling, freshness).await
+    }
+
+    /// Like [`Self::connect`]. Credentials in memory take the place of the context's files.
+    ///
+    /// # Errors
+    /// Those of [`Self::connect`].
+    pub async fn connect_as(
+        credentials: Option<Credentials>,
+        context: &Context,
+        calling: Calling,
+        freshness: Freshness,
+    ) -> Result<Self, NotConnected> {
         let genesis = read_genesis(&context.genesis)?;
-        let credentials = Credentials::load(&context.certificate, &context.key)?;
+        let credentials = credentials.map_or_else(|| Credentials::load(&context.certificate, &context.key), Ok)?;
         let caller = credentials.id().clone();
         let now = Timestamp::from_jiff(jiff::Timestamp::now());
         let issuer = own_member(&genesis, &caller).map(|row| row.member);

@@ -7,7 +7,7 @@ use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::{MemberId, SpiffeId, TrustDomain, Violations};
 use comity_identity::MemberAnchors;
 use rustls_pki_types::CertificateDer;
-use rustls_pki_types::pem::{self, PemObject as _};
+use rustls_pki_types::pem::PemObject as _;
 
 use crate::contexts::Context;
 use crate::file::{Unreadable, read_bounded};
@@ -42,10 +42,9 @@ pub enum WrongRow {
 
 /// A member's row has an invalid certificate for its authority.
 #[derive(Debug, thiserror::Error)]
-#[error("genesis: roots_pem of {member}: not PEM: {source}")]
+#[error("genesis: roots_pem of {member}: not PEM")]
 pub struct InvalidRow {
     pub member: MemberId,
-    pub source: pem::Error,
 }
 
 /// Reads and checks a genesis file.
@@ -104,6 +103,6 @@ pub fn anchors(member: &RosterMember) -> Result<MemberAnchors, InvalidRow> {
         .iter()
         .map(|pem| CertificateDer::from_pem_slice(pem.as_bytes()).map(|der| der.to_vec()))
         .collect::<Result<Vec<_>, _>>()
-        .map_err(|source| InvalidRow { member: member.member, source })?;
+        .map_err(|_| InvalidRow { member: member.member })?;
     Ok(MemberAnchors { member: member.member, trust_domain: member.trust_domain.clone(), roots_der })
 }

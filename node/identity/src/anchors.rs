@@ -157,7 +157,7 @@ impl TrustStore {
         self.roots_of(member).map(|root| root.der.clone()).collect()
     }
 
-    pub(crate) fn has_root(&self, member: MemberId, id: IssuerId) -> bool {
+    pub fn has_root(&self, member: MemberId, id: IssuerId) -> bool {
         self.roots_of(member).any(|root| root.id == id)
     }
 

@@ -57,6 +57,7 @@ fn read_into(path: &Path, is_private: bool, bytes: &mut Vec<u8>) -> Result<(), K
     if bytes.len() as u64 > FILE_MAX_BYTES {
         return Err(KeyFileError::TooLarge { path: path.to_owned() });
     }
+    crate::pem_text::make_plain(bytes);
     Ok(())
 }
 

@@ -229,6 +229,7 @@ impl Authority {
         if after(now, valid)?.as_seconds() > self.not_after.as_seconds() {
             return Err(PkiError::OutlivesAuthority { authority_ends: self.not_after });
         }
+        crate::public_key::ensure_usable(public_key)?;
         let key = SubjectPublicKeyInfo::from_der(public_key).map_err(|_| PkiError::UnusableKey)?;
         let mut params = profile::parameters(self.member, id, dns)?;
         params.use_authority_key_identifier_extension = true;

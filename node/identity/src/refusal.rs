@@ -45,8 +45,8 @@ pub enum RefusedCertificate {
         "no root of trust domain {trust_domain} is valid now: that member must publish a new root, or check this clock"
     )]
     RootNotValid { trust_domain: TrustDomain },
-    #[error("the certificate's chain is invalid: {0}; issue a new one")]
-    Chain(#[source] webpki::Error),
+    #[error("the certificate's chain is invalid: {}; issue a new one", chain_problem(.0))]
+    Chain(webpki::Error),
     #[error("the certificate expired at {not_after}: issue a new one, or check this clock")]
     Expired { not_after: Timestamp },
     #[error(
@@ -85,6 +85,19 @@ impl RefusedCertificate {
             Self::WrongMember { .. } => "certificate_wrong_member",
             Self::WrongRole { .. } => "certificate_wrong_role",
         }
+    }
+}
+
+/// webpki's own text has the bytes of every algorithm that it knows.
+fn chain_problem(error: &webpki::Error) -> String {
+    use webpki::Error::{UnsupportedSignatureAlgorithmContext, UnsupportedSignatureAlgorithmForPublicKeyContext};
+    match error {
+        UnsupportedSignatureAlgorithmContext(_) | UnsupportedSignatureAlgorithmForPublicKeyContext(_) => {
+            "a certificate in it is signed with an algorithm that nodes do not accept: expected ECDSA on P-256, P-384 or P-521, Ed25519 or \
+             RSA, with SHA-256, SHA-384 or SHA-512"
+                .to_owned()
+        }
+        other => other.to_string().chars().take_while(char::is_ascii_alphanumeric).collect(),
     }
 }
 

@@ -6,7 +6,7 @@
 pub(crate) mod chain;
 pub(crate) mod error;
 pub(crate) mod file;
-pub(crate) mod folder;
+pub mod folder;
 pub(crate) mod ids;
 pub(crate) mod in_force;
 pub(crate) mod list;
@@ -15,7 +15,7 @@ pub(crate) mod store;
 
 pub use error::InvalidCrl;
 pub use file::CrlFile;
-pub use ids::{CertificateId, CrlNumber, IssuerId, Serial};
+pub use ids::{CertificateId, CrlNumber, IssuerId, ListId, Scope, Serial};
 pub use list::RevocationList;
 pub use store::{Added, Removals, RevocationStore};
 

@@ -11121,6 +11121,9 @@ pub struct GetRevocationListRequest {
     /// See RevocationListVersion.
     #[prost(bytes = "vec", tag = "2")]
     pub issuer: ::prost::alloc::vec::Vec<u8>,
+    /// Empty for the complete list, or for the newest partition if there is no complete list.
+    #[prost(bytes = "vec", tag = "3")]
+    pub scope: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetRevocationListResponse {
@@ -11132,7 +11135,7 @@ pub struct GetRevocationListResponse {
 pub struct GetRevocationStatusRequest {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RevocationStatus {
-    /// At most 24 for each member.
+    /// At most 152 for each member.
     #[prost(message, repeated, tag = "1")]
     pub lists: ::prost::alloc::vec::Vec<RevocationListInfo>,
     /// The partners whose nodes have reported that they have all of these lists.
@@ -11141,7 +11144,7 @@ pub struct RevocationStatus {
     /// The partners whose nodes have not reported that yet.
     #[prost(string, repeated, tag = "3")]
     pub unconfirmed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The partners whose nodes are too old to enforce revocations.
+    /// The partners whose nodes are too old to enforce revocations, or those in partitions.
     #[prost(string, repeated, tag = "4")]
     pub cannot_enforce: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -11171,6 +11174,9 @@ pub struct RevocationListVersion {
     /// The CRL number, in decimal.
     #[prost(string, tag = "4")]
     pub number: ::prost::alloc::string::String,
+    /// Of a partition: SHA-256 of the value of its issuing distribution point (RFC 5280, section 5.2.5). Empty for a complete list.
+    #[prost(bytes = "vec", tag = "5")]
+    pub scope: ::prost::alloc::vec::Vec<u8>,
 }
 /// Generated client implementations.
 pub mod revocation_service_client {
@@ -11659,6 +11665,9 @@ pub struct GreetRequest {
     /// The digest of the caller's revocation lists. Empty if it does not want to hear of others.
     #[prost(bytes = "vec", tag = "2")]
     pub revocations_digest: ::prost::alloc::vec::Vec<u8>,
+    /// Whether the caller keeps the partitions of a list apart. Otherwise it is offered none.
+    #[prost(bool, tag = "3")]
+    pub keeps_partitions: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GreetResponse {
@@ -11683,12 +11692,15 @@ pub struct RevocationSummary {
     /// Only if the request has another digest.
     #[prost(message, repeated, tag = "2")]
     pub lists: ::prost::alloc::vec::Vec<RevocationListVersion>,
+    /// Whether the node keeps the partitions of a list apart. Otherwise it names a partition as if it were complete.
+    #[prost(bool, tag = "3")]
+    pub keeps_partitions: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct FetchRevocationListsRequest {
     #[prost(bytes = "vec", tag = "1")]
     pub federation: ::prost::alloc::vec::Vec<u8>,
-    /// Only member and issuer are read.
+    /// Only member, issuer and scope are read.
     #[prost(message, repeated, tag = "2")]
     pub lists: ::prost::alloc::vec::Vec<RevocationListVersion>,
 }

@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::Admin;
-use comity_testkit::wait_until;
+use comity_testkit::{Need, need, wait_until};
 use comity_tests::federation::free_ports;
 use serde_json::Value;
 
@@ -218,4 +218,76 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     })
     .await;
     assert!(done(&folder, &format!("{replace} --same-machine")).contains("stop it first") && !command.exists());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn root_revokes_the_nodes_certificate_without_a_context() {
+    let room = tempfile::tempdir().unwrap();
+    let (folder, ports) = (room.path(), free_ports(3).unwrap());
+    let [peer, operator, health] = [0, 1, 2].map(|n| format!("127.0.0.1:{}", ports[n]));
+    let set_up = "comity-node setup --root fr --member FR --keys safe";
+    done(folder, &format!("{set_up} --found --endpoint {peer}"));
+    done(folder, "comity member genesis safe/fr/member.json --name P -O genesis.json");
+    let name = comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join("genesis.json")).unwrap()));
+    let listen = format!("--listen {peer} --operator-listen {operator} --health-listen {health}");
+    done(folder, &format!("{set_up} --genesis genesis.json --federation {name} {listen}"));
+    let config = "fr/etc/comity/node.toml";
+    let mut node = Command::new(program());
+    node.args([NODE_PROCESS, "run", "--until-stdin-closes", "--config", config]).current_dir(folder);
+    let _node = Running(node.stdin(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap());
+    let status = format!("comity-node status --config {config}");
+    wait_until("the node", async || typed(folder, &status).1.contains(": serving")).await;
+
+    let keys = "--member FR --keys safe --config none.toml";
+    let (as_root, doctor) = (format!("{keys} --node-config {config}"), format!("comity-node doctor --config {config}"));
+    done(folder, &format!("comity pki revoke {as_root} --name node-1 --yes --offline"));
+    refused(folder, &doctor, "revoked.crl is newer than the node's list");
+    assert!(done(folder, &format!("comity pki revoke {as_root} --name node-1 --yes")).contains("in force at the node"));
+    refused(folder, &doctor, "was revoked");
+    done(folder, &format!("comity pki issue {keys} --role node --name node-1 --force --yes"));
+    assert!(done(folder, &format!("comity pki renew {as_root}")).contains("node-1: installed"));
+    let said = typed(folder, &doctor).1;
+    assert!(said.contains("has all revocations") && said.contains("with a valid chain"), "{said}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_with_an_old_keys_folder_gives_no_key_to_a_revoked_person() {
+    let Some(_) = need(Need::Slow) else { return };
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let (folder, lost) = (setup.federation.folder.clone(), setup.federation.host("FR").unwrap().folder.clone());
+    fs::create_dir_all(folder.join("safe/fr")).unwrap();
+    for file in fs::read_dir(&lost).unwrap().map(Result::unwrap).filter(|file| file.path().is_file()) {
+        fs::copy(file.path(), folder.join("safe/fr").join(file.file_name())).unwrap();
+    }
+    let (keys, old_copy) = (folder.display().to_string(), folder.join("safe").display().to_string());
+    setup.ok("FR", Admin, &["pki", "revoke", "--member", "FR", "--keys", &keys, "--name", "desk-1", "--yes"]).await;
+    let due = setup.ok("FR", Admin, &["pki", "renew", "--member", "FR", "--keys", &old_copy, "--dry-run"]).await;
+    assert_eq!(due["certificates"].as_array().unwrap().iter().filter(|it| it["status"] == "revoked").count(), 2);
+
+    let said = done(&folder, "comity-node backup key --keys safe");
+    let key = said.split(|c: char| !c.is_ascii_alphanumeric()).find(|word| word.starts_with("age1")).unwrap();
+    let config = fs::read_to_string(lost.join("node.toml")).unwrap();
+    fs::write(lost.join("node.toml"), format!("{config}\n[backup]\ndir = 'backups'\npublic_keys = ['{key}']\n"))
+        .unwrap();
+    done(&folder, "comity-node backup --config fr/node.toml");
+    let backup =
+        files(&lost.join("backups")).into_keys().find(|name| name.extension().is_some_and(|it| it == "age")).unwrap();
+    let host = setup.host_of("FR");
+    setup.federation.kill(host);
+
+    let (name, invitation) = (setup.federation.genesis.federation(), folder.join("invite.json").display().to_string());
+    let invite = ["member", "invite", "-O", &invitation, "--force"];
+    let restore = format!(
+        "comity-node restore fr/backups/{} --invitation invite.json --keys safe --root new --federation {name} --stolen",
+        backup.display()
+    );
+    // Without the authority's key, everybody needs a new certificate.
+    fs::remove_file(folder.join("safe/fr/ca.key")).unwrap();
+    setup.ok("DE", Admin, &invite).await;
+    done(&folder, &restore);
+    setup.ok("DE", Admin, &["member", "submit", &format!("{old_copy}/fr/replacement/replace-node.json")]).await;
+    setup.ok("DE", Admin, &invite).await;
+    let said = done(&folder, &restore);
+    assert!(said.contains("operator desk-1 is revoked") && said.contains("for approver desk-2, admin ops-1"), "{said}");
+    assert!(!folder.join("safe/fr/people/desk-1").exists());
 }

@@ -6,13 +6,14 @@ use comity_client::{Context, ContextsFile};
 use comity_core::Role;
 use comity_core::genesis::RosterMember;
 use comity_identity::pki::{CertificateInfo, default_validity};
+use comity_identity::revocation::folder;
 use comity_identity::{Authority, key_file};
 
 use super::files::{CONTEXTS_FILE, Folders, GENESIS_FILE, write};
 use super::options::JoinOptions;
 use crate::failure::Failure;
 use crate::member::keys_folder;
-use crate::pki::{self, MEMBER_FILE};
+use crate::pki::{self, MEMBER_FILE, Revoked, Standing};
 use crate::session::Session;
 
 /// The administrator among the first people.
@@ -34,10 +35,25 @@ pub(super) fn issue(
         let path = folder.join(format!("{role}-{name}.pem"));
         if folders.are_apart() { !is_usable(&path, row) } else { !path.exists() }
     };
-    let missing: Vec<_> = std::iter::once((Role::Node, node_name)).chain(FIRST_PEOPLE).filter(is_missing).collect();
+    let mut missing: Vec<_> = std::iter::once((Role::Node, node_name)).chain(FIRST_PEOPLE).filter(is_missing).collect();
     if missing.is_empty() || pki::has_own_pki(&folders.keys) {
         return Ok(Vec::new());
     }
+    // INVARIANT: a person who was revoked gets no key. A restore puts the lists of its backup into the data folder.
+    let data_dir = folders.node.join("data");
+    let of_node =
+        folder::of_member(&data_dir, row.member).map_err(|e| Failure::error(format!("{}: {e}", data_dir.display())))?;
+    let revoked = Revoked::read(&folders.keys, row.member, &of_node)?;
+    missing.retain(|(role, name)| {
+        let why = match revoked.of_person(*role, name) {
+            _ if *role == Role::Node => return true,
+            Standing::NotRevoked => return true,
+            Standing::Unknown => "may be revoked, because certificates are revoked that this keys folder lacks",
+            Standing::Revoked => "is revoked",
+        };
+        session.output.note(&format!("warning: {role} {name} {why}, and gets no certificate. `comity pki issue` makes one for whoever has that role now"));
+        false
+    });
     let authority = pki::open_authority(session, &folders.keys, &options.passphrase)?;
     missing.into_iter().map(|(role, name)| issue_one(&authority, folders, role, name)).collect()
 }
@@ -72,7 +88,8 @@ pub(super) fn contexts(
         let folder = folders.of_person(name);
         if folders.are_apart() {
             let was_handed_over = !folder.exists() && folders.keys.join(format!("{role}-{name}.pem")).exists();
-            if was_handed_over {
+            // A person without a certificate was revoked, unless the ministry's PKI has yet to issue it.
+            if was_handed_over || (!folder.exists() && !pki::has_own_pki(&folders.keys)) {
                 continue;
             }
             keys_folder::copy(&folders.keys.join(MEMBER_FILE), &folder.join(MEMBER_FILE))?;

@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::place::Place;
 use crate::failure::Failure;
 use crate::pki::certificates::record_issued;
-use crate::pki::revoked::Revoked;
+use crate::pki::revoked::{Revoked, Standing};
 
 /// What decides the status of a certificate.
 pub(super) struct Rules {
@@ -32,6 +32,8 @@ pub(super) enum Status {
     NotDue,
     /// The members may not have accepted the new authority yet.
     FormerAuthority,
+    /// See [`Standing::Unknown`].
+    MaybeRevoked,
     Revoked,
     OtherAuthority,
 }
@@ -39,10 +41,13 @@ pub(super) enum Status {
 impl Rules {
     fn status(&self, certificate: &CertificateInfo) -> Status {
         let is_own = certificate.is_issued_by(&self.root_pem);
+        let standing = self.revoked.standing(certificate);
         if !is_own && !self.former_roots.iter().any(|root| certificate.is_issued_by(root)) {
             Status::OtherAuthority
-        } else if self.revoked.has(certificate) {
+        } else if standing == Standing::Revoked {
             Status::Revoked
+        } else if standing == Standing::Unknown {
+            Status::MaybeRevoked
         } else if self.all {
             Status::Due
         } else if !is_own {
@@ -74,6 +79,10 @@ impl Renewal {
         let group = |status: Status| status.max(Status::NotDue);
         let renewable = places.iter().filter(|place| rules.status(&place.certificate) <= Status::NotDue);
         let newest = renewable.map(|place| place.certificate.not_before).max();
+        let has_key = places.iter().any(|place| {
+            place.key.is_some()
+                && matches!(rules.status(&place.certificate), Status::Due | Status::NotDue | Status::MaybeRevoked)
+        });
         for place in places {
             let status = match rules.status(&place.certificate) {
                 // The administrator has issued another one since. The node gets a new key.
@@ -82,6 +91,8 @@ impl Renewal {
                 {
                     Status::Due
                 }
+                // A node gets a new key, which stays with its administrator.
+                Status::MaybeRevoked if place.certificate.id.role() == Role::Node && has_key => Status::Due,
                 status => status,
             };
             match renewals.iter_mut().find(|renewal| group(renewal.status) == group(status)) {

@@ -51,6 +51,7 @@ fn in_words(status: Status) -> &'static str {
         Status::Due => "due",
         Status::NotDue => "not due",
         Status::FormerAuthority => "of a former authority",
+        Status::MaybeRevoked => "may be revoked",
         Status::Revoked => "revoked",
         Status::OtherAuthority => "of another authority",
     }

@@ -13,7 +13,6 @@ use crate::pki::submit_crl::read_list;
 
 pub(super) struct ListFile<'a> {
     authority: &'a Authority,
-    issuer: IssuerId,
     path: PathBuf,
     /// Every list of this authority that is known.
     lists: Vec<RevocationList>,
@@ -21,7 +20,11 @@ pub(super) struct ListFile<'a> {
 
 impl<'a> ListFile<'a> {
     /// Reads each `.crl` file of this authority in the folder, so that a node's copy can be put there after a loss.
-    pub(super) fn read(folder: &FolderOptions, authority: &'a Authority) -> Result<Self, Failure> {
+    pub(super) fn read(
+        folder: &FolderOptions,
+        authority: &'a Authority,
+        of_node: &[RevocationList],
+    ) -> Result<Self, Failure> {
         let (member, folder) = (folder.member, folder.path());
         let issuer = IssuerId::of_certificate(authority.certificate_der()).filter(|_| authority.member() == member);
         let issuer =
@@ -39,21 +42,9 @@ impl<'a> ListFile<'a> {
         }
         let names = std::iter::once("revoked.crl".to_owned()).chain((2..).map(|n: u32| format!("revoked-{n}.crl")));
         let path = names.map(|name| folder.join(name)).find(|path| !of_others.contains(path)).unwrap_or_default();
-        Ok(Self { authority, issuer, path, lists })
-    }
-
-    pub(super) fn issuer(&self) -> IssuerId {
-        self.issuer
-    }
-
-    /// Adds the list that a node has.
-    pub(super) fn include(&mut self, pem: &[u8]) -> Result<(), Failure> {
-        let list = CrlFile::parse(pem).and_then(|file| verify(self.authority, &file)).map_err(|error| {
-            Failure::error(format!("the node's copy of the list is invalid: {error}"))
-                .next("repeat this with --offline")
-        })?;
-        self.lists.push(list);
-        Ok(())
+        // INVARIANT: a new list drops no entry of the node's.
+        lists.extend(of_node.iter().filter(|list| list.issuer == issuer).cloned());
+        Ok(Self { authority, path, lists })
     }
 
     /// Writes a list with these certificates and all that any known list has. The newest list is kept if it has them all.

@@ -6,21 +6,22 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_core::{Role, SpiffeId, Timestamp};
 use comity_identity::key_file;
-use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, CertificateInfo};
+use comity_identity::pki::{BACKDATE_SECONDS, CertificateInfo};
 use comity_identity::revocation::Serial;
 use serde::{Serialize, Serializer};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::pki::certificates::certificates_in;
-use crate::pki::folder::{FolderOptions, entries};
+use crate::pki::certificates::{authorities, certificates_in, current_files};
+use crate::pki::folder::FolderOptions;
+use crate::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SelectionOptions {
     /// A certificate, PEM. Others for the same key are revoked with it
     #[arg(value_name = "FILE", required_unless_present_any = ["name", "serial"])]
     files: Vec<PathBuf>,
-    /// Revoke every certificate of this person or node that has not expired, also replaced ones
+    /// Revoke every certificate of this person or node that the keys folder has, also replaced ones
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
     /// Only those for this role
@@ -55,6 +56,20 @@ fn as_text<S: Serializer>(serial: &Serial, serializer: S) -> Result<S::Ok, S::Er
 }
 
 impl SelectionOptions {
+    /// What `--name` cannot know: the folder may be an old copy.
+    pub(super) fn limit(&self, folder: &FolderOptions) -> Result<Option<String>, Failure> {
+        let Some(name) = &self.name else { return Ok(None) };
+        let own = certificates_in(&folder.path())?.into_iter().filter(|(_, known)| known.id.name() == name);
+        let issued = own.map(|(_, known)| known.not_before.as_micros() + BACKDATE_SECONDS.cast_signed() * 1_000_000);
+        Ok(issued.max().and_then(Timestamp::from_micros).map(|newest| {
+            format!(
+                "--name covers only the certificates that this folder knows. Its newest for {name} is of {}. One that was issued since, with \
+                 another copy of the folder, stays valid: revoke it with that copy, or with --serial",
+                when::local_core(newest)
+            )
+        }))
+    }
+
     /// The certificates, by the certificate file of their authority. The current authority is first.
     pub(super) fn select(
         &self,
@@ -65,8 +80,8 @@ impl SelectionOptions {
         let authorities = authorities(&path)?;
         let issuer_of =
             |certificate: &CertificateInfo| authorities.iter().position(|(_, pem)| certificate.is_issued_by(pem));
-        let mut known: Vec<CertificateInfo> =
-            certificates_in(&path)?.into_iter().map(|(_, certificate)| certificate).collect();
+        let (files, current) = (certificates_in(&path)?, current_files(&path)?);
+        let mut known: Vec<CertificateInfo> = files.iter().map(|(_, certificate)| certificate.clone()).collect();
         let has_serial = |known: &CertificateInfo, serial: &Serial| Serial::new(&known.serial) == *serial;
         let unknown: Vec<&Serial> =
             self.serial.iter().filter(|serial| !known.iter().any(|known| has_serial(known, serial))).collect();
@@ -83,10 +98,14 @@ impl SelectionOptions {
             );
             return Err(Failure::error(message).next("repeat this with the --member and --keys of its issuer"));
         }
-        known.retain(|known| known.not_after >= now && issuer_of(known).is_some());
+        // An expired one, too, if a renewal would replace it.
+        let is_renewed = |known: &CertificateInfo| files.iter().any(|(file, it)| it == known && current.contains(file));
+        known.retain(|known| {
+            (known.not_after >= now || is_renewed(known) && issuer_of(known) == Some(0)) && issuer_of(known).is_some()
+        });
         if let Some(name) = &self.name {
             let is_holder = |id: &SpiffeId| id.name() == name && self.role.is_none_or(|role| role == id.role());
-            if !known.iter().any(|known| is_holder(&known.id)) {
+            if !known.iter().any(|known| is_holder(&known.id) && known.not_after >= now) {
                 let message = format!("{} has no unexpired certificate of {name}; nothing was revoked", path.display());
                 let next = format!(
                     "comity pki renew{} --dry-run  lists the names. Or name the certificate's file, or --serial",
@@ -116,21 +135,6 @@ impl SelectionOptions {
         }
         Ok(all)
     }
-}
-
-/// The certificate files of the current authority and the former ones, with their contents.
-fn authorities(folder: &Path) -> Result<Vec<(PathBuf, String)>, Failure> {
-    let is_former = |path: &PathBuf| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        name.starts_with("ca-former") && name.ends_with(".pem")
-    };
-    let paths =
-        std::iter::once(folder.join(AUTHORITY_CERTIFICATE_FILE)).chain(entries(folder)?.into_iter().filter(is_former));
-    let read = |path: PathBuf| {
-        let pem = key_file::read_public(&path).map_err(Failure::error)?;
-        Ok((path, String::from_utf8_lossy(&pem).into_owned()))
-    };
-    paths.map(read).collect()
 }
 
 fn read(file: &Path) -> Result<CertificateInfo, Failure> {

@@ -1,14 +1,15 @@
 //! Fetches the revocation lists that a partner has and this node lacks.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::revocation::Removals;
+use comity_identity::revocation::{InvalidCrl, ListId, Removals, RevocationList};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::time::{Instant, timeout};
 
-use super::versions::{Offered, VERSIONS_MAX};
+use super::versions::{Offered, VERSIONS_MAX, id_of, named};
 use super::{Revocations, now};
 
 /// How long a fetch waits for another one. It is short, so that a partner that never answers cannot keep a list from this node.
@@ -19,15 +20,20 @@ const ANSWER_MAX_BYTES: usize = 3 * 1024 * 1024;
 
 impl Revocations {
     pub(crate) fn greeting(&self) -> v1::GreetRequest {
-        v1::GreetRequest { federation: self.federation(), revocations_digest: self.versions().digest() }
+        v1::GreetRequest {
+            federation: self.federation(),
+            revocations_digest: self.versions().digest(),
+            keeps_partitions: true,
+        }
     }
 
-    /// For the answer to a partner's greeting with this digest.
-    pub(crate) fn answer_greeting(&self, partner: MemberId, digest: &[u8]) -> v1::RevocationSummary {
+    /// For the answer to a partner's greeting.
+    pub(crate) fn answer_greeting(&self, partner: MemberId, greeting: &v1::GreetRequest) -> v1::RevocationSummary {
+        let digest = &greeting.revocations_digest;
         if !digest.is_empty() {
             self.partners().note_digest_from(partner);
         }
-        self.versions().summary_for(digest)
+        self.versions().for_partner(greeting.keeps_partitions).summary_for(digest)
     }
 
     /// Whether a partner's node was last known to have a version without revocation lists.
@@ -70,14 +76,9 @@ impl Revocations {
 
     async fn call(&self, partner: MemberId, wanted: &[Offered]) -> Option<Vec<v1::RevocationListFile>> {
         let mut client = LineServiceClient::new(self.0.node.agreed_list.consensus().channel(partner)?);
-        let named = |list: &Offered| v1::RevocationListVersion {
-            member: list.member.to_string(),
-            issuer: list.issuer.0.to_vec(),
-            ..Default::default()
-        };
         let request = v1::FetchRevocationListsRequest {
             federation: self.federation(),
-            lists: wanted.iter().map(named).collect(),
+            lists: wanted.iter().map(|list| named(list.id)).collect(),
         };
         let Ok(Ok(answer)) = timeout(FETCH_TIMEOUT, client.fetch_revocation_lists(request)).await else {
             tracing::warn!(%partner, "its newer revocation lists could not be fetched: trying again");
@@ -89,7 +90,15 @@ impl Revocations {
     /// The first node that accepted a list has asked whether it may leave out certificates.
     fn add_fetched(&self, partner: MemberId, lists: Vec<v1::RevocationListFile>) {
         let add = |list: &v1::RevocationListFile| {
-            self.add(list.pem.as_bytes(), Some(list.member.parse().ok()?), Removals::Allowed).err()
+            let (pem, member) = (list.pem.as_bytes(), list.member.parse().ok()?);
+            let problem = self.add(pem, Some(member), Removals::Allowed).err();
+            // A node of 0.3.0 offers a partition as the complete list.
+            if matches!(problem, None | Some(InvalidCrl::NotNewer { .. }))
+                && let Ok(part @ RevocationList { scope: Some(_), .. }) = RevocationList::with_own_root(pem, member)
+            {
+                self.partners().note_misnamed(partner, ListId { scope: None, ..part.id() }, part.number);
+            }
+            problem
         };
         if let Some(problem) = lists.iter().filter_map(add).reduce(|first, _| first) {
             tracing::warn!(%partner, %problem, "a revocation list that it passed on was refused");
@@ -99,10 +108,10 @@ impl Revocations {
     /// The answer to a partner's fetch.
     pub(crate) fn files(&self, wanted: &[v1::RevocationListVersion]) -> Vec<v1::RevocationListFile> {
         let (mut files, mut bytes) = (Vec::new(), 0);
+        let wanted: BTreeSet<ListId> = wanted.iter().take(VERSIONS_MAX).filter_map(id_of).collect();
         for list in self.versions().0 {
             let member = list.member.to_string();
-            let is_it = |wanted: &v1::RevocationListVersion| wanted.issuer == list.issuer.0 && wanted.member == member;
-            if bytes + list.pem.len() <= ANSWER_MAX_BYTES && wanted.iter().take(VERSIONS_MAX).any(is_it) {
+            if bytes + list.pem.len() <= ANSWER_MAX_BYTES && wanted.contains(&list.id()) {
                 bytes += list.pem.len();
                 files.push(v1::RevocationListFile { member, pem: list.pem.clone() });
             }
@@ -112,7 +121,7 @@ impl Revocations {
 
     fn lacking(&self, mut offered: Vec<Offered>) -> Vec<Offered> {
         let now = now();
-        offered.retain(|list| self.0.store.lacks(list.member, [list.issuer, list.root], &list.number, now));
+        offered.retain(|list| self.0.store.lacks(list.id, list.root, &list.number, now));
         offered
     }
 

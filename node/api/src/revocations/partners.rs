@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::revocation::{CrlNumber, IssuerId};
+use comity_identity::revocation::{CrlNumber, ListId};
 use comity_proto::v1;
 use tokio::time::Instant;
 
@@ -20,7 +20,7 @@ pub(crate) enum Enforcement {
     /// Its node has all lists that this node has.
     Confirmed,
     Unconfirmed,
-    /// Its node's version knows no revocation lists.
+    /// Its node's version knows no revocation lists, or no partitions while one revokes something.
     Impossible,
 }
 
@@ -34,9 +34,12 @@ pub(crate) struct Partners {
 #[derive(Debug, Default)]
 struct Partner {
     is_too_old: bool,
+    keeps_partitions: bool,
     digest: Option<[u8; 32]>,
     /// Empty if its digest was the same as this node's.
-    numbers: BTreeMap<(MemberId, IssuerId), CrlNumber>,
+    numbers: BTreeMap<ListId, CrlNumber>,
+    /// What it offered as complete lists, and were partitions.
+    misnamed: BTreeMap<ListId, CrlNumber>,
     /// When this node last had all that it could use of the partner's lists.
     compared: Option<Instant>,
     fetched: Option<Instant>,
@@ -45,12 +48,20 @@ struct Partner {
 impl Partners {
     /// Notes the answer to a greeting, and returns the lists that it names.
     pub(crate) fn note_answer(&mut self, member: MemberId, summary: Option<&v1::RevocationSummary>) -> Vec<Offered> {
-        let offered = summary.map(Offered::all_in).unwrap_or_default();
+        let mut offered = summary.map(Offered::all_in).unwrap_or_default();
         let partner = self.known.entry(member).or_default();
         partner.is_too_old = summary.is_none();
         partner.digest = summary.and_then(|summary| summary.digest.as_slice().try_into().ok());
-        partner.numbers = offered.iter().map(|list| ((list.member, list.issuer), list.number.clone())).collect();
+        partner.numbers = offered.iter().map(|list| (list.id, list.number.clone())).collect();
+        partner.keeps_partitions = summary.is_some_and(|summary| summary.keeps_partitions);
+        partner.misnamed.retain(|id, number| !partner.keeps_partitions && partner.numbers.get(id) == Some(number));
+        offered.retain(|list| !partner.misnamed.contains_key(&list.id));
         offered
+    }
+
+    /// So that it is not fetched again and again.
+    pub(crate) fn note_misnamed(&mut self, member: MemberId, id: ListId, number: CrlNumber) {
+        self.known.entry(member).or_default().misnamed.insert(id, number);
     }
 
     /// Its node has sent a digest, so it has been upgraded if it was too old.
@@ -90,11 +101,13 @@ impl Partners {
     pub(crate) fn enforcement(&self, member: MemberId, own: &Versions, digest: &[u8]) -> Enforcement {
         let Some(partner) = self.known.get(&member) else { return Enforcement::Unconfirmed };
         let has_each = || {
-            let number = |member, issuer| partner.numbers.get(&(member, issuer));
-            own.0.iter().all(|list| number(list.member, list.issuer).is_some_and(|number| *number >= list.number))
+            let mut offered = own.0.iter().filter(|list| partner.keeps_partitions || list.scope.is_none());
+            offered.all(|list| partner.numbers.get(&list.id()).is_some_and(|number| *number >= list.number))
         };
+        let needs_partitions = || own.0.iter().any(|list| list.scope.is_some() && !list.serials.is_empty());
         match partner.digest {
             _ if partner.is_too_old => Enforcement::Impossible,
+            Some(_) if !partner.keeps_partitions && needs_partitions() => Enforcement::Impossible,
             Some(theirs) if theirs == digest || has_each() => Enforcement::Confirmed,
             _ => Enforcement::Unconfirmed,
         }

@@ -87,7 +87,7 @@ impl v1::line_service_server::LineService for Lines {
         let (caller, _) = context(&request)?;
         let request = request.into_inner();
         ensure_federation(&self.node, &request.federation)?;
-        let revocations = Some(self.revocations.answer_greeting(caller.peer.member, &request.revocations_digest));
+        let revocations = Some(self.revocations.answer_greeting(caller.peer.member, &request));
         let timing = self.node.agreed_list.consensus().timing().map(|timing| v1::RaftTiming {
             heartbeat_ms: timing.heartbeat_ms,
             election_min_ms: timing.election_min_ms,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use comity_app::Node;
 use comity_core::access::Touched;
 use comity_core::{FieldProblem, MemberId};
-use comity_identity::revocation::{InvalidCrl, IssuerId, Removals, RevocationList};
+use comity_identity::revocation::{InvalidCrl, IssuerId, ListId, Removals, RevocationList};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -61,11 +61,18 @@ impl v1::revocation_service_server::RevocationService for RevocationLists {
         request: Request<v1::GetRevocationListRequest>,
     ) -> Result<Response<v1::GetRevocationListResponse>, Status> {
         context(&request)?;
-        let v1::GetRevocationListRequest { member, issuer } = request.into_inner();
+        let v1::GetRevocationListRequest { member, issuer, scope } = request.into_inner();
         let invalid = |field, expected| status::field(field, FieldProblem::Invalid.explained(expected));
         let member: MemberId = member.parse().map_err(|_| invalid("member", "expected a member's code, as FR"))?;
         let issuer = IssuerId::from_bytes(&issuer).ok_or_else(|| invalid("issuer", "expected 32 bytes"))?;
-        let pem = self.revocations.store().get(member, issuer).map(|list| list.pem.clone()).unwrap_or_default();
+        let id = ListId::from_parts(member.as_str(), &issuer.0, &scope)
+            .ok_or_else(|| invalid("scope", "expected 32 bytes"))?;
+        let newest_partition = || {
+            let lists = self.revocations.versions().0.into_iter();
+            lists.filter(|list| ListId { scope: None, ..list.id() } == id).max_by_key(|list| list.number.clone())
+        };
+        let pem =
+            self.revocations.store().get(id).or_else(newest_partition).map(|list| list.pem.clone()).unwrap_or_default();
         Ok(Response::new(v1::GetRevocationListResponse { pem }))
     }
 
@@ -100,9 +107,9 @@ fn refused(error: &InvalidCrl) -> Status {
         InvalidCrl::NotNewer { .. } => ("list", FieldProblem::OutOfOrder),
         InvalidCrl::UnknownIssuer => ("list", FieldProblem::InvalidSignature),
         InvalidCrl::TooLarge { bytes, max } => ("list", FieldProblem::TooLarge { bytes, max }),
-        InvalidCrl::Certificates { max } | InvalidCrl::TooManyIssuers { max, .. } => {
-            ("list", FieldProblem::TooMany { max })
-        }
+        InvalidCrl::Certificates { max }
+        | InvalidCrl::TooManyIssuers { max, .. }
+        | InvalidCrl::TooManyPartitions { max, .. } => ("list", FieldProblem::TooMany { max }),
         InvalidCrl::Malformed
         | InvalidCrl::NoNumber
         | InvalidCrl::Partial

@@ -43,16 +43,34 @@ pub(crate) enum ReadError {
 
 /// Writes nothing. The caller must also ask [`Manifest::ensure_of`] whose backup it is.
 pub(crate) fn verify(path: &Path, keys: &PrivateKeys) -> Result<Manifest, ReadError> {
-    read(&File::open(path).map_err(|error| unreadable(path, error))?, path, keys, None)
+    read(&File::open(path).map_err(|error| unreadable(path, error))?, path, keys, Target::Nowhere)
 }
 
 /// Like [`verify`], and writes the files into an empty private folder. After an error, nothing in that folder may be used. `path` only names `file` in errors.
 pub(crate) fn extract(mut file: &File, path: &Path, keys: &PrivateKeys, into: &Path) -> Result<Manifest, ReadError> {
     file.rewind().map_err(|error| unreadable(path, error))?;
-    read(file, path, keys, Some(into))
+    read(file, path, keys, Target::Folder(into))
 }
 
-fn read(file: &File, path: &Path, keys: &PrivateKeys, into: Option<&Path>) -> Result<Manifest, ReadError> {
+/// Like [`extract`], into memory, for the small files whose names begin with `prefix`.
+pub(crate) fn collect(
+    mut file: &File,
+    path: &Path,
+    keys: &PrivateKeys,
+    prefix: &str,
+    files: &mut Vec<(String, Vec<u8>)>,
+) -> Result<Manifest, ReadError> {
+    file.rewind().map_err(|error| unreadable(path, error))?;
+    read(file, path, keys, Target::Memory { prefix, files })
+}
+
+enum Target<'a> {
+    Nowhere,
+    Folder(&'a Path),
+    Memory { prefix: &'a str, files: &'a mut Vec<(String, Vec<u8>)> },
+}
+
+fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> Result<Manifest, ReadError> {
     let (failed, changed) = (|error| unreadable(path, error), || ReadError::Changed { path: path.to_owned() });
     let mut tar = tar::Archive::new(decrypt(file, path, keys)?);
     let (mut sums, mut listed, mut envelope) = (Sums::default(), Sums::default(), None);
@@ -77,7 +95,15 @@ fn read(file: &File, path: &Path, keys: &PrivateKeys, into: Option<&Path>) -> Re
             continue;
         }
         let (mut content, is_sums) = (Hashing::new(entry), name == SUMS);
-        copy(path, &mut content, into.filter(|_| !is_sums).map(|folder| folder.join(&name)))?;
+        match &mut into {
+            Target::Folder(folder) if !is_sums => copy(path, &mut content, Some(folder.join(&name)))?,
+            Target::Memory { prefix, files } if name.starts_with(*prefix) => {
+                let mut bytes = Vec::new();
+                content.read_to_end(&mut bytes).map_err(failed)?;
+                files.push((name.clone(), bytes));
+            }
+            Target::Nowhere | Target::Folder(_) | Target::Memory { .. } => copy(path, &mut content, None)?,
+        }
         if is_sums { &mut listed } else { &mut sums }.add(&name, content);
     }
     // Only the last chunk of age shows that nothing is missing.

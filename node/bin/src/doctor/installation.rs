@@ -62,7 +62,7 @@ impl Installation<'_> {
     }
 
     /// Empty for the default path.
-    fn option(&self, name: &str) -> String {
+    pub(super) fn option(&self, name: &str) -> String {
         if self.path == Path::new(DEFAULT_PATH) { String::new() } else { format!(" {name} {}", quoted(self.path)) }
     }
 }

@@ -3,9 +3,11 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use comity_identity::revocation::{RevocationList, folder};
+
 use super::error::{RestoreError, at};
 use crate::backup::key::PrivateKeys;
-use crate::backup::manifest::Manifest;
+use crate::backup::manifest::{Manifest, REVOCATIONS};
 use crate::backup::reader;
 
 /// A backup that is complete and matches its signature. [`Manifest::ensure_of`] must still say whose it is.
@@ -22,6 +24,15 @@ impl BackupFile {
         let keys = PrivateKeys::load(keys_folder)?;
         let manifest = reader::verify(path, &keys)?;
         Ok(Self { manifest, path: path.to_owned(), file: File::open(path).map_err(at(path))?, keys })
+    }
+
+    /// The member's own revocation lists in it.
+    pub(super) fn revocation_lists(&self) -> Result<Vec<RevocationList>, RestoreError> {
+        let (prefix, mut files) = (format!("{REVOCATIONS}/{}-", self.manifest.member.to_lowercase()), Vec::new());
+        if reader::collect(&self.file, &self.path, &self.keys, &prefix, &mut files)? != self.manifest {
+            return Err(RestoreError::Replaced { path: self.path.clone() });
+        }
+        Ok(files.iter().filter_map(|(name, bytes)| folder::parse(Path::new(name), bytes).ok()).collect())
     }
 
     /// Writes its files into an empty private folder. After an error, nothing in that folder may be used.

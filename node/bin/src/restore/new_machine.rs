@@ -31,7 +31,8 @@ pub(super) fn restore(
     if args.by_ballot && incarnation <= backup.manifest.incarnation {
         return Err(RestoreError::NotReplaced { member });
     }
-    let setup = Setup::new(args.setup)?;
+    let mut setup = Setup::new(args.setup)?;
+    setup.revocation_lists = backup.revocation_lists()?;
     let (layout, made) = (&setup.layout, backup.manifest.created_at.to_string());
     if setup.is_installed() {
         if as_node(&setup, || unpacked::text(&layout.data().join(RESTORED_FROM)))? != Some(made) {

@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use comity_core::MemberId;
+use comity_core::{MemberId, Role, SpiffeId};
 
 use super::layout::Layout;
 use super::service::Status;
@@ -54,6 +54,14 @@ pub(super) fn unchanged(layout: &Layout, same_machine: bool, is_replacing: bool)
     }
 }
 
+pub(super) fn issued(ids: &[SpiffeId]) {
+    let people: Vec<String> =
+        ids.iter().filter(|id| id.role() != Role::Node).map(|id| format!("{} {}", id.role(), id.name())).collect();
+    if !people.is_empty() {
+        say(&format!("issued new keys and certificates for {}", people.join(", ")));
+    }
+}
+
 pub(super) fn installed(layout: &Layout, config: &Config, keys: &Path) {
     say(&format!("node {} of {} is set up", config.incarnation, config.member));
     field("configuration", &layout.config().display().to_string());
@@ -92,7 +100,10 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
     steps.push(
         "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md".to_owned(),
     );
-    steps.push("take the keys folder off this machine, and keep a second copy of it".to_owned());
+    steps.push(
+        "take the keys folder off this machine, and keep a second copy of it; refresh that after each renewal"
+            .to_owned(),
+    );
     steps.push(
         "`comity-node firewall` prints the rules that the node needs, and `comity-node doctor` checks everything"
             .to_owned(),

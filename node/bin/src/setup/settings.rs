@@ -78,6 +78,11 @@ impl Prepared {
         Self { settings, decided, needs_admission }
     }
 
+    pub(super) fn set_keys_folder(&mut self, keys: &Path) {
+        set(&mut self.decided, "keys.folder", keys.display().to_string());
+        merge(&mut self.settings, self.decided.clone());
+    }
+
     /// Takes over the settings of the node that this one replaces, except its identity and where its files are.
     pub(crate) fn keep_settings(&mut self, old: Table) {
         // Whoever could open the old node's backups can open the new ones.

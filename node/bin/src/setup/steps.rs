@@ -6,7 +6,8 @@ mod keys;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_core::MemberId;
+use comity_core::{MemberId, SpiffeId};
+use comity_identity::revocation::{RevocationList, folder};
 use serde::Deserialize;
 
 use super::comity::Comity;
@@ -24,6 +25,8 @@ pub(crate) struct Setup {
     pub(crate) layout: Layout,
     /// The keys folder. It is empty if an installed node is only started.
     pub(crate) keys: PathBuf,
+    /// Those of a backup. The keys folder may be older.
+    pub(crate) revocation_lists: Vec<RevocationList>,
     member: MemberId,
     options: Options,
     /// The configuration that was here before.
@@ -35,6 +38,7 @@ pub(crate) struct Setup {
 struct Joined {
     config: PathBuf,
     in_roster: bool,
+    issued: Vec<SpiffeId>,
 }
 
 impl Setup {
@@ -51,7 +55,7 @@ impl Setup {
                 resolved(&ask::value::<PathBuf>("The folder for the keys, on a removable disk", "--keys DIR", None)?)?
             }
         };
-        Ok(Self { layout, keys, member, options, installed })
+        Ok(Self { layout, keys, revocation_lists: Vec::new(), member, options, installed })
     }
 
     /// Sets up a founder's node.
@@ -81,18 +85,25 @@ impl Setup {
         };
         self.layout.create()?;
         let work = WorkFolder::create(&self.layout)?;
+        let data_dir = self.installed.as_ref().map_or_else(|| self.layout.data(), |old| old.data_dir.clone());
+        let of_node = self.layout.as_node(|| folder::of_member(&data_dir, self.member)).map_err(SetupError::User)?;
+        for list in self.revocation_lists.iter().chain(&of_node.map_err(at(&data_dir))?) {
+            folder::write(&work.0.join("data").join(folder::NAME), list)?;
+        }
         let join =
             self.comity("member", "join").new_member(options).flag("--founder", is_genesis).flag("--encrypt", encrypt);
         let join = join.option("--endpoint", endpoint).option("--operator-listen", [operator]);
         let join = join.option("--compared", options.compared.iter().map(ToString::to_string));
         let joined: Joined =
             join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
+        report::issued(&joined.issued);
         let config = check::load(&joined.config)?;
         if options.certificate.is_none() && !config.tls.certificate.exists() {
             return Err(SetupError::NoCertificate);
         }
         let backup_key = backup::key::create_or_load(&self.keys)?;
         let mut prepared = Prepared::new(&self.layout, options, &config, &backup_key, !joined.in_roster);
+        prepared.set_keys_folder(&self.keys);
         if let Some(old) = &self.installed {
             installed::retire(&self.layout, old, &config, &mut prepared)?;
         }

@@ -1,7 +1,7 @@
 //! Certificate revocation lists at a node.
 
 use comity_core::MemberId;
-use comity_identity::revocation::IssuerId;
+use comity_identity::revocation::{IssuerId, Scope};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -41,6 +41,9 @@ pub struct RevocationListInfo {
     pub issuer: String,
     /// Whether a root signed it, and not an intermediate.
     pub is_of_root: bool,
+    /// The beginning of its scope, if it is a partition.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition: Option<String>,
     /// In decimal. It can have 49 digits.
     pub number: String,
     /// How many certificates it revokes.
@@ -53,7 +56,8 @@ pub struct RevocationListInfo {
 impl RevocationListInfo {
     /// The list itself in PEM, not verified. `None` if the node has none.
     pub async fn file(node: &Node, member: MemberId, issuer: IssuerId) -> Result<Option<String>, CallError> {
-        let request = v1::GetRevocationListRequest { member: member.to_string(), issuer: issuer.0.to_vec() };
+        let request =
+            v1::GetRevocationListRequest { member: member.to_string(), issuer: issuer.0.to_vec(), scope: Vec::new() };
         let pem = node.revocations().get_revocation_list(request).await?.into_inner().pem;
         Ok(Some(pem).filter(|pem| !pem.is_empty()))
     }
@@ -69,6 +73,7 @@ impl TryFrom<v1::RevocationListInfo> for RevocationListInfo {
             member: wire::parse("member", &version.member)?,
             issuer: issuer.to_string(),
             is_of_root: version.issuer == version.root,
+            partition: version.scope.try_into().ok().map(|scope| Scope(scope).to_string()),
             number: version.number,
             revoked: info.revoked,
             made_at: wire::instant(info.make_time.as_ref()),

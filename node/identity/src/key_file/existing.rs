@@ -55,6 +55,7 @@ impl ExistingFile {
         if bytes.len() as u64 > FILE_MAX_BYTES {
             return Err(KeyFileError::TooLarge { path: self.path.clone() });
         }
+        crate::pem_text::make_plain(&mut bytes);
         Ok(bytes)
     }
 

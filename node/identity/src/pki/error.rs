@@ -32,11 +32,13 @@ pub enum PkiError {
     #[error("not a certificate request: expected PKCS#10 in PEM, `BEGIN CERTIFICATE REQUEST`")]
     NotARequest,
     #[error(
-        "the request is not signed by its own key, or is too weak: ask for another one, with a key of ECDSA, Ed25519 or RSA from 2048 bits"
+        "the request is not signed by its own key, or with an unknown algorithm: ask for one that is signed with SHA-256, SHA-384 or SHA-512"
     )]
     RequestSignature,
     #[error("the key cannot be used: expected ECDSA, Ed25519 or RSA from 2048 bits, in PEM and not encrypted")]
     UnusableKey,
+    #[error(transparent)]
+    KindOfKey(#[from] crate::public_key::UnusableKey),
     #[error("the system gave no random bytes: {0}; check the kernel's random source")]
     Random(#[from] getrandom::Error),
     #[error("the certificate could not be made: {0}; this is a bug, please report it")]

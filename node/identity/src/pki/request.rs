@@ -12,6 +12,7 @@ use zeroize::Zeroizing;
 use super::error::PkiError;
 use super::profile;
 use crate::dns::DnsName;
+use crate::public_key::{ensure_usable, has_signed};
 
 /// A request that was made here, with its key. It asks for what comity's own authority would issue.
 pub struct Request {
@@ -65,13 +66,20 @@ pub struct ReceivedRequest {
 
 impl ReceivedRequest {
     /// # Errors
-    /// It is not a request, or its signature is invalid.
+    /// It is not a request, its key cannot be used, or its signature is invalid.
     pub fn from_pem(pem: &[u8]) -> Result<Self, PkiError> {
         // The tools of Windows and Java write this older label.
         let pem = String::from_utf8_lossy(pem).replace("NEW CERTIFICATE REQUEST", "CERTIFICATE REQUEST");
         let der = CertificateSigningRequestDer::from_pem_slice(pem.as_bytes()).map_err(|_| PkiError::NotARequest)?;
         let (_, request) = X509CertificationRequest::from_der(&der).map_err(|_| PkiError::NotARequest)?;
-        request.verify_signature().map_err(|_| PkiError::RequestSignature)?;
+        let info = &request.certification_request_info;
+        ensure_usable(info.subject_pki.raw)?;
+        // The second also takes SHA-1, the default of Windows. The signature only shows who has the key.
+        if !has_signed(&info.subject_pki, info.raw, &request.signature_value.data)
+            && request.verify_signature().is_err()
+        {
+            return Err(PkiError::RequestSignature);
+        }
         let asks_for = request.requested_extensions().into_iter().flatten().find_map(|extension| {
             let ParsedExtension::SubjectAlternativeName(names) = extension else { return None };
             names.general_names.iter().find_map(|name| match name {

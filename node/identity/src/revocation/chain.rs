@@ -2,13 +2,11 @@
 
 use std::cmp::Reverse;
 
-use rustls_pki_types::SubjectPublicKeyInfoDer;
-use webpki::RawPublicKeyEntity;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::revocation_list::CertificateRevocationList;
 
 use crate::certificate;
-use crate::provider::crypto_provider;
+use crate::public_key::has_signed;
 use crate::revocation::error::InvalidCrl;
 
 /// With the root, as many as a file may have. TLS accepts fewer.
@@ -79,14 +77,7 @@ impl<'a> Signed<'a> {
         }
     }
 
-    /// With any algorithm that TLS accepts for the authority's kind of key.
     fn is_by(&self, authority: &X509Certificate<'_>) -> bool {
-        if authority.subject().as_raw() != self.issuer {
-            return false;
-        }
-        let key = SubjectPublicKeyInfoDer::from(authority.public_key().raw);
-        let Ok(key) = RawPublicKeyEntity::try_from(&key) else { return false };
-        let algorithms = crypto_provider().signature_verification_algorithms.all;
-        algorithms.iter().any(|algorithm| key.verify_signature(*algorithm, self.message, self.signature).is_ok())
+        authority.subject().as_raw() == self.issuer && has_signed(authority.public_key(), self.message, self.signature)
     }
 }

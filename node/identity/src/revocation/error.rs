@@ -21,7 +21,9 @@ pub enum InvalidCrl {
         "the list has no CRL number of at most 20 bytes: have the authority add one (`crlnumber` in OpenSSL's configuration)"
     )]
     NoNumber,
-    #[error("a delta list, an indirect list or a list for only some reasons: expected the authority's complete list")]
+    #[error(
+        "a delta list, an indirect list or a list for only some reasons: expected the authority's complete list, or a partition of it for all reasons"
+    )]
     Partial,
     #[error("the list has the unknown critical extension {oid}: have the authority leave it out")]
     CriticalExtension { oid: String },
@@ -47,4 +49,6 @@ pub enum InvalidCrl {
     Removes { member: MemberId, count: usize },
     #[error("{member} has lists of {max} authorities already: revoke the intermediates that it no longer uses")]
     TooManyIssuers { member: MemberId, max: usize },
+    #[error("{member} has {max} partitions of lists already: submit the authority's complete list instead")]
+    TooManyPartitions { member: MemberId, max: usize },
 }

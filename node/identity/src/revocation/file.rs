@@ -6,6 +6,7 @@ use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, CertificateRevocationListDer};
 
 use crate::revocation::error::InvalidCrl;
+use crate::revocation::ids::Serial;
 
 /// About 25,000 entries.
 const DER_MAX_BYTES: usize = 1024 * 1024;
@@ -38,6 +39,9 @@ impl CrlFile {
         }
         let mut file = Self { der: bytes.to_vec(), certificates: Vec::new() };
         if bytes.first() != Some(&SEQUENCE) {
+            let mut text = bytes.to_vec();
+            crate::pem_text::make_plain(&mut text);
+            let bytes = text.as_slice();
             let mut lists = CertificateRevocationListDer::pem_slice_iter(bytes);
             let (Some(Ok(list)), None) = (lists.next(), lists.next()) else { return Err(InvalidCrl::Malformed) };
             file.der = list.to_vec();
@@ -63,6 +67,15 @@ impl CrlFile {
             self.certificates.push(der.to_vec());
         }
         Ok(found.len())
+    }
+
+    /// The certificates that it names.
+    ///
+    /// # Errors
+    /// It is malformed.
+    pub fn serials(&self) -> Result<Vec<Serial>, InvalidCrl> {
+        let (_, list) = x509_parser::parse_x509_crl(&self.der).map_err(|_| InvalidCrl::Malformed)?;
+        Ok(list.iter_revoked_certificates().map(|entry| Serial::new(entry.raw_serial())).collect())
     }
 
     /// The list, then its certificates.

@@ -1,4 +1,4 @@
-//! A node's folder of revocation lists: one file `MEMBER-ISSUER.crl` for each authority.
+//! A node's folder of revocation lists: a file `MEMBER-ISSUER.crl` for each authority, and `MEMBER-ISSUER_SCOPE.crl` for each partition.
 //!
 //! A file ends with the root that it was verified against, so it can be read by a node that has lost its roster.
 
@@ -12,39 +12,68 @@ use crate::key_file::{self, KeyFileError};
 use crate::revocation::file::CrlFile;
 use crate::revocation::list::RevocationList;
 
+/// The folder's name in the node's data folder.
+pub const NAME: &str = "revocations";
+
+/// The lists of one member that the node with this data folder has.
+///
+/// # Errors
+/// The folder exists and cannot be read.
+pub fn of_member(data_dir: &Path, member: MemberId) -> io::Result<Vec<RevocationList>> {
+    Ok(read_all(&data_dir.join(NAME))?.into_iter().filter(|list| list.member == member).collect())
+}
+
 /// An invalid file is logged and skipped, because partners have the list, too.
 pub(crate) fn read_all(folder: &Path) -> io::Result<Vec<RevocationList>> {
-    let entries = match fs::read_dir(folder) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-        entries => entries?,
-    };
     let mut lists = Vec::new();
-    for entry in entries {
-        let path = entry?.path();
-        if path.extension().is_some_and(|extension| extension == "crl") && path.is_file() {
-            match read(&path) {
-                Ok(list) => lists.push(list),
-                Err(error) => tracing::warn!(%error, "{} is ignored: partners send the list again", path.display()),
-            }
+    for path in files(folder)? {
+        match bytes_of(&path).and_then(|bytes| parse(&path, &bytes)) {
+            Ok(list) => lists.push(list),
+            Err(error) => tracing::warn!(%error, "{} is ignored: partners send the list again", path.display()),
         }
     }
     Ok(lists)
 }
 
-fn read(path: &Path) -> io::Result<RevocationList> {
+/// The `.crl` files in any folder, sorted. None if it does not exist.
+///
+/// # Errors
+/// It cannot be read.
+pub fn files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths = match fs::read_dir(folder) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+        entries => entries?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?,
+    };
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "crl") && path.is_file());
+    paths.sort();
+    Ok(paths)
+}
+
+/// At most one byte more than a list may have.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn bytes_of(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    File::open(path)?.take(CrlFile::MAX_BYTES as u64 + 1).read_to_end(&mut bytes).map(|_| bytes)
+}
+
+/// Reads the contents of one of the folder's files.
+///
+/// # Errors
+/// Its name or its list is invalid.
+pub fn parse(path: &Path, bytes: &[u8]) -> io::Result<RevocationList> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let code = name.rsplit_once('-').map(|(code, _)| code.to_uppercase()).unwrap_or_default();
-    let member: MemberId =
-        code.parse().map_err(|_| io::Error::other("its name does not begin with a member's code"))?;
-    let mut bytes = Vec::new();
-    File::open(path)?.take(CrlFile::MAX_BYTES as u64 + 1).read_to_end(&mut bytes)?;
-    let file = CrlFile::parse(&bytes).map_err(io::Error::other)?;
-    let root = file.certificates.last().map(std::slice::from_ref).unwrap_or_default();
-    RevocationList::verify(&file, member, root).map_err(io::Error::other)
+    let member = code.parse().map_err(|_| io::Error::other("its name does not begin with a member's code"))?;
+    RevocationList::with_own_root(bytes, member).map_err(io::Error::other)
 }
 
 /// Replaces the file atomically.
-pub(crate) fn write(folder: &Path, list: &RevocationList) -> Result<(), KeyFileError> {
+///
+/// # Errors
+/// It cannot be written.
+pub fn write(folder: &Path, list: &RevocationList) -> Result<(), KeyFileError> {
     key_file::write_public(&path(folder, list), list.pem.as_bytes(), true)
 }
 
@@ -54,5 +83,6 @@ pub(crate) fn remove(folder: &Path, list: &RevocationList) {
 }
 
 fn path(folder: &Path, list: &RevocationList) -> PathBuf {
-    folder.join(format!("{}-{}.crl", list.member.to_lowercase(), list.issuer))
+    let scope = list.scope.map(|scope| format!("_{scope}")).unwrap_or_default();
+    folder.join(format!("{}-{}{scope}.crl", list.member.to_lowercase(), list.issuer))
 }

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::sha256;
+use comity_core::{MemberId, sha256};
 use rustls_pki_types::{CertificateDer, TrustAnchor};
 use webpki::VerifiedPath;
 use x509_parser::num_bigint::BigUint;
@@ -60,6 +60,34 @@ impl fmt::Display for IssuerId {
     }
 }
 
+/// Which of its signer's certificates a partition covers: SHA-256 of its issuing distribution point (RFC 5280, section 5.2.5).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Scope(pub [u8; 32]);
+
+/// The first 16 hexadecimal digits.
+impl fmt::Display for Scope {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        IssuerId(self.0).fmt(f)
+    }
+}
+
+/// INVARIANT: a list replaces only one with the same id. So one partition never ends the revocations of another.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ListId {
+    pub member: MemberId,
+    pub issuer: IssuerId,
+    /// `None` for the complete list.
+    pub scope: Option<Scope>,
+}
+
+impl ListId {
+    /// `None` unless the issuer has 32 bytes, and the scope 32 or none.
+    pub fn from_parts(member: &str, issuer: &[u8], scope: &[u8]) -> Option<Self> {
+        let scope = if scope.is_empty() { None } else { Some(Scope(scope.try_into().ok()?)) };
+        Some(Self { member: member.parse().ok()?, issuer: IssuerId::from_bytes(issuer)?, scope })
+    }
+}
+
 /// A certificate's serial number, without leading zeros.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Serial(Vec<u8>);
@@ -93,7 +121,7 @@ impl fmt::Display for Serial {
     }
 }
 
-/// The number of a list. Of one issuer's lists, the one with the highest number is in force.
+/// The number of a list. Of the lists with one id, the one with the highest number is in force.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CrlNumber(BigUint);
 

@@ -6,12 +6,12 @@ use std::sync::Arc;
 use comity_core::MemberId;
 use tokio::sync::watch;
 
-use crate::revocation::ids::{CertificateId, IssuerId};
+use crate::revocation::ids::{CertificateId, ListId};
 use crate::revocation::list::RevocationList;
 
-pub(crate) type Lists = BTreeMap<(MemberId, IssuerId), Arc<RevocationList>>;
+pub(crate) type Lists = BTreeMap<ListId, Arc<RevocationList>>;
 
-/// The newest list of each authority. Clones share them.
+/// The newest list of each authority and scope. Clones share them.
 #[derive(Debug, Clone)]
 pub(crate) struct InForce(pub(crate) Arc<watch::Sender<Lists>>);
 
@@ -25,7 +25,11 @@ impl InForce {
     /// Whether the member has revoked one of these certificates.
     pub(crate) fn revokes(&self, member: MemberId, chain: &[CertificateId]) -> bool {
         let lists = self.0.borrow();
-        chain.iter().any(|id| lists.get(&(member, id.issuer)).is_some_and(|list| list.serials.contains(&id.serial)))
+        chain.iter().any(|id| {
+            let from = lists.range(ListId { member, issuer: id.issuer, scope: None }..);
+            let mut of_issuer = from.take_while(|(list, _)| (list.member, list.issuer) == (member, id.issuer));
+            of_issuer.any(|(_, list)| list.serials.contains(&id.serial))
+        })
     }
 
     /// Resolves as soon as it has.
@@ -35,8 +39,8 @@ impl InForce {
         while !self.revokes(member, &chain) && changes.changed().await.is_ok() {}
     }
 
-    pub(crate) fn get(&self, member: MemberId, issuer: IssuerId) -> Option<Arc<RevocationList>> {
-        self.0.borrow().get(&(member, issuer)).cloned()
+    pub(crate) fn get(&self, id: ListId) -> Option<Arc<RevocationList>> {
+        self.0.borrow().get(&id).cloned()
     }
 
     pub(crate) fn all(&self) -> Vec<Arc<RevocationList>> {

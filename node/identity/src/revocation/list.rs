@@ -2,17 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::{MemberId, Timestamp};
+use comity_core::{MemberId, Timestamp, sha256};
 use x509_parser::asn1_rs::FromDer as _;
 use x509_parser::extensions::{ParsedExtension, X509Extension};
-use x509_parser::oid_registry::{OID_X509_EXT_CRL_NUMBER, OID_X509_EXT_DELTA_CRL_INDICATOR};
+use x509_parser::oid_registry::{
+    OID_X509_EXT_CRL_NUMBER, OID_X509_EXT_DELTA_CRL_INDICATOR, OID_X509_EXT_ISSUER_DISTRIBUTION_POINT,
+};
 use x509_parser::revocation_list::CertificateRevocationList;
 use x509_parser::time::ASN1Time;
 
 use crate::revocation::chain::{self, Signer};
 use crate::revocation::error::InvalidCrl;
 use crate::revocation::file::CrlFile;
-use crate::revocation::ids::{CertificateId, CrlNumber, IssuerId, Serial};
+use crate::revocation::ids::{CertificateId, CrlNumber, IssuerId, ListId, Scope, Serial};
 
 /// The certificates that one authority of a member has revoked.
 #[derive(Clone, PartialEq, Eq)]
@@ -22,6 +24,8 @@ pub struct RevocationList {
     /// The authority that signed it: the root, or an intermediate.
     pub issuer: IssuerId,
     pub root: IssuerId,
+    /// `None` for the complete list.
+    pub scope: Option<Scope>,
     pub number: CrlNumber,
     pub made_at: Timestamp,
     /// When the issuer has promised the next list. This one stays in force after that, and refuses only what it names.
@@ -57,6 +61,7 @@ impl RevocationList {
             member,
             issuer: id(issuer)?,
             root: id(root)?,
+            scope: list.extensions().iter().find_map(scope),
             number: list.crl_number().cloned().and_then(CrlNumber::new).ok_or(InvalidCrl::NoNumber)?,
             made_at: instant(list.last_update()).ok_or(InvalidCrl::Malformed)?,
             next_due: list.next_update().and_then(instant),
@@ -65,6 +70,25 @@ impl RevocationList {
             intermediates: issued.collect::<Result<_, InvalidCrl>>()?,
             intermediates_expire: expiries.min().unwrap_or(Timestamp::MAX),
         })
+    }
+
+    /// Reads a file that ends with its root, as a node and `comity pki revoke` write it. Nothing says that the member has this root.
+    ///
+    /// # Errors
+    /// As [`Self::verify`].
+    pub fn with_own_root(bytes: &[u8], member: MemberId) -> Result<Self, InvalidCrl> {
+        let file = CrlFile::parse(bytes)?;
+        Self::verify(&file, member, file.certificates.last().map(std::slice::from_ref).unwrap_or_default())
+    }
+
+    pub fn id(&self) -> ListId {
+        ListId { member: self.member, issuer: self.issuer, scope: self.scope }
+    }
+
+    /// Its entries that no list of the same signer among these has.
+    pub fn missing_in<'a>(&'a self, others: &'a [Self]) -> impl Iterator<Item = &'a Serial> {
+        let has = |other: &Self, serial| other.issuer == self.issuer && other.serials.contains(serial);
+        self.serials.iter().filter(move |serial| !others.iter().any(|other| has(other, *serial)))
     }
 }
 
@@ -88,6 +112,10 @@ fn ensure_supported(extension: &X509Extension<'_>) -> Result<(), InvalidCrl> {
         }
         _ => Ok(()),
     }
+}
+
+fn scope(extension: &X509Extension<'_>) -> Option<Scope> {
+    (extension.oid == OID_X509_EXT_ISSUER_DISTRIBUTION_POINT).then(|| Scope(sha256(extension.value)))
 }
 
 fn instant(time: ASN1Time) -> Option<Timestamp> {

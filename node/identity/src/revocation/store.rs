@@ -12,12 +12,14 @@ use crate::key_file::KeyFileError;
 use crate::revocation::error::InvalidCrl;
 use crate::revocation::file::CrlFile;
 use crate::revocation::folder;
-use crate::revocation::ids::{CrlNumber, IssuerId};
+use crate::revocation::ids::{CrlNumber, IssuerId, ListId};
 use crate::revocation::in_force::{InForce, Lists};
 use crate::revocation::list::RevocationList;
 
-/// The most lists of one member. The list of a root is accepted even beyond that.
+/// The most signers of one member. The list of a root is accepted even beyond that.
 const ISSUERS_MAX: usize = 16;
+/// The most partitions of one member's roots, and as many of its intermediates. So no intermediate can keep out the list that revokes it.
+const PARTITIONS_MAX: usize = 64;
 
 /// Whether a newer list may leave out certificates that are revoked now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,13 +52,15 @@ impl RevocationStore {
     /// # Errors
     /// That folder exists and cannot be read.
     pub fn open(data_dir: &Path, trust: SharedTrust) -> io::Result<Self> {
-        let folder = data_dir.join("revocations");
+        let folder = data_dir.join(folder::NAME);
         let mut lists = folder::read_all(&folder)?;
         // If a file was copied under another name, the higher number comes last and stays.
         lists.sort_by(|one, other| one.number.cmp(&other.number));
-        let lists: Lists = lists.into_iter().map(|list| ((list.member, list.issuer), Arc::new(list))).collect();
+        let mut lists: Lists = lists.into_iter().map(|list| (list.id(), Arc::new(list))).collect();
         let in_force = trust.load().revocations().clone();
         in_force.0.send_replace(lists.clone());
+        // Partitions are written again, because 0.3.0 keeps one under the name of the complete list.
+        lists.retain(|id, _| id.scope.is_none());
         Ok(Self { trust, in_force, folder, written: Mutex::new(lists) })
     }
 
@@ -93,8 +97,8 @@ impl RevocationStore {
         if !self.is_current(&list, now) {
             return Err(InvalidCrl::IssuerNotValid);
         }
-        let mut evicted = None;
-        match self.get(member, list.issuer) {
+        let mut evicted = Vec::new();
+        match self.get(list.id()) {
             Some(old) if !self.is_newer(&list.number, &old, now) => {
                 if old.number == list.number && old.serials == list.serials {
                     return Ok(Added { list: old, is_new: false });
@@ -112,27 +116,32 @@ impl RevocationStore {
         }
         let list = Arc::new(list);
         self.in_force.0.send_modify(|lists| {
-            if let Some(issuer) = evicted {
-                lists.remove(&(member, issuer));
-            }
-            lists.insert((member, list.issuer), Arc::clone(&list));
+            lists.retain(|id, _| !evicted.contains(id));
+            lists.insert(list.id(), Arc::clone(&list));
         });
         Ok(Added { list, is_new: true })
     }
 
-    /// If the member has too many lists, one that no longer matters.
-    fn to_evict_for(&self, list: &RevocationList, now: Timestamp) -> Result<Option<IssuerId>, InvalidCrl> {
-        let mut others = self.in_force.all();
-        others.retain(|other| other.member == list.member);
-        if others.len() < ISSUERS_MAX {
-            return Ok(None);
-        }
-        match others.iter().filter(|other| !self.is_current(other, now)).min_by_key(|other| other.made_at) {
-            None if list.issuer != list.root => {
-                Err(InvalidCrl::TooManyIssuers { member: list.member, max: ISSUERS_MAX })
+    /// If the member has too many signers or partitions, lists that no longer matter.
+    fn to_evict_for(&self, list: &RevocationList, now: Timestamp) -> Result<Vec<ListId>, InvalidCrl> {
+        let (member, mut others, mut evicted) = (list.member, self.in_force.all(), Vec::new());
+        others.retain(|other| other.member == member);
+        let is_of_root = |list: &RevocationList| list.issuer == list.root;
+        let signers: Vec<_> = others.chunk_by(|one, other| one.issuer == other.issuer).collect();
+        if signers.len() >= ISSUERS_MAX && !others.iter().any(|other| other.issuer == list.issuer) {
+            let past = signers.into_iter().filter(|lists| !lists.iter().any(|other| self.is_current(other, now)));
+            match past.min_by_key(|lists| lists.iter().map(|other| other.made_at).max()) {
+                None if !is_of_root(list) => return Err(InvalidCrl::TooManyIssuers { member, max: ISSUERS_MAX }),
+                oldest => evicted.extend(oldest.into_iter().flatten().map(|other| other.id())),
             }
-            oldest => Ok(oldest.map(|oldest| oldest.issuer)),
         }
+        others.retain(|other| other.scope.is_some() && is_of_root(other) == is_of_root(list));
+        if list.scope.is_some() && others.len() >= PARTITIONS_MAX {
+            let past = others.iter().filter(|other| !self.is_current(other, now));
+            let oldest = past.min_by_key(|other| other.made_at);
+            evicted.push(oldest.ok_or(InvalidCrl::TooManyPartitions { member, max: PARTITIONS_MAX })?.id());
+        }
+        Ok(evicted)
     }
 
     /// Writes the lists in force that the folder lacks. It blocks.
@@ -141,15 +150,16 @@ impl RevocationStore {
     /// A file cannot be written. Its list is in force all the same, and the next call tries again.
     pub fn write(&self) -> Result<(), KeyFileError> {
         let mut written = self.written.lock().unwrap_or_else(PoisonError::into_inner);
-        written.retain(|(member, issuer), list| {
-            let stays = self.get(*member, *issuer).is_some();
+        written.retain(|id, list| {
+            let stays = self.get(*id).is_some();
             if !stays {
                 folder::remove(&self.folder, list);
             }
             stays
         });
-        for list in self.in_force.all() {
-            let key = (list.member, list.issuer);
+        // Partitions first, before a complete list replaces such a file of 0.3.0.
+        for list in self.in_force.all().into_iter().rev() {
+            let key = list.id();
             if !written.get(&key).is_some_and(|old| Arc::ptr_eq(old, &list)) {
                 folder::write(&self.folder, &list)?;
                 written.insert(key, list);
@@ -158,8 +168,8 @@ impl RevocationStore {
         Ok(())
     }
 
-    pub fn get(&self, member: MemberId, issuer: IssuerId) -> Option<Arc<RevocationList>> {
-        self.in_force.get(member, issuer)
+    pub fn get(&self, id: ListId) -> Option<Arc<RevocationList>> {
+        self.in_force.get(id)
     }
 
     /// The lists whose issuers are still trusted, by member and issuer. Only these are passed on. The others stay in force, because
@@ -169,9 +179,8 @@ impl RevocationStore {
     }
 
     /// Whether a list with this description would be new here, and could be verified.
-    pub fn lacks(&self, member: MemberId, [issuer, root]: [IssuerId; 2], number: &CrlNumber, now: Timestamp) -> bool {
-        self.trust.load().has_root(member, root)
-            && self.get(member, issuer).is_none_or(|old| self.is_newer(number, &old, now))
+    pub fn lacks(&self, id: ListId, root: IssuerId, number: &CrlNumber, now: Timestamp) -> bool {
+        self.trust.load().has_root(id.member, root) && self.get(id).is_none_or(|old| self.is_newer(number, &old, now))
     }
 
     /// Changes when a list is put in force. Do not hold its value: that blocks handshakes.

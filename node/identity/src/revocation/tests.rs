@@ -2,8 +2,8 @@ use std::fs;
 
 use comity_core::{MemberId, Timestamp};
 use rcgen::{
-    BasicConstraints, CertificateParams, CertificateRevocationListParams, DnType, IsCa, Issuer, KeyIdMethod, KeyPair,
-    RevokedCertParams, SanType, SerialNumber, date_time_ymd,
+    BasicConstraints, CertificateParams, CertificateRevocationListParams, CrlScope, DnType, IsCa, Issuer, KeyIdMethod,
+    KeyPair, RevokedCertParams, SanType, SerialNumber, date_time_ymd,
 };
 use rustls_pki_types::CertificateDer;
 use tempfile::TempDir;
@@ -50,6 +50,14 @@ impl Holder {
 
     /// A list that was due again long ago.
     fn list(&self, number: u8, serials: &[u8]) -> CrlFile {
+        self.part(None, number, serials)
+    }
+
+    fn part(&self, scope: Option<(u8, Option<CrlScope>)>, number: u8, serials: &[u8]) -> CrlFile {
+        let point = |(n, scope)| rcgen::CrlIssuingDistributionPoint {
+            distribution_point: rcgen::CrlDistributionPoint { uris: vec![format!("http://pki.example/{n}.crl")] },
+            scope,
+        };
         let entry = |serial: &u8| RevokedCertParams {
             serial_number: SerialNumber::from_slice(&[*serial]),
             revocation_time: date_time_ymd(2020, 1, 1),
@@ -60,7 +68,7 @@ impl Holder {
             this_update: date_time_ymd(2020, 1, 1),
             next_update: date_time_ymd(2020, 1, 8),
             crl_number: SerialNumber::from_slice(&[number]),
-            issuing_distribution_point: None,
+            issuing_distribution_point: scope.map(point),
             revoked_certs: serials.iter().map(entry).collect(),
             key_identifier_method: KeyIdMethod::Sha256,
         };
@@ -224,4 +232,32 @@ fn an_authoritys_numbers_rise_without_its_last_list_and_with_a_clock_that_went_b
     let first = sign(None, 0);
     assert_eq!(first.serials, ["c8".parse::<Serial>().unwrap()].into());
     assert!(sign(None, 1).number > first.number && sign(Some(&first), -60_000).number > first.number);
+}
+
+#[test]
+fn a_partition_replaces_only_itself_also_from_a_file_of_the_third_release() {
+    let fr = Holder::root();
+    let (data, first) = (tempfile::tempdir().unwrap(), fr.part(Some((1, None)), 7, &[1]));
+    let name = format!("revocations/fr-{}.crl", super::IssuerId::of_certificate(&fr.chain[0]).unwrap());
+    crate::key_file::write_public(&data.path().join(name), first.to_pem().as_bytes(), false).unwrap();
+    let node = Node::start(data, roots(&[("fr", &fr)]));
+    for list in
+        [fr.list(8, &[3]), fr.part(Some((2, None)), 7, &[2]), fr.part(Some((1, Some(CrlScope::CaCertsOnly))), 9, &[])]
+    {
+        assert_eq!(node.add(&list), Ok(true));
+    }
+    let node = Node::start(node.data, roots(&[("fr", &fr)]));
+    assert_eq!([1, 2, 3, 4].map(|serial| node.refuses(&fr.node("fr", serial))), [true, true, true, false]);
+    assert!(matches!(node.add(&fr.part(Some((1, None)), 6, &[1])), Err(InvalidCrl::NotNewer { .. })));
+    assert!(matches!(node.add(&fr.part(Some((1, None)), 10, &[4])), Err(InvalidCrl::Removes { count: 1, .. })));
+}
+
+#[test]
+fn an_intermediates_partitions_cannot_keep_out_the_one_that_revokes_it() {
+    let fr = Holder::root();
+    let (node, stolen) = (Node::new(&[("fr", &fr)]), fr.intermediate(2));
+    let refused = (0..=64).find_map(|n| node.add(&stolen.part(Some((n, None)), 1, &[])).err());
+    assert!(matches!(refused, Some(InvalidCrl::TooManyPartitions { .. })));
+    assert_eq!(node.add(&fr.part(Some((1, None)), 1, &[2])), Ok(true));
+    assert_eq!(node.add(&fr.intermediate(3).part(Some((1, None)), 1, &[])), Ok(true));
 }

@@ -524,7 +524,8 @@ impl Caller<'_> {
                 v1::SubmitRevocationListRequest { list: b"no list".to_vec(), ..Default::default() }.encode_to_vec()
             }
             "RevocationService/GetRevocationList" => {
-                v1::GetRevocationListRequest { member: OWN.into(), issuer: vec![0; 32] }.encode_to_vec()
+                v1::GetRevocationListRequest { member: OWN.into(), issuer: vec![0; 32], scope: Vec::new() }
+                    .encode_to_vec()
             }
             "RevocationService/GetRevocationStatus" => v1::GetRevocationStatusRequest {}.encode_to_vec(),
             "LineService/Relay" => v1::RelayRequest { member: self.third(), data: Vec::new() }.encode_to_vec(),

@@ -13,6 +13,7 @@ use comity_demo::federation::NodeProgram;
 use comity_testkit::{Need, need, wait_until};
 use comity_tests::drafts::draft_many;
 use comity_tests::federation::plan;
+use comity_tests::partitions::write_partition;
 use comity_tests::staff::Staff;
 use serde_json::Value;
 
@@ -58,6 +59,8 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         if release.is_before_third() {
             // The list of CA has reached the other new node.
             setup.until_local_status("AU", "too old to enforce revocations").await;
+        } else {
+            partitions_reach_only_new_nodes(&setup).await;
         }
 
         // FR upgrades: today's node uses the folder of the old one.
@@ -218,6 +221,24 @@ pub(crate) async fn exchange(setup: &Setup, from: &str, to: &str) -> String {
     let shown = shown.to_string();
     assert!(shown.contains("The case for publication."), "{shown}");
     proposal
+}
+
+/// Two are submitted at a new node, and one at an old node. There is also the complete list of CA.
+async fn partitions_reach_only_new_nodes(setup: &Setup) {
+    for (member, number) in [("AU", 1), ("AU", 2), ("DE", 3)] {
+        let file = write_partition(&setup.federation.host(member).unwrap().folder, number).unwrap();
+        setup.ok(member, Role::Admin, &["pki", "submit-crl", &file]).await;
+    }
+    let members =
+        |status: &Value| status["lists"].as_array().unwrap().iter().map(|it| it["member"].clone()).collect::<Vec<_>>();
+    let has_all = |status: &Value| {
+        members(status) == ["AU", "AU", "CA", "DE"]
+            && status["confirmed"][0] == "AU"
+            && status["cannot_enforce"] == serde_json::json!(["DE", "FR"])
+    };
+    setup.runner.until("the partitions", &setup.context("CA", Role::Admin), &["pki", "revocations"], has_all).await;
+    let has_own = |status: &Value| members(status) == ["CA", "DE"];
+    setup.runner.until("the other lists", &setup.context("FR", Role::Admin), &["pki", "revocations"], has_own).await;
 }
 
 async fn permit(setup: &Setup, from: &str, to: &str) {
