@@ -45,7 +45,7 @@ pub use self::known::{InvalidListDigest, Known, ListDigest};
 pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
 use self::pieces::Piece;
 use self::publications::Publications;
-use self::repeated_ids::in_memory;
+pub(crate) use self::repeated_ids::in_memory;
 pub use self::repeated_ids::{NewTemporaryFile, TemporaryFile};
 pub use self::roster_proof::{RosterProof, UnprovenRoster, roster_checkpoint};
 pub use self::unproven::{UnprovenExport, UnprovenState};

@@ -80,7 +80,7 @@ fn read_use(file: &mut impl Read) -> io::Result<Use> {
 }
 
 /// For an export that is in memory anyway.
-pub(super) fn in_memory() -> io::Result<Box<dyn TemporaryFile>> {
+pub(crate) fn in_memory() -> io::Result<Box<dyn TemporaryFile>> {
     Ok(Box::new(io::Cursor::new(Vec::new())))
 }
 

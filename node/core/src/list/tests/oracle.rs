@@ -9,7 +9,7 @@ use super::attempts::{Act, Attempt, Author, Fault, NEWCOMERS, RULES, attempts, d
 use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
-use crate::export::{ListExport, UnprovenExport};
+use crate::export::{Known, ListExport, UnprovenExport, in_memory};
 use crate::genesis::Genesis;
 use crate::list::{
     Accepted, Authority, BallotState, Choice, EntryStatus, Event, Publication, PublishedEvent, PublishedProcedure,
@@ -149,7 +149,9 @@ fn check_exports(world: &World, history: &History) -> Result<(), TestCaseError> 
             continue;
         }
         let export = history.export(depth, &cosigners);
-        match ListExport::verify(&export.to_bytes(), &history.federation.genesis) {
+        // Too few founders may be left for a reader that knows only them.
+        let (bytes, genesis) = (export.to_bytes(), &history.federation.genesis);
+        match ListExport::verify_from(&mut bytes.as_slice(), genesis, &Known::OwnNode, &in_memory) {
             Ok(verified) => {
                 prop_assert!(agreed);
                 prop_assert_eq!(verified.list.entries().len(), world.entries.len());
