@@ -35,12 +35,12 @@ pub(super) struct NodeLists {
 }
 
 impl NodeOptions {
-    /// `risk` is for the warning if the lists cannot be read.
+    /// With a `risk`, it warns if the lists cannot be read.
     pub(super) async fn read(
         &self,
         session: &mut Session<'_>,
         folder: &FolderOptions,
-        risk: &str,
+        risk: Option<&str>,
     ) -> Result<NodeLists, Failure> {
         let local = LocalNode::find(session, self.node_config.as_deref(), folder.member)?;
         let fetched =
@@ -51,10 +51,10 @@ impl NodeOptions {
             (Err(why), Some(Ok(on_disk))) => (Err(why), Some(on_disk)),
             (Err(why), on_disk) => {
                 let cause = on_disk.and_then(Result::err).unwrap_or_else(|| why.clone());
-                session.output.note(&format!(
+                if let Some(risk) = risk { session.output.note(&format!(
                     "warning: the node's revocation list was not checked ({}). If this folder is an old copy, {risk}",
                     cause.message()
-                ));
+                ));}
                 (Err(why), None)
             }
         };

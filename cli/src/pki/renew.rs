@@ -12,6 +12,7 @@ use std::path::Path;
 use clap::Args;
 use comity_client::read_row;
 use comity_core::Timestamp;
+use comity_identity::revocation::Serial;
 use comity_identity::{key_file, pki};
 
 use self::place::Place;
@@ -55,7 +56,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     let row = folder.join(MEMBER_FILE);
     let former_roots = if row.exists() { read_row(&row)?.roots_pem } else { Vec::new() };
     let risk = "somebody who was revoked since gets a working certificate";
-    let NodeLists { local, lists, .. } = options.node.read(session, &options.folder, risk).await?;
+    let NodeLists { local, lists, .. } = options.node.read(session, &options.folder, Some(risk)).await?;
     let revoked = Revoked::read(&folder, options.folder.member, lists.as_deref().unwrap_or_default())?;
     let rules = Rules { root_pem, former_roots, revoked, all: options.all, now };
 
@@ -80,14 +81,26 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
         }
     }
     report::show(session, &options.folder, &renewals, options.dry_run)?;
+    if renewals.iter().any(|renewal| renewal.status == Status::Renewed && !renewal.is_of_node())
+        && let Some(warning) = rules.revoked.warning("a person who was renewed")
+    {
+        session.output.note(&warning);
+    }
     for renewal in renewals.iter().filter(|renewal| renewal.status == Status::MaybeRevoked) {
         let why = "it has expired, and certificates are revoked that this folder lacks: use the newest copy of the folder, or \
                    `comity pki issue --force` if the person stays";
         problems.push((renewal.label(), why.to_owned()));
     }
     let title = if problems.is_empty() { "a revocation is not in force" } else { "not everything was renewed" };
+    let revoke = |serial: &Serial| format!("comity pki revoke{} --serial {serial}", options.folder.typed());
+    for (serial, certificate) in rules.revoked.overlooked(&rules.root_pem, now) {
+        let why = format!("its key is revoked, but this certificate is on no list and still works:  {}", revoke(&serial));
+        problems.push((format!("{} {}", certificate.id.role(), certificate.id.name()), why));
+    }
+    // The context may be that of a partner's node.
+    let lists = local.and_then(|local| local.lists().ok()).or(lists);
     for (path, serial) in lists.iter().flat_map(|lists| rules.revoked.not_in_force(lists, now)) {
-        let submit = format!("comity pki revoke{} --serial {serial}", options.folder.typed());
+        let submit = revoke(serial);
         let why = format!(
             "this list is newer than the node's, which still accepts what it revokes. Submit it with  {submit}"
         );

@@ -55,7 +55,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
     session.confirm(&what, member.as_str(), options.yes)?;
     let risk =
         "the new list lacks what was revoked since. Nodes that know this refuse it: do not use --allow-removals then";
-    let NodeLists { local, node, lists } = options.node.read(session, &options.folder, risk).await?;
+    let NodeLists { local, node, lists } = options.node.read(session, &options.folder, Some(risk)).await?;
 
     // One authority that fails does not stop the others.
     let (mut view, mut failures, mut written) = (View::default(), Vec::new(), Vec::new());

@@ -1,6 +1,6 @@
 //! What a member's authorities have revoked, so that it gets no new certificate.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use comity_core::{MemberId, Role, Timestamp};
@@ -80,6 +80,22 @@ impl Revoked {
         let newest = self.known.iter().filter(&is_meant).map(|known| known.not_before).max();
         let newest = self.known.iter().filter(&is_meant).filter(|known| Some(known.not_before) == newest);
         newest.map(|known| self.standing(known)).min().unwrap_or(Standing::NotRevoked)
+    }
+
+    /// A warning, if this folder cannot know who is revoked. `whom` got a certificate.
+    pub(super) fn warning(&self, whom: &str) -> Option<String> {
+        (!self.with_unknown.is_empty()).then(|| {
+            format!(
+                "warning: certificates are revoked that this folder lacks, so it may be an old copy. Check that none of them belongs to {whom}"
+            )
+        })
+    }
+
+    /// The unexpired certificates that have a revoked key and are on no list: the copy of the folder that revoked did not have them.
+    pub(super) fn overlooked(&self, root_pem: &str, now: Timestamp) -> BTreeMap<Serial, &CertificateInfo> {
+        let valid = self.known.iter().filter(|it| self.keys.contains(&it.public_key) && it.not_after >= now);
+        let own = valid.filter(|it| it.is_issued_by(root_pem)).map(|it| (Serial::new(&it.serial), it));
+        own.filter(|(serial, _)| !self.serials.contains(serial)).collect()
     }
 
     /// The folder's lists that the node lacks an entry of, each with one such entry. Expired certificates do not count.

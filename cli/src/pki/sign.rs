@@ -6,7 +6,6 @@ use clap::Args;
 use comity_core::SpiffeId;
 use comity_identity::key_file;
 use comity_identity::pki::{CertificateInfo, ReceivedRequest};
-use comity_identity::revocation::RevocationList;
 use serde::Serialize;
 
 use super::certificates::certificates_in;
@@ -100,13 +99,15 @@ async fn ensure_key_is_free(
     let known = certificates_in(&folder)?;
     let other =
         known.iter().find(|(_, known)| known.public_key == public_key && known.id.name() != options.holder.name);
-    let mut of_node: Vec<RevocationList> = Vec::new();
-    // A list names no keys, so it says nothing of a key that the folder does not know.
-    if known.iter().any(|(_, known)| known.public_key == public_key) {
-        let read = options.node.read(session, &options.holder.folder, "this key may have been revoked since").await?;
-        of_node = read.lists.unwrap_or_default();
+    // A list names no keys, so only a key that the folder knows can be found on it.
+    let is_known = known.iter().any(|(_, known)| known.public_key == public_key);
+    let risk = is_known.then_some("this key may have been revoked since");
+    let of_node = options.node.read(session, &options.holder.folder, risk).await?.lists.unwrap_or_default();
+    let revoked = Revoked::read(&folder, options.holder.folder.member, &of_node)?;
+    if let Some(warning) = revoked.warning(&options.holder.name) {
+        session.output.note(&warning);
     }
-    let standing = Revoked::read(&folder, options.holder.folder.member, &of_node)?.of_key(public_key);
+    let standing = revoked.of_key(public_key);
     let problem = match other {
         _ if standing == Standing::Revoked => "is that of a revoked certificate".to_owned(),
         _ if standing == Standing::Unknown => "may be that of a revoked certificate which this folder lacks".to_owned(),

@@ -332,6 +332,30 @@ async fn an_old_copy_of_the_folder_renews_nobody_whom_the_nodes_list_has_or_may_
         "{notes}"
     );
     safe.refused(&format!("renew {at_node}"), "newer than the node's").await;
+
+    safe.ok("request --member FR --role operator --name dora -O @/dora").await;
+    let sign = format!("sign @/dora/operator-dora.csr {at_node} --role operator --name dora");
+    for command in [sign, format!("renew {at_node} --all")] {
+        let notes = safe.run(&command).await.2;
+        assert!(notes.contains("so it may be an old copy"), "{notes}");
+    }
+    fs::write(safe.at("data/revocations/fr-1.crl"), "damaged").unwrap();
+    assert!(safe.run(&format!("renew {at_node}")).await.2.contains("list was not checked"));
+}
+
+#[tokio::test]
+async fn a_renewal_that_a_revocation_has_overlooked_is_reported() {
+    let safe = Safe::new().await;
+    safe.aged(Role::Operator, "bob", 4).save(&safe.at("fr"), false).unwrap();
+    fs::remove_file(safe.at("fr/operator-bob.key")).unwrap();
+    let (revoke, renew) = ("revoke --member FR --keys @ --name bob --offline --yes", "renew --member FR --keys @ --offline");
+    safe.ok(revoke).await;
+    fs::rename(safe.at("fr/revoked.crl"), safe.at("in-the-other-copy")).unwrap();
+    safe.ok(renew).await;
+    fs::rename(safe.at("in-the-other-copy"), safe.at("fr/revoked.crl")).unwrap();
+    safe.refused(renew, "is on no list").await;
+    safe.ok(revoke).await;
+    safe.ok(renew).await;
 }
 
 #[tokio::test]

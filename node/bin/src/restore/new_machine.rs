@@ -58,6 +58,7 @@ pub(super) fn restore(
         Ok((settings, has_newer))
     })?;
     report::restored(&backup.manifest, has_newer_erasures);
+    report::later_revocations();
     prepared.keep_settings(settings);
     let (finished, old) = (setup.finish(prepared), layout.etc().join(OLD_SETTINGS));
     if layout.config().exists() {

@@ -18,9 +18,17 @@ pub const NAME: &str = "revocations";
 /// The lists of one member that the node with this data folder has.
 ///
 /// # Errors
-/// The folder exists and cannot be read.
+/// The folder exists and cannot be read, or one of these lists is damaged.
 pub fn of_member(data_dir: &Path, member: MemberId) -> io::Result<Vec<RevocationList>> {
-    Ok(read_all(&data_dir.join(NAME))?.into_iter().filter(|list| list.member == member).collect())
+    let read = |path: PathBuf| {
+        let damaged = |error| io::Error::other(format!("{}: {error}. Delete it: partners send it again", path.display()));
+        parse(&path, &bytes_of(&path)?).map_err(damaged)
+    };
+    files(&data_dir.join(NAME))?.into_iter().filter(|path| member_of(path) == Some(member)).map(read).collect()
+}
+
+fn member_of(path: &Path) -> Option<MemberId> {
+    path.file_name()?.to_str()?.rsplit_once('-')?.0.to_uppercase().parse().ok()
 }
 
 /// An invalid file is logged and skipped, because partners have the list, too.
@@ -63,9 +71,7 @@ pub fn bytes_of(path: &Path) -> io::Result<Vec<u8>> {
 /// # Errors
 /// Its name or its list is invalid.
 pub fn parse(path: &Path, bytes: &[u8]) -> io::Result<RevocationList> {
-    let name = path.file_name().unwrap_or_default().to_string_lossy();
-    let code = name.rsplit_once('-').map(|(code, _)| code.to_uppercase()).unwrap_or_default();
-    let member = code.parse().map_err(|_| io::Error::other("its name does not begin with a member's code"))?;
+    let member = member_of(path).ok_or_else(|| io::Error::other("its name does not begin with a member's code"))?;
     RevocationList::with_own_root(bytes, member).map_err(io::Error::other)
 }
 
