@@ -22,6 +22,9 @@ use self::error::RestoreError;
 pub(crate) fn run(args: Args) -> Result<(), RestoreError> {
     let erasures = args.erasures.iter().map(|path| erasures::read(path)).collect::<Result<Vec<_>, _>>()?;
     let backup = BackupFile::verify(&args.backup, args.setup.keys.as_deref().ok_or(RestoreError::NoKeys)?)?;
+    if !backup.manifest.damage.is_empty() && !args.damaged_ok {
+        return Err(RestoreError::Damaged { path: args.backup });
+    }
     match args.invitation.clone() {
         Some(invitation) => new_machine::restore(args, &invitation, &backup, erasures),
         None => store_only::restore(&args, &backup, erasures),

@@ -36,6 +36,7 @@ fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } | Warning::NotAgreed { .. } => {
             "See `comity node status`"
         }
+        Warning::BackupDamaged { .. } => "`comity-node backup` checks again, and names the damage",
         Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
             "Use `comity-node backup`, and see `systemctl status comity-backup.timer`"
         }

@@ -30,6 +30,7 @@ texts! { struct Words {
     list_time_ahead: "The coalition’s clock is fast, so ballots may close too soon.", "L’horloge de la coalition est en avance : des scrutins peuvent être clos trop tôt.";
     disk_full_soon: "The disk of your ministry’s node is nearly full. Once it is, the node will be out of service.", "Le disque du nœud de votre ministère est presque plein. Une fois qu’il le sera, le nœud sera hors service.";
     backup_old: "Your ministry’s node has no recent backup.", "Le nœud de votre ministère n’a pas de sauvegarde récente.";
+    backup_damaged: "The last backup found damage in the data of your ministry’s node. It must be repaired before the good backups are deleted.", "La dernière sauvegarde a révélé des données endommagées sur le nœud de votre ministère. Elles doivent être réparées avant la suppression des sauvegardes saines.";
     backups_not_deleted: "Backups of your ministry’s node are kept for longer than partners are told.", "Les sauvegardes du nœud de votre ministère sont conservées plus longtemps que ce qui est indiqué aux partenaires.";
     renewal_failed: "Your ministry’s node could not renew its certificate. It will try again.", "Le nœud de votre ministère n’a pas pu renouveler son certificat. Il réessaiera.";
     retention_failed: "Your ministry’s node cannot archive old entries of its access log. Nothing is lost.", "Le nœud de votre ministère ne peut pas archiver les anciennes entrées de son journal des accès. Rien n’est perdu.";
@@ -99,6 +100,7 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::ListTimeAhead { .. } => (words.list_time_ahead, vec![]),
         Warning::DiskFullSoon { .. } => (words.disk_full_soon, vec![]),
         Warning::BackupOld { .. } => (words.backup_old, vec![]),
+        Warning::BackupDamaged { .. } => (words.backup_damaged, vec![]),
         Warning::BackupsNotDeleted { .. } => (words.backups_not_deleted, vec![]),
         Warning::RenewalFailed { .. } => (words.renewal_failed, vec![]),
         Warning::RetentionFailed { .. } => (words.retention_failed, vec![]),

@@ -65,6 +65,8 @@ crate::code::codes! {
         RetentionFailed = "RETENTION_FAILED" { cause: String },
         /// `last` is when the newest backup was made, if there is one.
         BackupOld = "BACKUP_OLD" { last: Option<Timestamp> },
+        /// The newest backup has found damage. `good_until` is when the last one without damage is deleted, if there is one.
+        BackupDamaged = "BACKUP_DAMAGED" { made: Timestamp, good_until: Option<Timestamp> },
         /// A backup is kept for longer than the `days` that answers to recalls report.
         BackupsNotDeleted = "BACKUPS_NOT_DELETED" { oldest: Timestamp, days: u32 },
         /// The members did not answer, and this node knows them only from the genesis.

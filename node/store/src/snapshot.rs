@@ -5,7 +5,7 @@
 
 use std::fs::File;
 use std::io::Read as _;
-use std::os::unix::fs::MetadataExt as _;
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -19,8 +19,8 @@ use zeroize::Zeroizing;
 use crate::error::StoreError;
 use crate::open_error::OpenError;
 use crate::seal::{KeyFile, KeyFileError};
-use crate::sql::{Connection, query};
-use crate::{identity, schema};
+use crate::sql::{Connection, Row, query};
+use crate::{columns, identity, schema};
 
 /// The pause in which the node writes, before the next attempt.
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
@@ -34,7 +34,7 @@ const SQLITE_BUSY: i32 = 5;
 /// Making and dropping it blocks the thread.
 pub struct Snapshot {
     // Dropped before the file, because closing any descriptor of a database releases the process's locks on it.
-    _reading: Reading,
+    reading: Reading,
     file: File,
     bytes: u64,
     schema: i64,
@@ -90,12 +90,47 @@ impl Snapshot {
         if (opened.dev(), opened.ino()) != (named.dev(), named.ino()) {
             return Err(OpenError::Busy { path: path.to_owned() });
         }
-        Ok(Self { _reading: reading, file, bytes: opened.len(), schema, key })
+        Ok(Self { reading, file, bytes: opened.len(), schema, key })
     }
 
     /// A complete database that needs no write-ahead log. It can be read once.
     pub fn content(&self) -> std::io::Take<&File> {
         (&self.file).take(self.bytes)
+    }
+
+    /// Reads every page, and returns the first damage: a fault in the structure, or a page in use that has only zeros.
+    ///
+    /// # Errors
+    /// The file cannot be read, or is too damaged for this check.
+    pub fn first_damage(&mut self) -> Result<Option<String>, StoreError> {
+        for row in self.reading.rows("PRAGMA quick_check(1)")? {
+            let result = columns::text(&row, "quick_check")?;
+            if result != "ok" {
+                return Ok(result.lines().last().map(str::to_owned));
+            }
+        }
+        // That check does not look into the pages that continue a long value. Each of them has at least 500 bytes of it.
+        let overflow = "SELECT MAX(pgsize) AS size, group_concat(pageno) AS pages FROM dbstat WHERE pagetype = 'overflow' HAVING COUNT(*) > 0";
+        for row in self.reading.rows(overflow)? {
+            let size = columns::count(&row, "size")?;
+            let mut page = vec![0; usize::try_from(size).unwrap_or_default()];
+            for number in columns::text(&row, "pages")?.split(',').filter_map(|number| number.parse::<u64>().ok()) {
+                self.file.read_exact_at(&mut page, number.saturating_sub(1) * size).map_err(sqlx::Error::Io)?;
+                if page.iter().all(|byte| *byte == 0) {
+                    return Ok(Some(format!("page {number} has only zeros")));
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// The name and the SHA-256 of each archive of the access log.
+    ///
+    /// # Errors
+    /// The file cannot be read.
+    pub fn archives(&mut self) -> Result<Vec<(String, Hex32)>, StoreError> {
+        let rows = self.reading.rows("SELECT file, digest FROM access_segment ORDER BY first")?;
+        rows.iter().map(|row| Ok((columns::text(row, "file")?, columns::digest(row, "digest")?))).collect()
     }
 
     pub fn bytes(&self) -> u64 {
@@ -110,6 +145,12 @@ impl Snapshot {
     /// The content of the key file that opens it.
     pub fn key(&self) -> &[u8] {
         &self.key
+    }
+}
+
+impl Reading {
+    fn rows(&mut self, sql: &'static str) -> Result<Vec<Row>, StoreError> {
+        self.runtime.block_on(query(sql).fetch_all(self.reader.as_mut().ok_or(StoreError::Interrupted)?))
     }
 }
 

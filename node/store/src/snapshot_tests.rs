@@ -77,3 +77,28 @@ async fn no_snapshot_is_taken_of_a_busy_or_foreign_store_or_without_its_key_on_s
     assert!(matches!(take(&test, FEDERATION, patience).await, Err(OpenError::Key(KeyFileError::Other { .. }))));
     test.store.records().create(draft(3)).await.unwrap();
 }
+
+#[tokio::test]
+async fn each_zeroed_page_of_a_table_is_found_on_sqlite() {
+    let test = TestStore::with_drafts(1).await;
+    test.tamper("CREATE TABLE long AS SELECT randomblob(10000) AS value").await;
+    test.store.close().await;
+    let (path, key_file) = (test.path(), test.key_file());
+    let mut connection = SqliteConnectOptions::new().filename(&path).connect().await.unwrap();
+    let pages = sqlx::query_as("SELECT pageno, pgsize FROM dbstat WHERE name = 'long'").fetch_all(&mut connection);
+    let pages: Vec<(u32, u32)> = pages.await.unwrap();
+    connection.close().await.unwrap();
+    assert!(pages.len() > 1);
+    let checked = tokio::task::spawn_blocking(move || {
+        let take = || Snapshot::take(&path, &key_file, member("FR"), FEDERATION, comity_testkit::PATIENCE).unwrap();
+        assert_eq!(take().first_damage().unwrap(), None);
+        let whole = std::fs::read(&path).unwrap();
+        for (number, size) in pages {
+            let mut damaged = whole.clone();
+            damaged[((number - 1) * size) as usize..][..size as usize].fill(0);
+            std::fs::write(&path, damaged).unwrap();
+            assert!(!matches!(take().first_damage(), Ok(None)), "page {number}");
+        }
+    });
+    checked.await.unwrap();
+}

@@ -9,6 +9,7 @@ use std::time::Duration;
 use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::PublicKey;
+use comity_core::warning::Warning;
 use comity_identity::with_causes;
 use comity_store::{KeyFile, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use zeroize::Zeroizing;
@@ -17,7 +18,7 @@ use super::error::BackupError;
 use super::files::{self, BackupFile};
 use super::manifest::{Manifest, STORE_KEY};
 use super::verify::describe;
-use super::{contents, signers, writer};
+use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
 use crate::disk_space::free_bytes;
 use crate::signing_key_files;
@@ -42,12 +43,14 @@ pub(super) fn back_up(
     // This makes room. What it cannot delete is tried again below.
     delete(config, settings, &mut deleted, |file| file.is_expired(config, now)).ok();
     let made = make(config_path, config, settings, now, print);
-    let is_due =
-        |file: &BackupFile| file.expires_before_next_run(config, now) && made.as_ref().ok() != Some(&file.path);
+    let is_due = |file: &BackupFile| file.expires_before_next_run(config, now) && file.created_at != now;
     let undeleted = delete(config, settings, &mut deleted, is_due);
     deleted.iter().for_each(|path| print(&format!("deleted {}", path.display())));
     if let (Err(_), Err(error @ BackupError::Delete { .. })) = (&made, &undeleted) {
         print(&with_causes(error));
+    }
+    if let Some(warning) = files::warnings(config, now).iter().find(|it| matches!(it, Warning::BackupDamaged { .. })) {
+        print(&format!("warning: {warning}"));
     }
     made.and(undeleted)
 }
@@ -73,14 +76,14 @@ fn delete(
     result
 }
 
-/// A backup gets its name when it is complete and on the disk.
+/// A backup gets its name when it is complete and on the disk. One with damage is kept, too, because no other has the newest records.
 fn make(
     config_path: &Path,
     config: &Config,
     settings: &Backup,
     now: Timestamp,
     print: &mut dyn FnMut(&str),
-) -> Result<PathBuf, BackupError> {
+) -> Result<(), BackupError> {
     // INVARIANT: until its first start, a restored store has copies that were destroyed. A new backup would keep them for too long.
     if config.data_dir.join(RESTORED_FILE).exists() {
         return Err(BackupError::Restored { path: config.data_dir.clone() });
@@ -97,24 +100,25 @@ fn make(
     let partial = folder.join(format!(".comity-{}.partial", config.member));
     // A crash may have left it.
     fs::remove_file(&partial).ok();
-    let path = folder.join(files::name(config.member, now));
-    let written = write(config_path, config, settings, now, &partial).and_then(|written| {
+    let written = write(config_path, config, settings, now, &partial).and_then(|(manifest, is_key_known)| {
+        let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
         let renamed = fs::rename(&partial, &path).and_then(|()| File::open(folder)?.sync_all());
-        renamed.map(|()| written).map_err(|source| BackupError::Write { path: path.clone(), source })
+        renamed.map_err(|source| BackupError::Write { path: path.clone(), source })?;
+        Ok((path, manifest, is_key_known))
     });
     if written.is_err() {
         fs::remove_file(&partial).ok();
     }
     // Closing alone would not unlock it while a child process has a copy of the descriptor.
     lock.unlock().ok();
-    let (manifest, is_key_known) = written?;
+    let (path, manifest, is_key_known) = written?;
     print(&format!("wrote {}\n{}", path.display(), describe(&manifest)));
     if !is_key_known {
         print(
             "warning: keys.node is not in the roster yet, so this backup cannot be restored until the members have agreed on that key",
         );
     }
-    Ok(path)
+    if manifest.damage.is_empty() { Ok(()) } else { Err(BackupError::Damaged { path, damage: manifest.damage }) }
 }
 
 /// Also returns whether the key that signed is known to be the member's.
@@ -130,7 +134,7 @@ fn write(
     let federation = genesis.federation();
     let (database, key_file) = (config.data_dir.join("national.db"), &config.store.key_file);
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
-    let snapshot = config.store.url.is_none().then(take).transpose()?;
+    let mut snapshot = config.store.url.is_none().then(take).transpose()?;
     let unreadable_key = |source| BackupError::Read { path: key_file.clone(), source };
     let store_key = snapshot.as_ref().map_or_else(|| fs::read(key_file), |snapshot| Ok(snapshot.key().to_vec()));
     let store_key = Zeroizing::new(store_key.map_err(unreadable_key)?);
@@ -146,6 +150,8 @@ fn write(
     }
     // Both folders may be on one disk.
     let has_room_for_copy = free_bytes(&config.data_dir).is_none_or(|free| free >= needed + database_bytes);
+    let archives = config.access_log.archive_folder(&config.data_dir);
+    let damage = snapshot.as_mut().map(|snapshot| damage::find(snapshot, &archives, settings.archives_elsewhere));
     let manifest = Manifest {
         federation,
         member: config.member,
@@ -155,6 +161,7 @@ fn write(
         schema: snapshot.as_ref().map_or(SCHEMA_VERSION, Snapshot::schema),
         has_database: snapshot.is_some(),
         node_key: PublicKey(key.verifying_key()),
+        damage: damage.unwrap_or_default(),
         files: 0,
         bytes: 0,
         sums_sha256: Hex32([0; 32]),

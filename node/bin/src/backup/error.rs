@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use comity_identity::SigningKeyError;
 use comity_store::OpenError;
 
+use super::damage::Damage;
 use super::key::KeyError;
 use super::manifest::ForeignBackup;
 use super::reader::ReadError;
@@ -36,6 +37,8 @@ pub(crate) enum BackupError {
     Read { path: PathBuf, source: io::Error },
     #[error("{path} is older than store.backup_days allows and could not be deleted: delete it yourself")]
     Delete { path: PathBuf, source: io::Error },
+    #[error("{path} is no good backup: {}", damage.iter().map(ToString::to_string).collect::<Vec<_>>().join(". Also, "))]
+    Damaged { path: PathBuf, damage: Vec<Damage> },
     #[error("genesis {path}: {problem}")]
     Genesis { path: PathBuf, problem: String },
     #[error("{path} has no backup: make one with `comity-node backup`, or name the file")]

@@ -11,6 +11,8 @@ use comity_core::{MemberId, Timestamp};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::damage::Damage;
+
 pub(super) const FORMAT_FILE: &str = "format";
 pub(super) const FORMAT_NAME: &str = "comity-backup/";
 pub(super) const FORMAT: &str = "comity-backup/1\n";
@@ -49,6 +51,9 @@ pub(crate) struct Manifest {
     pub(crate) has_database: bool,
     /// The key that signed. Only [`Self::ensure_of`] says whether it is the member's.
     pub(crate) node_key: PublicKey,
+    /// What the check of the store has found.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) damage: Vec<Damage>,
     /// How many files `SHA256SUMS` names, and their size.
     pub(crate) files: u64,
     pub(crate) bytes: u64,
@@ -106,7 +111,7 @@ pub(super) struct Sums {
 impl Sums {
     /// Adds a file that was read to its end. Returns its size.
     pub(super) fn add<R>(&mut self, name: &str, read: Hashing<R>) -> u64 {
-        self.text.push_str(&format!("{}  {name}\n", Hex32(read.hasher.finalize().into())));
+        self.text.push_str(&format!("{}  {name}\n", read.sha256()));
         self.files += 1;
         self.bytes += read.bytes;
         read.bytes
@@ -127,6 +132,10 @@ pub(super) struct Hashing<R> {
 impl<R> Hashing<R> {
     pub(super) fn new(inner: R) -> Self {
         Self { inner, hasher: Sha256::new(), bytes: 0 }
+    }
+
+    pub(super) fn sha256(&self) -> Hex32 {
+        Hex32(self.hasher.clone().finalize().into())
     }
 }
 

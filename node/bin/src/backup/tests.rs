@@ -67,7 +67,7 @@ impl Stopped {
 
     fn back_up(&self, day: i64) -> Result<PathBuf, BackupError> {
         create::back_up(&self.at("node.toml"), &self.config, on(day), &mut |_| {})?;
-        Ok(files::last_backup(&self.config).unwrap().unwrap().path)
+        Ok(files::list(&self.at("backups"), self.config.member).unwrap().pop().unwrap().path)
     }
 
     fn days_kept(&self) -> Vec<i64> {
@@ -213,9 +213,32 @@ fn backups_are_deleted_in_time_even_if_none_can_be_made_and_the_node_warns() {
 }
 
 #[test]
-fn a_backup_from_the_future_does_not_count_as_the_last_one() {
+fn damage_is_a_warning_until_it_is_mended() {
     let node = Stopped::new();
-    node.back_up(9).unwrap();
+    node.back_up(0).unwrap();
+    let (database, whole) = (node.at("data/national.db"), fs::read(node.at("data/national.db")).unwrap());
+    // The header's count of free pages.
+    fs::write(&database, [&whole[..38], &[9], &whole[39..]].concat()).unwrap();
+    let Err(BackupError::Damaged { path, .. }) = node.back_up(1) else { panic!("the damage was not found") };
+    assert!(node.verify(&path, None, None).unwrap_err().to_string().contains("national.db is damaged"));
+    let good_until = Timestamp::from_micros(on(29).as_micros() - 3_600_000_000);
+    assert_eq!(files::warnings(&node.config, on(1)), [Warning::BackupDamaged { made: on(1), good_until }]);
+    node.back_up(29).unwrap_err();
+    assert_eq!(files::warnings(&node.config, on(29)), [Warning::BackupDamaged { made: on(29), good_until: None }]);
+    fs::write(&database, whole).unwrap();
+    node.back_up(30).unwrap();
+    assert_eq!((files::warnings(&node.config, on(30)), node.days_kept()), (vec![], vec![29, 30]));
+}
+
+#[test]
+fn an_empty_file_or_one_from_the_future_does_not_count_as_a_backup() {
+    let node = Stopped::new();
+    node.back_up(36_500).unwrap();
+    let empty = node.at("backups").join(files::name(node.config.member, files::now(), false));
+    fs::write(&empty, "").unwrap();
+    assert_eq!(files::warnings(&node.config, files::now()), [Warning::BackupOld { last: None }]);
+    assert_eq!(files::last_backup(&node.config).unwrap(), None);
+    fs::remove_file(empty).unwrap();
     assert_eq!(files::warnings(&node.config, on(0)), [Warning::BackupOld { last: None }]);
 }
 

@@ -36,6 +36,9 @@ pub(super) fn run(args: &VerifyArgs) -> Result<String, BackupError> {
         (Some(genesis), Some(path)) => (path.clone(), against_genesis(path, &keys, genesis, args.node_key)?),
         _ => against_node(args, &keys)?,
     };
+    if !manifest.damage.is_empty() {
+        return Err(BackupError::Damaged { path, damage: manifest.damage });
+    }
     Ok(format!("{}: ok\n{}", path.display(), describe(&manifest)))
 }
 

@@ -1,18 +1,17 @@
-//! Has the node warn if backups are not made, or not deleted.
+//! Has the node warn if backups are not made, find damage, or are not deleted.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::warning::Warning;
+use comity_core::code::Code as _;
 use tokio_util::sync::CancellationToken;
 
 use super::files;
 use crate::config::Config;
 
-const EVERY: Duration = Duration::from_secs(300);
-/// So that a warning ends soon after the next backup.
-const WHILE_WARNED: Duration = Duration::from_secs(2);
+/// So that a warning begins or ends soon after a backup.
+const EVERY: Duration = Duration::from_secs(3);
 
 pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: CancellationToken) {
     if config.backup.is_none() {
@@ -23,12 +22,10 @@ pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: Cance
             let config = Arc::clone(&config);
             let warnings =
                 tokio::task::spawn_blocking(move || files::warnings(&config, files::now())).await.unwrap_or_default();
-            let pause = if warnings.is_empty() { EVERY } else { WHILE_WARNED };
-            let (mut old, mut overdue): (Vec<_>, Vec<_>) =
-                warnings.into_iter().partition(|it| matches!(it, Warning::BackupOld { .. }));
-            node.upkeep.note_setting("backup", old.pop());
-            node.upkeep.note_setting("backup-days", overdue.pop());
-            tokio::time::sleep(pause).await;
+            for code in ["BACKUP_OLD", "BACKUP_DAMAGED", "BACKUPS_NOT_DELETED"] {
+                node.upkeep.note_setting(code, warnings.iter().find(|warning| warning.code() == code).cloned());
+            }
+            tokio::time::sleep(EVERY).await;
         }
     };
     shutdown.run_until_cancelled(forever).await;

@@ -18,6 +18,9 @@ pub struct Backup {
     /// The node warns if the newest backup is older.
     #[serde(default = "default_warn_after_days")]
     pub warn_after_days: u32,
+    /// Archives of the access log were moved away, so a missing one is no damage.
+    #[serde(default)]
+    pub archives_elsewhere: bool,
 }
 
 impl Backup {

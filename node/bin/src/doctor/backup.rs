@@ -1,4 +1,4 @@
-//! Checks that backups are made, and deleted in time.
+//! Checks that backups are made, find no damage, and are deleted in time.
 
 use comity_core::warning::Warning;
 
@@ -19,7 +19,11 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
         )];
     };
     let finding = |warning: Warning| {
-        let fix = format!("{} && systemctl enable --now comity-backup.timer", installation.command("backup"));
+        let then = match warning {
+            Warning::BackupDamaged { .. } => "  # checks again, and names the damage",
+            _ => "&& systemctl enable --now comity-backup.timer",
+        };
+        let fix = format!("{} {then}", installation.command("backup"));
         Finding::warning(CHECK, warning.to_string(), fix)
     };
     let mut findings: Vec<Finding> = warnings(config, now()).into_iter().map(finding).collect();

@@ -9,7 +9,7 @@ use crate::local_status::ask::AskError;
 
 const CHECK: &str = "node";
 /// Warnings of the node that other checks find by themselves.
-const FOUND_ELSEWHERE: [&str; 9] = [
+const FOUND_ELSEWHERE: [&str; 10] = [
     "CERTIFICATE_ENDS",
     "AUTHORITY_ENDS",
     "CERTIFICATE_REVOKED",
@@ -18,6 +18,7 @@ const FOUND_ELSEWHERE: [&str; 9] = [
     "PARTNER_CLOCK_WRONG",
     "NOT_AGREED",
     "BACKUP_OLD",
+    "BACKUP_DAMAGED",
     "BACKUPS_NOT_DELETED",
 ];
 

@@ -16,8 +16,9 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that do not depend on records, approvals, people or queues.
-const WARNINGS: [&str; 16] = [
+const WARNINGS: [&str; 17] = [
     "BACKUPS_NOT_DELETED",
+    "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",
     "CHANGES_NOT_FETCHED",
     "DISK_FULL_SOON",

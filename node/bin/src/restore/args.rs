@@ -31,6 +31,9 @@ pub(crate) struct Args {
     /// With PostgreSQL: the database is in place, restored with the server's own tools or never lost
     #[arg(long)]
     pub(super) database_restored: bool,
+    /// Restore the backup although it has found damage in the store or its archives
+    #[arg(long)]
+    pub(super) damaged_ok: bool,
     #[command(flatten)]
     pub(super) config: ConfigFile,
     #[command(flatten)]

@@ -111,6 +111,13 @@ impl fmt::Display for Warning {
             Self::BackupOld { last: None } => {
                 "backup.dir has no backup, or cannot be read: the records would be lost with this machine".to_owned()
             }
+            Self::BackupDamaged { made, good_until } => format!(
+                "the backup from {made} has found damage in the store or in the archives of the access log. {}",
+                good_until.map_or_else(
+                    || "No good backup is left on this machine".to_owned(),
+                    |until| format!("Mend it before {until}: the next run after that deletes the last good backup")
+                )
+            ),
             Self::BackupsNotDeleted { oldest, days } => format!(
                 "the backup from {oldest} is not deleted, although answers to recalls promise that after {days} days (store.backup_days)"
             ),

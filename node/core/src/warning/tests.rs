@@ -42,6 +42,8 @@ fn examples() -> Vec<Warning> {
         Warning::DiskFullSoon { path: text(), free_bytes: 5_000_000, days: 3 },
         Warning::BackupOld { last: Some(at) },
         Warning::BackupOld { last: None },
+        Warning::BackupDamaged { made: at, good_until: Some(at) },
+        Warning::BackupDamaged { made: at, good_until: None },
         Warning::BackupsNotDeleted { oldest: at, days: 30 },
         Warning::RenewalFailed { cause: text() },
         Warning::RetentionFailed { cause: text() },
