@@ -146,6 +146,7 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
             ));
         }
         session.output.note("partners keep their copies of lost records: afterwards see comity recall lost");
+        session.output.note("all pending approvals will end, because they may have been decided after the backup");
         let what = format!("{} will be declared lost, permanently and visibly to all members", lost.join("; "));
         session.confirm(&what, "lost", yes)?;
     }

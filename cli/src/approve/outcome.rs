@@ -72,6 +72,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         Outcome::Refused { .. }
         | Outcome::Withdrawn
         | Outcome::Expired
+        | Outcome::EndedByLoss
         | Outcome::Submitted
         | Outcome::Interrupted
         | Outcome::Shared { .. }

@@ -13,7 +13,7 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction};
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{Consequence, Refusal};
 use comity_core::outcome::Outcome;
@@ -418,7 +418,9 @@ impl Approvals {
             Action::Record(action) => self.records.carry_out(action, author).await,
             Action::Recall(action) => self.recalls.carry_out(action, author, approver).await,
             Action::Policy(action) => self.policies.carry_out(action, author, approver).await,
-            Action::Log(action) => self.confirmation.carry_out(action, author, approver).await,
+            Action::Log(LogAction::DeclareLoss { lost, reason }) => {
+                self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await
+            }
             Action::Set(_) => Err(is_a_set(&view.approval.id)),
         }
     }

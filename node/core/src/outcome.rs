@@ -20,6 +20,8 @@ crate::code::codes! {
         Withdrawn = "WITHDRAWN",
         /// Nobody decided in time.
         Expired = "EXPIRED",
+        /// It was pending in a restored store. What happened to it after the backup is unknown.
+        EndedByLoss = "ENDED_BY_LOSS",
         /// It was approved, and could not be carried out. `message` is in English.
         Failed = "FAILED" { reason: Option<Reason>, message: String },
         /// The command was submitted, and may still take effect.
@@ -75,7 +77,8 @@ crate::code::codes! {
         PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },
         PoliciesApplied = "POLICIES_APPLIED" { parties: Vec<MemberId>, are_copies_written: bool },
         ClearancesApplied = "CLEARANCES_APPLIED" { version: u64 },
-        LossDeclared = "LOSS_DECLARED" { leaf: u64, incarnation: u64, node: NodeAfterLoss },
+        /// `ended` is the number of pending approvals that were ended, if there were any.
+        LossDeclared = "LOSS_DECLARED" { leaf: u64, incarnation: u64, node: NodeAfterLoss, ended: Option<usize> },
     }
 }
 

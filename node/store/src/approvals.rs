@@ -205,6 +205,25 @@ impl Approvals {
             .await
     }
 
+    /// Ends all that could still be approved, because decisions on them may be lost. Returns their number.
+    #[boxed]
+    pub async fn end_pending(&self, approver: &SpiffeId, at: Timestamp) -> Result<usize, StoreError> {
+        let (approver, sealer) = (approver.clone(), self.sealer.clone());
+        self.database
+            .write(move |connection| {
+                Box::pin(async move {
+                    let pending = query("SELECT id FROM approval WHERE state = 'pending' AND expires_at > $1");
+                    let rows = pending.bind(at.as_micros()).fetch_all(&mut *connection).await?;
+                    for row in &rows {
+                        let (id, outcome) = (columns::text(row, "id")?, Some(Outcome::EndedByLoss));
+                        decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), outcome).await?;
+                    }
+                    Ok(rows.len())
+                })
+            })
+            .await
+    }
+
     /// Refuses an action. The author may withdraw the request, even if it has expired.
     ///
     /// # Errors

@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::support::next_node::next_node;
-use crate::support::{PATIENCE, Setup};
+use crate::support::{Joined, PATIENCE, Setup};
 use comity_app::LOG_CONFIRMED;
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_testkit::wait_until;
+use comity_testkit::{Need, need, wait_until};
 use serde_json::Value;
 use tonic::transport::Endpoint;
 use tonic_health::pb::HealthCheckRequest;
@@ -194,6 +194,63 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     put_back(&setup, &newer);
     setup.federation.spawn(FR).unwrap();
     until_standing(&setup, "behind").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss() {
+    let Some(_) = need(Need::Slow) else { return };
+    let mut setup = start().await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let (approval, kept) = (asked["id"].as_str().unwrap(), setup.log_size("FR").await);
+    setup.witnessed("FR", kept).await;
+    setup.federation.stop(FR, STOP).await;
+    let older = setup.federation.folder.join("older");
+    copy(&data(&setup), &older);
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Approver, &["approve", "no", approval, "--reason", "not to them"]).await;
+
+    let invitation = setup.file_at("invite.json").display().to_string();
+    setup.agreed("DE").await;
+    setup.ok("DE", Role::Admin, &["member", "invite", "-O", &invitation]).await;
+    let mut jp = Joined::start(&setup, "JP", &invitation, "jp");
+    let ballot = setup.moved("DE", &["member", "admit", &jp.row().await, "--statement", "It has asked."]).await;
+    for voter in ["DE", "CA"] {
+        setup.vote(voter, &ballot).await;
+    }
+    until_all_three_have(&setup, kept).await;
+
+    setup.federation.stop(FR, STOP).await;
+    put_back(&setup, &older);
+    setup.federation.spawn(FR).unwrap();
+    wait_until("a loss that all know of", async || {
+        let behind = until_standing(&setup, "behind").await;
+        if behind["witnesses_heard"] == 3 { Ok(()) } else { Err(behind) }
+    })
+    .await;
+    let declared = setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", "disk", "--yes"]).await;
+    assert!(declared["outcome"].as_str().unwrap().ends_with("decided since: 1"), "{declared}");
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", approval], &[]).await;
+    assert!(setup.read("FR", Role::Operator, &["approve", "show", approval]).await.contains("ended when a loss"));
+    wait_until("the new member's cosignature", async || {
+        let proven = setup.run("FR", Role::Auditor, &["audit", "verify", "-o", "json"]).await;
+        let proven: Value = serde_json::from_str(&proven.out).unwrap_or_default();
+        if proven["cosigned"]["cosigners"].as_array().is_some_and(|all| all.len() == 3) { Ok(()) } else { Err(proven) }
+    })
+    .await;
+    let summary = declared["summary"].as_str().unwrap();
+    assert!(summary.contains("JP") && summary.contains("leaves ") && !summary.contains("leaves 0 "), "{summary}");
+}
+
+async fn until_all_three_have(setup: &Setup, leaves: u64) {
+    wait_until("three cosignatures", async || {
+        let seen = witnesses(setup, "FR").await;
+        let have = seen["witnesses"].as_array().unwrap().iter().filter(|it| it["size"].as_u64() > Some(leaves)).count();
+        if have == 3 { Ok(()) } else { Err(seen) }
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

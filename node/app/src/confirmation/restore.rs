@@ -9,7 +9,7 @@ use comity_core::checkpoint::Checkpoint;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations};
-use comity_store::LostWrites;
+use comity_store::{LostWrites, NationalStore};
 use comity_store::access_log::Head;
 
 use crate::action::Asked;
@@ -83,26 +83,48 @@ impl Confirmation {
         if declared.iter().any(|loss| loss.lost.iter().any(|lost| lost.covers(known))) {
             return Ok(None);
         }
-        // The loss begins after the newest head that the member has and that matches this log. Its last heads of other
-        // incarnations may include leaves that were lost earlier, so those count only if it also lists them in
-        // `older_heads`.
-        let mut candidates = {
-            let witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
-            let heads = witnesses.heard.get(&member).into_iter().flatten().map(|note| &note.checkpoint);
-            let heads = heads.filter(|head| head.origin == known.origin);
-            let heads = heads.chain(witnesses.older_heads.get(&member).into_iter().flatten());
-            heads.filter(|head| head.size <= size.min(known.size)).cloned().collect::<Vec<Checkpoint>>()
+        let heads = self.heads_at(member, known);
+        let first = match self.newest_kept(&heads).await? {
+            Some(kept) => kept,
+            // The member joined after the backup, unless it has seen other leaves in the place of those that are kept.
+            None => self.kept_by_others(known).await?.filter(|kept| heads.iter().all(|head| head.size > *kept)).unwrap_or(0),
         };
-        candidates.sort_by_key(|head| std::cmp::Reverse(head.size));
-        let mut first = 0;
-        for head in candidates {
-            if self.access_log.root_at(head.size).await? == head.root {
-                first = head.size;
-                break;
-            }
-        }
         let origin = known.origin.clone();
         Ok(Some(LostRange { origin, first, end: known.size, root: known.root }))
+    }
+
+    /// The heads up to `known` that a member has, the newest first. Its last heads of other incarnations may include
+    /// leaves that were lost earlier, so those count only if it also lists them in `older_heads`.
+    fn heads_at(&self, member: MemberId, known: &Checkpoint) -> Vec<Checkpoint> {
+        let witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
+        let heads = witnesses.heard.get(&member).into_iter().flatten().map(|note| &note.checkpoint);
+        let heads = heads.filter(|head| head.origin == known.origin);
+        let heads = heads.chain(witnesses.older_heads.get(&member).into_iter().flatten());
+        let mut heads: Vec<Checkpoint> = heads.filter(|head| head.size <= known.size).cloned().collect();
+        heads.sort_by_key(|head| std::cmp::Reverse(head.size));
+        heads
+    }
+
+    /// The size of the first of these heads that matches this log.
+    async fn newest_kept(&self, heads: &[Checkpoint]) -> Result<Option<u64>, AppError> {
+        for head in heads {
+            if head.size <= self.access_log.stored.head().size && self.access_log.root_at(head.size).await? == head.root {
+                return Ok(Some(head.size));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The most leaves that a member confirms. `None` if too few confirm any: a member that cannot do so itself would
+    /// then never cosign this log again.
+    async fn kept_by_others(&self, known: &Checkpoint) -> Result<Option<u64>, AppError> {
+        let heard: Vec<MemberId> =
+            self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).heard.keys().copied().collect();
+        let mut kept = Vec::new();
+        for member in heard {
+            kept.extend(self.newest_kept(&self.heads_at(member, known)).await?);
+        }
+        Ok(kept.iter().copied().max().filter(|_| kept.len() >= self.answers_needed()))
     }
 
     /// Members that did not answer cosign a restored log only if at least half of the witnesses did.
@@ -120,6 +142,7 @@ impl Confirmation {
     /// Opens a new incarnation of the access log with the declaration, and checks again whether this node may serve.
     pub(crate) async fn declare_loss(
         &self,
+        store: &NationalStore,
         author: &SpiffeId,
         approver: &SpiffeId,
         lost: Vec<LostRange>,
@@ -129,6 +152,8 @@ impl Confirmation {
             return Err(nothing_lost());
         }
         self.ensure_enough_heard()?;
+        // INVARIANT: this comes first, so that the node never serves with an approval whose refusal is lost.
+        let ended = store.approvals().end_pending(approver, fresh::now()).await.map_err(InternalError::Store)?;
         // INVARIANT: no origin is used for two histories, even if this store never knew the first.
         let incarnation = self.latest_incarnation().saturating_add(1);
         let leaves = lost.iter().map(|lost| Touched::resource(lost.origin.as_str()).by(range(lost)));
@@ -158,21 +183,7 @@ impl Confirmation {
             ServingState::Behind { .. } => NodeAfterLoss::MoreLost,
             ServingState::ConsensusRolledBack { .. } => NodeAfterLoss::ConsensusRolledBack,
         };
-        Ok(Outcome::LossDeclared { leaf, incarnation, node })
-    }
-
-    /// Carries out an approved action.
-    pub(crate) async fn carry_out(
-        &self,
-        action: &LogAction,
-        author: &SpiffeId,
-        approver: &SpiffeId,
-    ) -> Result<Outcome, AppError> {
-        match action {
-            LogAction::DeclareLoss { lost, reason } => {
-                self.declare_loss(author, approver, lost.clone(), reason.clone()).await
-            }
-        }
+        Ok(Outcome::LossDeclared { leaf, incarnation, node, ended: (ended > 0).then_some(ended) })
     }
 }
 

@@ -15,6 +15,9 @@ impl fmt::Display for Outcome {
             Self::Withdrawn => f.write_str("taken back by whoever asked for it"),
             // The state says it.
             Self::Expired => Ok(()),
+            Self::EndedByLoss => f.write_str(
+                "ended when a loss was declared: it may have been approved or refused after the backup. Check that before you request it again",
+            ),
             Self::Submitted => f.write_str("submitted, and not decided yet: approve it again to see the result"),
             Self::Interrupted => f.write_str("it was under way when this node stopped: approve it again to be sure"),
             Self::Shared { record, count, parties, partly, denied, held_back } => {
@@ -109,10 +112,11 @@ impl fmt::Display for Outcome {
                 Ok(())
             }
             Self::ClearancesApplied { version } => write!(f, "clearances, version {version}, are in force"),
-            Self::LossDeclared { leaf, incarnation, node } => write!(
+            Self::LossDeclared { leaf, incarnation, node, ended } => write!(
                 f,
                 "leaf {leaf} opened incarnation {incarnation} of the access log; {node}. Partners still hold their copies of \
-                 records that are lost here, and these can be recalled"
+                 records that are lost here, and these can be recalled{}",
+                ended.map(|count| format!(". Pending approvals that were ended, because they may have been decided since: {count}")).unwrap_or_default()
             ),
         }
     }

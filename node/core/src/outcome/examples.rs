@@ -23,6 +23,7 @@ impl Outcome {
             Self::Refused { reason: "null".to_owned() },
             Self::Withdrawn,
             Self::Expired,
+Self::EndedByLoss,
             Self::Failed { reason: Some(Reason::VersionChanged), message: "it has changed".to_owned() },
             Self::Submitted,
             Self::Interrupted,
@@ -64,7 +65,7 @@ impl Outcome {
             Self::PolicyApplied { party, version: 3, is_copy_written: false },
             Self::PoliciesApplied { parties: vec![ca, party], are_copies_written: false },
             Self::ClearancesApplied { version: 2 },
-            Self::LossDeclared { leaf: 9, incarnation: 2, node: NodeAfterLoss::Serving },
+            Self::LossDeclared { leaf: 9, incarnation: 2, node: NodeAfterLoss::Serving, ended: Some(3) },
         ]
     }
 }

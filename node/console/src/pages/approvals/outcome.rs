@@ -57,6 +57,8 @@ texts! { struct Words {
     set: "Done: {}. Not done: {}. Struck out: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
     clearances: "Version {} of the staff table came into force.", "La version {} du tableau du personnel est entrée en vigueur.";
     loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des documents perdus, qui peuvent être rappelées.";
+    ended_by_loss: "The request ended when a loss of data was declared. It may have been approved or refused after the backup: check that before you request it again.", "La demande a pris fin à la déclaration d’une perte de données. Elle a pu être approuvée ou refusée après la sauvegarde. Vérifiez-le avant de la présenter de nouveau.";
+    approvals_ended: "The requests that were waiting for approval have ended ({}).", "Les demandes en attente d’approbation ont pris fin ({}).";
     serving: "The node was back in service.", "Le nœud a repris son service.";
     waiting: "The node was waiting for more members.", "Le nœud attendait d’autres membres.";
     more_to_declare: "A member had seen further entries of the log, whose loss must also be declared.", "Un membre avait vu d’autres entrées du journal, dont la perte doit aussi être déclarée.";
@@ -99,6 +101,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
     match outcome {
         Outcome::Refused { reason } => vec![reason.clone()],
         Outcome::Withdrawn => one(words.withdrawn, &[]),
+        Outcome::EndedByLoss => one(words.ended_by_loss, &[]),
         Outcome::Expired => one(words.expired, &[]),
         Outcome::Failed { reason: Some(reason), message } => {
             vec![language.with_detail(language.reason(*reason), message)]
@@ -165,14 +168,15 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
             one(words.set, &[&done.to_string(), &not_done.to_string(), &struck.to_string()])
         }
         Outcome::ClearancesApplied { version } => one(words.clearances, &[&version.to_string()]),
-        Outcome::LossDeclared { node, .. } => {
+        Outcome::LossDeclared { node, ended, .. } => {
             let node = match node {
                 NodeAfterLoss::Serving => words.serving,
                 NodeAfterLoss::WaitingForMembers => words.waiting,
                 NodeAfterLoss::MoreLost => words.more_to_declare,
                 NodeAfterLoss::ConsensusRolledBack => words.rolled_back,
             };
-            vec![words.loss_declared.to_owned(), node.to_owned()]
+            let ended = ended.iter().flat_map(|count| one(words.approvals_ended, &[&count.to_string()]));
+            [words.loss_declared.to_owned(), node.to_owned()].into_iter().chain(ended).collect()
         }
     }
 }
