@@ -71,6 +71,7 @@ pub(crate) fn run(args: Args) -> Result<(), SetupError> {
     let named = genesis.map(Purpose::Genesis).or(join.map(Purpose::Join)).or(replace.map(Purpose::Replace));
     let setup = Setup::new(Options { same_machine, store_url, store_password_file, ..options })?;
     if setup.is_installed() && !setup.may_replace_installed() {
+        setup.ensure_installed_fits()?;
         report::unchanged(&setup.layout, same_machine, matches!(named, Some(Purpose::Replace(_))));
         return setup.start();
     }

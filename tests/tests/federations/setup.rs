@@ -112,10 +112,13 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
     fs::create_dir_all(left.parent().unwrap()).unwrap();
     fs::write(&left, "").unwrap();
     let set_up = format!("{set_up} genesis.json --federation {right}");
-    refused(folder, &set_up, "left by another node");
+    refused(folder, &set_up.replace("0.0.0.0:7444", "0.0.0.0:1"), "left by another node");
     fs::remove_file(left).unwrap();
 
-    done(folder, &set_up);
+    for (option, words) in [("--ceiling restricted", "ceiling secret"), ("--recipient", "voting true"), ("--encrypt", "without a passphrase")] {
+        refused(folder, &format!("{set_up} {option}"), words);
+    }
+    assert!(done(folder, &set_up).contains("ceiling secret vote yes"));
     assert_system_layout(&folder.join("fr"), false);
     done(folder, "comity-node config check --config fr/etc/comity/node.toml");
     let person = files(&folder.join("safe/fr/people/desk-1"));
@@ -125,6 +128,9 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
 
     let before = files(folder);
     assert!(done(folder, &set_up).contains("set up here already"));
+    for option in ["--endpoint other.example:7443", "--store-url postgres://db/comity", "--recipient", "--encrypt"] {
+        refused(folder, &format!("{set_up} {option}"), "nothing was changed");
+    }
     refused(folder, "comity-node setup --root fr --member DE", "nothing was changed");
     refused(folder, &format!("comity-node setup --root fr --federation {other}"), "nothing was changed");
     assert_eq!(files(folder), before);
@@ -151,6 +157,12 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     let said = done(&folder, &format!("{common} --root jp --join invite.json --member JP --endpoint 127.0.0.1:9"));
     assert!(said.contains("comity member admit"), "{said}");
     assert_system_layout(&folder.join("jp"), true);
+    // Beginning again, as the manual says.
+    fs::remove_file(folder.join("jp/etc/comity/node.toml")).unwrap();
+    let corrected = format!("{common} --root jp --join invite.json --member JP --endpoint 127.0.0.1:8 --recipient");
+    refused(&folder, &corrected, "begin again");
+    fs::remove_dir_all(folder.join("safe/jp")).unwrap();
+    assert!(done(&folder, &corrected).contains("127.0.0.1:8 ceiling secret vote no"));
 
     // Only the recovery key is left.
     let host = setup.host_of("FR");
@@ -187,7 +199,9 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     setup.ok("DE", Admin, &submit).await;
     setup.ok("DE", Admin, &invite).await;
     assert!(data.join("consensus.db").exists());
-    assert!(done(&folder, &format!("{replace} --same-machine")).contains("node 3 of FR"));
+    fs::remove_dir_all(folder.join("safe/fr/people/desk-2")).unwrap();
+    let said = done(&folder, &format!("{replace} --same-machine"));
+    assert!(said.contains("node 3 of FR") && said.contains("comity approve yes"), "{said}");
     assert_eq!(files(&data).into_keys().collect::<Vec<_>>(), [Path::new("kept")]);
     assert_eq!(
         fs::read(folder.join("safe/fr/people/ops-1/admin-ops-1.key")).unwrap(),

@@ -38,6 +38,7 @@ pub(super) fn restore(
         if as_node(&setup, || unpacked::text(&layout.data().join(RESTORED_FROM)))? != Some(made) {
             return Err(RestoreError::Installed { path: layout.config() });
         }
+        setup.ensure_installed_fits()?;
         report::unchanged(!erasures.is_empty());
         return Ok(setup.start()?);
     }

@@ -1,4 +1,4 @@
-//! Corrects the people's contexts if the node takes over its port for them from a backup, which is read after they are written.
+//! Corrects the node's address in the people's contexts. An earlier run may have had another, and a backup is read after they are written.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -10,23 +10,21 @@ use comity_identity::key_file;
 use super::error::{SetupError, at};
 use super::options::DEFAULT_OPERATOR_LISTEN;
 
-/// Replaces the default address in the contexts in a member's folder of keys by that of `listen`.
-pub(super) fn correct(folder: &Path, listen: &str) -> Result<(), SetupError> {
-    let Some(listen) = listen.parse::<SocketAddr>().ok().filter(|_| listen != DEFAULT_OPERATOR_LISTEN) else {
-        return Ok(());
-    };
+/// Puts the address of `listen` into the contexts in a member's folder of keys. On the same machine it replaces only the default one.
+pub(super) fn correct(folder: &Path, listen: &str, is_new_machine: bool) -> Result<(), SetupError> {
+    let Ok(listen) = listen.parse::<SocketAddr>() else { return Ok(()) };
     let line = |address: &str| format!("endpoint = \"{address}\"");
+    let right = match row(folder)?.endpoint.rsplit_once(':') {
+        Some((host, _)) if listen.ip().is_unspecified() => line(&format!("{host}:{}", listen.port())),
+        _ => line(&listen.to_string()),
+    };
     for person in fs::read_dir(folder.join("people")).into_iter().flatten().flatten() {
         let path = person.path().join("contexts.toml");
-        let Some(text) = fs::read_to_string(&path).ok().filter(|text| text.contains(&line(DEFAULT_OPERATOR_LISTEN)))
-        else {
-            continue;
-        };
-        let address = match row(folder)?.endpoint.rsplit_once(':') {
-            Some((host, _)) if listen.ip().is_unspecified() => format!("{host}:{}", listen.port()),
-            _ => listen.to_string(),
-        };
-        key_file::write_public(&path, text.replace(&line(DEFAULT_OPERATOR_LISTEN), &line(&address)).as_bytes(), true)?;
+        let text = fs::read_to_string(&path).unwrap_or_default();
+        let found = text.lines().find(|found| found.starts_with("endpoint = "));
+        if let Some(old) = found.filter(|old| *old != right && (is_new_machine || *old == line(DEFAULT_OPERATOR_LISTEN))) {
+            key_file::write_public(&path, text.replace(old, &right).as_bytes(), true)?;
+        }
     }
     Ok(())
 }

@@ -10,6 +10,8 @@ use crate::backup::key::KeyError;
 use crate::config::ConfigError;
 use crate::start_error::StartError;
 
+const BEGIN_AGAIN: &str = "leave the option out, or begin again as \"Correct an option\" in docs/install.md says";
+
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SetupError {
     #[error("there is no terminal to ask on: repeat this with {flag}")]
@@ -32,6 +34,12 @@ pub(crate) enum SetupError {
     NoKeys { path: PathBuf },
     #[error("{}: it has {setting} {found}, not {given}; nothing was changed: correct the option, or use another folder or machine", path.display())]
     Differs { path: PathBuf, setting: &'static str, found: String, given: String },
+    #[error("{}: it has {setting} {found}, not {given}; nothing was changed: {BEGIN_AGAIN}", path.display())]
+    OtherRow { path: PathBuf, setting: &'static str, found: String, given: String },
+    #[error("{}: its keys were made without a passphrase; nothing was changed: {BEGIN_AGAIN}", folder.display())]
+    NotEncrypted { folder: PathBuf },
+    #[error("{}: it has another {setting} than the option; nothing was changed: edit it there, and restart the node", path.display())]
+    OtherSetting { path: PathBuf, setting: &'static str },
     #[error("--same-machine: there is no {}: repeat this without that option", path.display())]
     NotInstalled { path: PathBuf },
     #[error(

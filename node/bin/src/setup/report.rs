@@ -4,14 +4,17 @@ use std::io::Write as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
+use comity_core::genesis::RosterMember;
 use comity_core::{MemberId, Role, SpiffeId};
 
 use super::layout::Layout;
 use super::service::Status;
 use crate::config::Config;
 
-pub(super) fn keys_made(member: MemberId, keys: &Path, member_file: &Path) {
+pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
+    let member = row.member;
     say(&format!("{member}: its keys are in {}", keys.display()));
+    row_fields(row);
     next(&[
         format!("send {}, which has nothing secret, to the founder who writes the genesis:", member_file.display()),
         "  comity member genesis FILE... --name NAME -O genesis.json".to_owned(),
@@ -62,12 +65,19 @@ pub(super) fn issued(ids: &[SpiffeId]) {
     }
 }
 
-pub(super) fn installed(layout: &Layout, config: &Config, keys: &Path) {
+pub(super) fn installed(layout: &Layout, config: &Config, row: &RosterMember, keys: &Path) {
     say(&format!("node {} of {} is set up", config.incarnation, config.member));
+    row_fields(row);
     field("configuration", &layout.config().display().to_string());
     field("other nodes", &config.peer.listen);
     field("people", &config.operator.listen);
     field("keys folder", &keys.display().to_string());
+}
+
+fn row_fields(row: &RosterMember) {
+    field("endpoint", &row.endpoint);
+    field("ceiling", &row.ceiling.to_string());
+    field("vote", if row.voting { "yes" } else { "no: it is a recipient" });
 }
 
 pub(super) fn status(status: Option<&Status>) {
@@ -91,12 +101,18 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
         ));
         steps.push("  comity member admit member.json --statement TEXT".to_owned());
     } else if config.incarnation > 1 {
-        let contexts = |name: &str| folder.join("people").join(name).join("contexts.toml").display().to_string();
-        steps.push("if the node is behind, two people declare the loss, each with their own contexts.toml:".to_owned());
-        steps.push(format!("  comity --config {} node restore --declare-loss --reason TEXT", contexts("ops-1")));
-        steps.push(format!("  comity --config {} approve yes APPROVAL", contexts("desk-2")));
+        // People who have taken their folders work with those.
+        let comity = |name: &str| match folder.join("people").join(name).join("contexts.toml") {
+            path if path.exists() => format!("comity --config {}", path.display()),
+            _ => "comity".to_owned(),
+        };
+        steps.push("if the node is behind, an administrator and an approver declare the loss, each with their own context:".to_owned());
+        steps.push(format!("  {} node restore --declare-loss --reason TEXT", comity("ops-1")));
+        steps.push(format!("  {} approve yes APPROVAL", comity("desk-2")));
     }
-    steps.push(format!("give each person their folder in {}", folder.join("people").display()));
+    if folder.join("people").read_dir().is_ok_and(|mut people| people.next().is_some()) {
+        steps.push(format!("give each person their folder in {}", folder.join("people").display()));
+    }
     steps.push(
         "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md".to_owned(),
     );

@@ -2,6 +2,7 @@
 
 mod installed;
 mod keys;
+mod repeated;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -63,12 +64,30 @@ impl Setup {
         if !self.member_file().exists() {
             return Err(SetupError::NoKeys { path: self.member_file() });
         }
+        self.ensure_keys_fit()?;
         self.prepare(genesis, true)
     }
 
     /// Sets up the node of a new member, or of one whose new keys the members have adopted.
     pub(crate) fn join(&self, invitation: &Path) -> Result<Prepared, SetupError> {
+        self.ensure_keys_fit()?;
         self.prepare(invitation, false)
+    }
+
+    fn ensure_keys_fit(&self) -> Result<(), SetupError> {
+        repeated::ensure_same_row(&self.member_folder(), &self.options, None)?;
+        repeated::ensure_encrypted(&self.member_folder(), &self.options)
+    }
+
+    /// To be called if the installed node stays as it is.
+    pub(crate) fn ensure_installed_fits(&self) -> Result<(), SetupError> {
+        let Some(config) = self.installed.as_ref().filter(|_| !self.options.same_machine) else { return Ok(()) };
+        repeated::ensure_same_row(&self.layout.etc(), &self.options, self.options.endpoint.as_ref())?;
+        // A replacement encrypts only the keys that it makes.
+        if self.options.keys.is_some() && config.incarnation == 1 {
+            repeated::ensure_encrypted(&self.member_folder(), &self.options)?;
+        }
+        repeated::ensure_same_settings(&self.layout.config(), config, &self.options)
     }
 
     fn prepare(&self, file: &Path, is_genesis: bool) -> Result<Prepared, SetupError> {
@@ -116,8 +135,8 @@ impl Setup {
         install::config(&self.layout, &prepared.text(), |path| check::would_start(&self.layout, path))?;
         self.end_replacing()?;
         let config = check::load(&self.layout.config())?;
-        contexts::correct(&self.member_folder(), &config.operator.listen)?;
-        report::installed(&self.layout, &config, &self.keys);
+        contexts::correct(&self.member_folder(), &config.operator.listen, self.installed.is_none())?;
+        report::installed(&self.layout, &config, &contexts::row(&self.member_folder())?, &self.keys);
         let started = self.start_units(&config);
         report::first_steps(&self.layout, &config, &self.member_folder(), prepared.needs_admission);
         report::warn_of_keys_on_own_disk(&self.layout, &self.keys);

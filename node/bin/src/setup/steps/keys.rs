@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::Setup;
+use super::{Setup, repeated};
 use crate::setup::error::{SetupError, at};
 use crate::setup::settings::Prepared;
 use crate::setup::{ask, contexts, report};
@@ -29,19 +29,9 @@ impl Setup {
             let init = self.comity("pki", "init").new_member(&self.options).option("--endpoint", self.endpoint()?);
             init.flag("--encrypt", self.encrypts()?).run::<IgnoredAny>()?;
         }
-        let row = contexts::row(&self.member_folder())?;
-        let options = &self.options;
-        for (setting, found, given) in [
-            ("the endpoint", row.endpoint, options.endpoint.clone()),
-            ("the trust domain", row.trust_domain.to_string(), options.trust_domain.as_ref().map(ToString::to_string)),
-            ("the ceiling", row.ceiling.to_string(), options.ceiling.map(|ceiling| ceiling.to_string())),
-            ("voting", row.voting.to_string(), options.recipient.then(|| false.to_string())),
-        ] {
-            if let Some(given) = given.filter(|given| *given != found) {
-                return Err(SetupError::Differs { path, setting, found, given });
-            }
-        }
-        report::keys_made(self.member, &self.keys, &path);
+        repeated::ensure_same_row(&self.member_folder(), &self.options, self.options.endpoint.as_ref())?;
+        repeated::ensure_encrypted(&self.member_folder(), &self.options)?;
+        report::keys_made(&contexts::row(&self.member_folder())?, &self.keys, &path);
         report::warn_of_keys_on_own_disk(&self.layout, &self.keys);
         Ok(())
     }
@@ -50,6 +40,7 @@ impl Setup {
     pub(crate) fn replace(&self, invitation: &Path) -> Result<Option<Prepared>, SetupError> {
         self.ensure_keys_folder()?;
         let (options, accepted, folder) = (&self.options, self.replacing_file(), self.member_folder());
+        repeated::ensure_same_row(&folder, options, None)?;
         if !accepted.exists() {
             if options.recovery_key.is_none() && !self.keys.is_dir() {
                 return Err(SetupError::NoKeys { path: folder.join("signing-recovery.key") });
@@ -72,7 +63,7 @@ impl Setup {
             self.layout.create()?;
             fs::File::create(&accepted).and_then(|file| file.sync_all()).map_err(at(&accepted))?;
         }
-        self.join(invitation).map(Some)
+        self.prepare(invitation, false).map(Some)
     }
 
     pub(super) fn member_folder(&self) -> PathBuf {

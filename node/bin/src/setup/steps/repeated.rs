@@ -1,0 +1,57 @@
+//! Refuses the options of a repeated setup that differ from what an earlier run has written, so that none is ignored.
+
+use std::path::Path;
+
+use comity_identity::{passphrase, pki};
+
+use crate::config::Config;
+use crate::setup::contexts;
+use crate::setup::error::SetupError;
+use crate::setup::options::Options;
+
+/// An option, its value in a file, and the given one.
+type Compared = (&'static str, String, Option<String>);
+
+fn first_difference(all: impl IntoIterator<Item = Compared>) -> Option<(&'static str, String, String)> {
+    all.into_iter().find_map(|(setting, found, given)| Some((setting, found.clone(), given.filter(|it| *it != found)?)))
+}
+
+/// Compares the `member.json` in a folder, if there is one. `endpoint` is `None` where it can still be changed.
+pub(super) fn ensure_same_row(folder: &Path, options: &Options, endpoint: Option<&String>) -> Result<(), SetupError> {
+    let path = folder.join("member.json");
+    if !path.exists() {
+        return Ok(());
+    }
+    let row = contexts::row(folder)?;
+    let difference = first_difference([
+        ("the endpoint", row.endpoint, endpoint.cloned()),
+        ("the trust domain", row.trust_domain.to_string(), options.trust_domain.as_ref().map(ToString::to_string)),
+        ("the ceiling", row.ceiling.to_string(), options.ceiling.map(|ceiling| ceiling.to_string())),
+        ("voting", row.voting.to_string(), options.recipient.then(|| false.to_string())),
+    ]);
+    difference.map_or(Ok(()), |(setting, found, given)| Err(SetupError::OtherRow { path, setting, found, given }))
+}
+
+/// If a passphrase is asked for, the keys in this folder must have one.
+pub(super) fn ensure_encrypted(folder: &Path, options: &Options) -> Result<(), SetupError> {
+    let keys = [pki::AUTHORITY_KEY_FILE, "signing-recovery.key"].map(|name| passphrase::is_encrypted(&folder.join(name)).ok());
+    let are_plain = keys.contains(&Some(false)) && !keys.contains(&Some(true));
+    if are_plain && (options.encrypt || options.passphrase_file.is_some()) {
+        return Err(SetupError::NotEncrypted { folder: folder.to_owned() });
+    }
+    Ok(())
+}
+
+/// Compares an installed node's settings. The error has no values, because a URL may have a password.
+pub(super) fn ensure_same_settings(path: &Path, config: &Config, options: &Options) -> Result<(), SetupError> {
+    let file = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned()).display().to_string();
+    let (store, health) = (&config.store, config.health.as_ref().map(|health| health.listen.clone()));
+    let difference = first_difference([
+        ("store.url", store.url.clone().unwrap_or_default(), options.store_url.clone()),
+        ("store.password_file", store.password_file.as_deref().map(file).unwrap_or_default(), options.store_password_file.as_deref().map(file)),
+        ("peer.listen", config.peer.listen.clone(), options.listen.map(|it| it.to_string())),
+        ("operator.listen", config.operator.listen.clone(), options.operator_listen.map(|it| it.to_string())),
+        ("health.listen", health.unwrap_or_default(), options.health_listen.map(|it| it.to_string())),
+    ]);
+    difference.map_or(Ok(()), |(setting, ..)| Err(SetupError::OtherSetting { path: path.to_owned(), setting }))
+}
