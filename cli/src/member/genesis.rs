@@ -169,6 +169,9 @@ fn write_genesis(
         page.field("agreed once", format!("{} of {} have cosigned", view.cosigners_needed, view.voters));
         page.finish() + "\n" + &rows_table(style, &view.members)
     })?;
+    if let Some(warning) = Genesis::too_few_voters(voters) {
+        session.output.note(&format!("warning: {warning}"));
+    }
     session
         .output
         .note("next:  give every member exactly this file, and have each compare the federation's name through a separate channel");

@@ -163,6 +163,16 @@ pub struct Genesis {
 }
 
 impl Genesis {
+    /// A warning for a federation with so many voters, if it cannot replace a lost node.
+    pub const fn too_few_voters(voters: usize) -> Option<&'static str> {
+        if voters >= 3 {
+            return None;
+        }
+        Some(
+            "with fewer than three voting members, one lost machine ends the federation: a replacement needs more than half of the nodes",
+        )
+    }
+
     /// The format that this software writes and reads.
     pub const FORMAT: &'static str = "comity-genesis/1";
     pub const MAX_MEMBERS: usize = 200;

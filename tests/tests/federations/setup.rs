@@ -96,6 +96,8 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
     for member in ["DE", "CA", "FR"] {
         done(folder, &format!("comity pki init --member {member} --endpoint {}.example:7443", member.to_lowercase()));
     }
+    let two = "comity member genesis pki/de/member.json pki/ca/member.json --name P -O two.json";
+    assert!(done(folder, two).contains("one lost machine ends the federation"));
     let name = |own: &str, file: &str| {
         done(folder, &format!("comity member genesis {own} pki/de/member.json pki/ca/member.json --name P -O {file}"));
         comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join(file)).unwrap())).to_string()

@@ -52,6 +52,8 @@ pub(super) fn quorum(partners: &[Partner], status: Option<&LocalStatus>) -> Find
         Finding::failed("quorum", format!("no leader is known, with {message}"), fix)
     } else if reachable < needed {
         Finding::warning("quorum", format!("directly, only {message}"), fix)
+    } else if let Some(warning) = Genesis::too_few_voters(nodes) {
+        Finding::warning("quorum", warning, "comity member invite -O invite.json   # and admit another member")
     } else {
         Finding::ok("quorum", message)
     }
@@ -87,6 +89,12 @@ mod tests {
         assert_eq!(verdict(&[Some(90)]), Verdict::Warning);
         assert_eq!(verdict(&[Some(90), Some(0)]), Verdict::Warning);
         assert_eq!(verdict(&[Some(-90), Some(-91), None]), Verdict::Failed);
+    }
+
+    #[test]
+    fn two_voters_are_warned() {
+        let found = quorum(&partners(&[Some(0)]), None);
+        assert!(found.verdict == Verdict::Warning && found.message.contains("one lost machine"));
     }
 
     #[test]
