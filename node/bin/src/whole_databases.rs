@@ -5,7 +5,7 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-const FILES: [&str; 3] = ["national.db", "consensus.db", "checkpoints.db"];
+pub(crate) const FILES: [&str; 3] = ["national.db", "consensus.db", "checkpoints.db"];
 /// The beginning of every SQLite file (sqlite.org/fileformat2.html, section 1.3).
 const HEADER_BYTES: usize = 100;
 const MAGIC: &[u8] = b"SQLite format 3\0";
@@ -17,7 +17,7 @@ const MAGIC: &[u8] = b"SQLite format 3\0";
     path.display()
 )]
 pub struct HalfCopied {
-    path: PathBuf,
+    pub(crate) path: PathBuf,
     found: u64,
     expected: u64,
 }

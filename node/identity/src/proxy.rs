@@ -46,9 +46,9 @@ pub enum ProxyProblem {
     )]
     TimedOut { timeout_ms: u64 },
     #[error(
-        "requires a user and password, or refused those that it got (status 407); only Basic authentication is supported"
+        "requires a user and password, or refused those that it got (status {0}); only Basic authentication is supported"
     )]
-    Authentication,
+    Authentication(u16),
     #[error("refused the connection (status {0}); ask its administrator to allow CONNECT to that host and port")]
     Forbidden(u16),
     #[error("could not connect (status {0}); check the address, and that the node runs and the proxy can reach it")]
@@ -117,7 +117,8 @@ impl Proxy {
         let status = tokio::time::timeout(limit, status_of(&mut socket, self.request(address))).await;
         match status.map_err(|_| ProxyProblem::TimedOut { timeout_ms })?.ok_or(ProxyProblem::NotHttp)? {
             200..=299 => Ok(socket),
-            407 => Err(ProxyProblem::Authentication),
+            // tinyproxy answers a wrong password with 401.
+            status @ (401 | 407) => Err(ProxyProblem::Authentication(status)),
             status @ 500.. => Err(ProxyProblem::Failed(status)),
             status => Err(ProxyProblem::Forbidden(status)),
         }
@@ -135,6 +136,16 @@ impl Proxy {
 /// Sends a request and reads the headers of the answer, and nothing after them. `None` if it is not HTTP.
 async fn status_of(socket: &mut TcpStream, request: Zeroizing<String>) -> Option<u16> {
     socket.write_all(request.as_bytes()).await.ok()?;
+    loop {
+        // Interim answers, such as `100 Continue`, come before the real one (RFC 9110, section 15.2).
+        let status = next_status(socket).await?;
+        if !(100..200).contains(&status) {
+            return Some(status);
+        }
+    }
+}
+
+async fn next_status(socket: &mut TcpStream) -> Option<u16> {
     let mut answer = Vec::new();
     while !answer.ends_with(b"\n\r\n") && !answer.ends_with(b"\n\n") {
         if answer.len() >= ANSWER_MAX_BYTES {

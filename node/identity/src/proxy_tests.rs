@@ -46,7 +46,7 @@ async fn answering(answer: String) -> (String, JoinHandle<(String, TcpStream)>) 
 
 #[tokio::test]
 async fn tls_runs_from_end_to_end_through_a_proxy() {
-    let ((connector, acceptor), (address, served)) = (sides(60_000), answering(OK.to_owned()).await);
+    let ((connector, acceptor), (address, served)) = (sides(60_000), answering(format!("HTTP/1.1 100 Continue\r\n\r\n{OK}")).await);
     let proxy = Proxy::parse(&format!("http://comity@{address}/"), &[]).unwrap().with_password("secret");
     assert!(!format!("{proxy:?}").contains("secret"));
     let connector = connector.through(Some(proxy));
@@ -65,6 +65,7 @@ async fn tls_runs_from_end_to_end_through_a_proxy() {
 async fn each_failure_names_the_proxy_and_does_not_say_that_the_node_has_stopped() {
     for (answer, timeout_ms, words) in [
         ("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n".to_owned(), 60_000, "user and password"),
+        ("HTTP/1.0 401 Unauthorized\r\n\r\n".to_owned(), 60_000, "user and password"),
         ("HTTP/1.0 403 Forbidden\n\n".to_owned(), 60_000, "allow CONNECT"),
         ("HTTP/1.1 503 Service Unavailable\r\n\r\n".to_owned(), 60_000, "could not connect (status 503)"),
         ("SSH-2.0\r\n\r\n".to_owned(), 60_000, "did not answer CONNECT with HTTP"),

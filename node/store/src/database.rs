@@ -39,7 +39,7 @@ const ROW_BUFFER: usize = 1_024;
 /// After so many pages of 4 KiB, SQLite copies its write-ahead log into the database file.
 const CHECKPOINT_PAGES: &str = "4000";
 /// `deleted.rs` sets the same value again.
-const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
+pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The connections. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -61,7 +61,7 @@ enum Pools {
 }
 
 impl Database {
-    /// Opens a SQLite file, which must exist.
+    /// Opens a SQLite file, which must exist. Waits for other programs that read an older state of it.
     pub(crate) async fn open_file(path: &Path) -> Result<Self, OpenError> {
         let options = SqliteConnectOptions::new()
             .filename(path)
@@ -83,8 +83,15 @@ impl Database {
         let database = Self { files: Some(Arc::new(files)), ..Self::new(Pools::Sqlite { writer, reader }) };
         // The process before this one may have ended after a failed sync.
         database.is_unsynced.store(true, Ordering::Release);
-        database.ensure_synced().await?;
-        Ok(database)
+        loop {
+            match database.ensure_synced().await {
+                Err(StoreError::Unsynced) => {
+                    tracing::warn!("a backup or another program reads national.db: waiting until it has ended");
+                    tokio::time::sleep(Duration::from_secs(1)).await;
+                }
+                synced => return Ok(synced.map(|()| database)?),
+            }
+        }
     }
 
     /// Connects to PostgreSQL.

@@ -54,6 +54,11 @@ pub enum OpenError {
         "this store has schema version {found}, and this comity knows versions up to {known}: install the newer comity"
     )]
     NewerSchema { found: i64, known: i64 },
+    #[error(
+        "the user in store.url may not create or change tables. It must be the owner of the database and its tables: ALTER DATABASE name OWNER \
+         TO user, or in that database GRANT ALL ON SCHEMA public TO user"
+    )]
+    MayNotCreate(#[source] sqlx::Error),
     #[error("the store's schema could not be brought up to date")]
     Schema(#[source] sqlx::migrate::MigrateError),
     #[error(

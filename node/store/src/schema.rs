@@ -122,6 +122,12 @@ async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError>
     migrated.map_err(|error| match error {
         MigrateError::VersionMissing(found) => OpenError::NewerSchema { found, known },
         MigrateError::VersionMismatch(_) => OpenError::Preview,
+        // PostgreSQL's insufficient_privilege, and its invalid_schema_name if the user may use no schema.
+        MigrateError::Execute(error) | MigrateError::ExecuteMigration(error, _)
+            if error.as_database_error().and_then(|it| it.code()).is_some_and(|code| code == "42501" || code == "3F000") =>
+        {
+            OpenError::MayNotCreate(error)
+        }
         MigrateError::Execute(error) => StoreError::from(error).into(),
         other => OpenError::Schema(other),
     })

@@ -102,3 +102,17 @@ async fn each_zeroed_page_of_a_table_is_found_on_sqlite() {
     });
     checked.await.unwrap();
 }
+
+#[tokio::test]
+async fn opening_waits_for_a_snapshot_on_sqlite() {
+    let Some(_) = comity_testkit::need(comity_testkit::Need::Slow) else { return };
+    let test = TestStore::with_drafts(1).await;
+    let snapshot = take(&test, FEDERATION, comity_testkit::PATIENCE).await.unwrap();
+    test.store.records().create(draft(2)).await.unwrap();
+    let ends = async {
+        tokio::time::sleep(crate::database::BUSY_TIMEOUT + Duration::from_secs(2)).await;
+        saved(snapshot).await
+    };
+    let path = test.path();
+    tokio::join!(crate::database::Database::open_file(&path), ends).0.unwrap();
+}

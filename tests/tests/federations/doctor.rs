@@ -278,6 +278,12 @@ async fn faults_of_partners_clock_and_databases_are_named() {
     fr.finds_after("data/national.db", |path| open(path).set_len(8_192).unwrap(), "failed database", "national.db");
     let overwrite = |path: &Path| open(path).write_all_at(&[0xAB; 3 * 4_096], 4_096).unwrap();
     fr.finds_after("data/consensus.db", overwrite, "failed database", "damaged");
+    for log in ["data/checkpoints.db-wal", "data/checkpoints.db-shm"] {
+        fs::remove_file(fr.0.join(log)).ok();
+    }
+    fs::write(fr.0.join("data/checkpoints.db"), [1; 8_192]).unwrap();
+    fr.fixes("failed database", "checkpoints.db");
+    fr.finds("ok database", "");
     // Each of these makes it another genesis, for which the stored roster does not count.
     fr.finds_after("genesis.json", append(" "), "failed database", "federation");
     fr.finds_after("genesis.json", append(" "), "warning partner CA", "another genesis");

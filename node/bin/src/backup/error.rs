@@ -55,8 +55,4 @@ pub(crate) enum BackupError {
     Unreadable(#[from] ReadError),
     #[error(transparent)]
     Foreign(#[from] ForeignBackup),
-    #[error(
-        "{0}. If your member has had other keys since the genesis, add the node's public key of that time with --node-key"
-    )]
-    NotInGenesis(ForeignBackup),
 }

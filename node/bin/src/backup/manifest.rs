@@ -68,7 +68,8 @@ pub(crate) enum ForeignBackup {
     #[error("the backup is of member {found}, not {expected}: take one of {expected}'s node")]
     OtherMember { found: MemberId, expected: MemberId },
     #[error(
-        "the backup is signed with key {key}, which is not a known node key of {member}: it may be forged, so take another one"
+        "the backup is signed with key {key}, which is not a known node key of {member} here. If {member} has changed its node key, restore with a new \
+         invitation, or verify with --genesis and with --node-key from the member.json of that time. If it never had this key, do not use the backup"
     )]
     UnknownSigner { key: Hex32, member: MemberId },
 }

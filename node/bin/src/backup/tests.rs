@@ -188,8 +188,11 @@ fn a_backup_of_another_federation_or_signer_is_refused() {
     let node_key = PublicKey(other.verifying_key());
     let (signed, genesis) = (node.made_by(&other, Manifest { node_key, ..manifest }), Some(node.at("genesis.json")));
     assert!(matches!(node.verify(&signed, None, None), Err(BackupError::Foreign(ForeignBackup::UnknownSigner { .. }))));
-    assert!(matches!(node.verify(&signed, genesis.clone(), None), Err(BackupError::NotInGenesis(_))));
+    assert!(matches!(node.verify(&signed, genesis.clone(), None), Err(BackupError::Foreign(_))));
     node.verify(&signed, genesis, Some(node_key)).unwrap();
+    // A rotation puts the new key beside the configured one.
+    other.save(&node.at(&format!("signing-node-{}.key", comity_core::KeyId::of(&node_key.0))), false).unwrap();
+    node.verify(&signed, None, None).unwrap();
 }
 
 #[test]

@@ -6,7 +6,7 @@ use comity_core::dsse::PublicKey;
 
 use super::error::BackupError;
 use super::key::PrivateKeys;
-use super::manifest::{ForeignBackup, Manifest, POSTGRES_NOTE};
+use super::manifest::{Manifest, POSTGRES_NOTE};
 use super::{files, reader, signers};
 use crate::config::{Config, ConfigError};
 use crate::config_file::ConfigFile;
@@ -52,11 +52,8 @@ fn against_genesis(
     let manifest = reader::verify(path, keys)?;
     let node_keys: Vec<PublicKey> =
         genesis.member(manifest.member).map(|row| row.node_key).into_iter().chain(node_key).collect();
-    match manifest.ensure_of(genesis.federation(), manifest.member, &node_keys) {
-        Ok(()) => Ok(manifest),
-        Err(error @ ForeignBackup::UnknownSigner { .. }) => Err(BackupError::NotInGenesis(error)),
-        Err(error) => Err(error.into()),
-    }
+    manifest.ensure_of(genesis.federation(), manifest.member, &node_keys)?;
+    Ok(manifest)
 }
 
 fn against_node(args: &VerifyArgs, keys: &PrivateKeys) -> Result<(PathBuf, Manifest), BackupError> {
@@ -67,7 +64,7 @@ fn against_node(args: &VerifyArgs, keys: &PrivateKeys) -> Result<(PathBuf, Manif
     let genesis = signers::read_genesis(&config.genesis)?;
     let path = args.file.clone().map_or_else(|| newest(&args.config.path, &config), Ok)?;
     let manifest = reader::verify(&path, keys)?;
-    manifest.ensure_of(genesis.federation(), config.member, &signers::node_keys(&config, &genesis))?;
+    signers::ensure_own(&manifest, &config, &genesis)?;
     Ok((path, manifest))
 }
 

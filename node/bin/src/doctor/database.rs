@@ -1,5 +1,7 @@
 //! Checks the national store and, while the node is down, every page of the SQLite files.
 
+use std::path::Path;
+
 use comity_core::genesis::Genesis;
 use comity_identity::with_causes;
 use comity_store::{KeyFile, OpenError, StoreLocation, first_damage, inspect};
@@ -21,15 +23,11 @@ pub(super) fn check(installation: &Installation<'_>, is_down: bool, runtime: &Ru
 fn damage(installation: &Installation<'_>, runtime: &Runtime) -> Vec<Finding> {
     let data_dir = &installation.config.data_dir;
     if let Err(error) = whole_databases::ensure(data_dir) {
-        return vec![Finding::failed(CHECK, error.to_string(), RESTORE)];
+        return vec![Finding::failed(CHECK, error.to_string(), fix_for(&error.path))];
     }
-    let files = [
-        ("national.db", RESTORE),
-        ("consensus.db", "comity-node setup --replace INVITATION --same-machine"),
-        ("checkpoints.db", "comity-node setup --replace INVITATION --same-machine"),
-    ];
-    let check = |(name, fix): (&str, &str)| {
+    let check = |name: &str| {
         let path = Some(data_dir.join(name)).filter(|path| path.exists())?;
+        let fix = fix_for(&path);
         Some(match runtime.block_on(first_damage(&path)) {
             Ok(damage) => Finding::failed(CHECK, format!("{} is damaged: {}", path.display(), damage?), fix),
             Err(error) => {
@@ -42,7 +40,17 @@ fn damage(installation: &Installation<'_>, runtime: &Runtime) -> Vec<Finding> {
             }
         })
     };
-    files.into_iter().filter_map(check).collect()
+    whole_databases::FILES.into_iter().filter_map(check).collect()
+}
+
+fn fix_for(damaged: &Path) -> String {
+    if damaged.ends_with("checkpoints.db") {
+        format!("rm {}*   # the node makes a new one when it starts", quoted(damaged))
+    } else if damaged.ends_with("consensus.db") {
+        "comity-node setup --replace INVITATION --same-machine".to_owned()
+    } else {
+        RESTORE.to_owned()
+    }
 }
 
 fn store(installation: &Installation<'_>, runtime: &Runtime) -> Finding {

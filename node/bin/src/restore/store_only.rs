@@ -1,7 +1,5 @@
 //! Restores the store of the node that is installed on this machine.
 
-use comity_core::dsse::PublicKey;
-use comity_identity::SigningKeyFile;
 
 use super::args::Args;
 use super::backup_file::BackupFile;
@@ -40,11 +38,7 @@ fn ensure_stopped(config: &Config) -> Result<(), RestoreError> {
 
 fn ensure_fits(args: &Args, config: &Config, backup: &BackupFile) -> Result<(), RestoreError> {
     let genesis = signers::read_genesis(&config.genesis).map_err(|error| RestoreError::Genesis(Box::new(error)))?;
-    let mut node_keys = signers::node_keys(config, &genesis);
-    // Without its data folder the node does not know its rotated keys from the roster any more.
-    let own = SigningKeyFile::load(&config.keys.node).ok();
-    node_keys.extend(own.map(|key| PublicKey(key.verifying_key())));
-    backup.manifest.ensure_of(genesis.federation(), config.member, &node_keys)?;
+    signers::ensure_own(&backup.manifest, config, &genesis)?;
     let other = |backup, node| Err(RestoreError::OtherDatabase { config: args.config.path.clone(), backup, node });
     match (backup.manifest.has_database, config.store.url.is_some()) {
         (true, true) => other("SQLite", "PostgreSQL"),
