@@ -27,7 +27,9 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } => "see the partner's row in the table",
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
         Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
-        Warning::BackupDamaged { .. } => "on the node's machine:  comity-node backup  checks again, and names the damage",
+        Warning::BackupDamaged { .. } => {
+            "on the node's machine:  comity-node backup  checks again, and names the damage"
+        }
         Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
             "on the node's machine:  comity-node backup, and  systemctl status comity-backup.timer"
         }

@@ -51,10 +51,12 @@ impl NodeOptions {
             (Err(why), Some(Ok(on_disk))) => (Err(why), Some(on_disk)),
             (Err(why), on_disk) => {
                 let cause = on_disk.and_then(Result::err).unwrap_or_else(|| why.clone());
-                if let Some(risk) = risk { session.output.note(&format!(
+                if let Some(risk) = risk {
+                    session.output.note(&format!(
                     "warning: the node's revocation list was not checked ({}). If this folder is an old copy, {risk}",
                     cause.message()
-                ));}
+                ));
+                }
                 (Err(why), None)
             }
         };

@@ -94,7 +94,8 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     let title = if problems.is_empty() { "a revocation is not in force" } else { "not everything was renewed" };
     let revoke = |serial: &Serial| format!("comity pki revoke{} --serial {serial}", options.folder.typed());
     for (serial, certificate) in rules.revoked.overlooked(&rules.root_pem, now) {
-        let why = format!("its key is revoked, but this certificate is on no list and still works:  {}", revoke(&serial));
+        let why =
+            format!("its key is revoked, but this certificate is on no list and still works:  {}", revoke(&serial));
         problems.push((format!("{} {}", certificate.id.role(), certificate.id.name()), why));
     }
     // The context may be that of a partner's node.

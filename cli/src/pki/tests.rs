@@ -348,7 +348,8 @@ async fn a_renewal_that_a_revocation_has_overlooked_is_reported() {
     let safe = Safe::new().await;
     safe.aged(Role::Operator, "bob", 4).save(&safe.at("fr"), false).unwrap();
     fs::remove_file(safe.at("fr/operator-bob.key")).unwrap();
-    let (revoke, renew) = ("revoke --member FR --keys @ --name bob --offline --yes", "renew --member FR --keys @ --offline");
+    let (revoke, renew) =
+        ("revoke --member FR --keys @ --name bob --offline --yes", "renew --member FR --keys @ --offline");
     safe.ok(revoke).await;
     fs::rename(safe.at("fr/revoked.crl"), safe.at("in-the-other-copy")).unwrap();
     safe.ok(renew).await;

@@ -46,7 +46,8 @@ async fn answering(answer: String) -> (String, JoinHandle<(String, TcpStream)>) 
 
 #[tokio::test]
 async fn tls_runs_from_end_to_end_through_a_proxy() {
-    let ((connector, acceptor), (address, served)) = (sides(60_000), answering(format!("HTTP/1.1 100 Continue\r\n\r\n{OK}")).await);
+    let ((connector, acceptor), (address, served)) =
+        (sides(60_000), answering(format!("HTTP/1.1 100 Continue\r\n\r\n{OK}")).await);
     let proxy = Proxy::parse(&format!("http://comity@{address}/"), &[]).unwrap().with_password("secret");
     assert!(!format!("{proxy:?}").contains("secret"));
     let connector = connector.through(Some(proxy));

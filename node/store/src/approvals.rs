@@ -216,7 +216,8 @@ impl Approvals {
                     let rows = pending.bind(at.as_micros()).fetch_all(&mut *connection).await?;
                     for row in &rows {
                         let (id, outcome) = (columns::text(row, "id")?, Some(Outcome::EndedByLoss));
-                        decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), outcome).await?;
+                        decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), outcome)
+                            .await?;
                     }
                     Ok(rows.len())
                 })

@@ -124,7 +124,10 @@ async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError>
         MigrateError::VersionMismatch(_) => OpenError::Preview,
         // PostgreSQL's insufficient_privilege, and its invalid_schema_name if the user may use no schema.
         MigrateError::Execute(error) | MigrateError::ExecuteMigration(error, _)
-            if error.as_database_error().and_then(|it| it.code()).is_some_and(|code| code == "42501" || code == "3F000") =>
+            if error
+                .as_database_error()
+                .and_then(|it| it.code())
+                .is_some_and(|code| code == "42501" || code == "3F000") =>
         {
             OpenError::MayNotCreate(error)
         }

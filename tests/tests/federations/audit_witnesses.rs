@@ -229,7 +229,8 @@ async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss(
         if behind["witnesses_heard"] == 3 { Ok(()) } else { Err(behind) }
     })
     .await;
-    let declared = setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", "disk", "--yes"]).await;
+    let declared =
+        setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", "disk", "--yes"]).await;
     assert!(declared["outcome"].as_str().unwrap().ends_with("decided since: 1"), "{declared}");
     setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
     setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", approval], &[]).await;

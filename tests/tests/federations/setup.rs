@@ -117,7 +117,11 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
     refused(folder, &set_up.replace("0.0.0.0:7444", "0.0.0.0:1"), "left by another node");
     fs::remove_file(left).unwrap();
 
-    for (option, words) in [("--ceiling restricted", "ceiling secret"), ("--recipient", "voting true"), ("--encrypt", "without a passphrase")] {
+    for (option, words) in [
+        ("--ceiling restricted", "ceiling secret"),
+        ("--recipient", "voting true"),
+        ("--encrypt", "without a passphrase"),
+    ] {
         refused(folder, &format!("{set_up} {option}"), words);
     }
     assert!(done(folder, &set_up).contains("ceiling secret vote yes"));

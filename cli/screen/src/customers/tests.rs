@@ -41,8 +41,7 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
 
 #[test]
 fn a_doubtful_value_cannot_exclude_anybody() {
-    let rows =
-        read("name,kind,birth_date,identifier\nAl Nour,trust,soon,2.87E+11\nAl Nour,,04/03/1961,n/a\n").unwrap();
+    let rows = read("name,kind,birth_date,identifier\nAl Nour,trust,soon,2.87E+11\nAl Nour,,04/03/1961,n/a\n").unwrap();
     assert_eq!(rows[0].customer, Customer { name: "Al Nour".into(), ..Customer::default() });
     assert_eq!(rows[0].unread, [Field::Kind, Field::BirthDate, Field::Identifier]);
     assert_eq!(rows[1].customer.birth_dates, ["1961-03-04", "1961-04-03"].map(|day| day.parse().unwrap()));

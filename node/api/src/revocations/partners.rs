@@ -102,7 +102,10 @@ impl Partners {
         let Some(partner) = self.known.get(&member) else { return Enforcement::Unconfirmed };
         let has_each = || {
             let mut offered = own.0.iter().filter(|list| partner.keeps_partitions || list.scope.is_none());
-            offered.all(|list| !partner.misnamed.contains_key(&list.id()) && partner.numbers.get(&list.id()).is_some_and(|number| *number >= list.number))
+            offered.all(|list| {
+                !partner.misnamed.contains_key(&list.id())
+                    && partner.numbers.get(&list.id()).is_some_and(|number| *number >= list.number)
+            })
         };
         let needs_partitions = || own.0.iter().any(|list| list.scope.is_some() && !list.serials.is_empty());
         match partner.digest {

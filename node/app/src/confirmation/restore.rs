@@ -9,8 +9,8 @@ use comity_core::checkpoint::Checkpoint;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations};
-use comity_store::{LostWrites, NationalStore};
 use comity_store::access_log::Head;
+use comity_store::{LostWrites, NationalStore};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -87,7 +87,9 @@ impl Confirmation {
         let first = match self.newest_kept(&heads).await? {
             Some(kept) => kept,
             // The member joined after the backup, unless it has seen other leaves in the place of those that are kept.
-            None => self.kept_by_others(known).await?.filter(|kept| heads.iter().all(|head| head.size > *kept)).unwrap_or(0),
+            None => {
+                self.kept_by_others(known).await?.filter(|kept| heads.iter().all(|head| head.size > *kept)).unwrap_or(0)
+            }
         };
         let origin = known.origin.clone();
         Ok(Some(LostRange { origin, first, end: known.size, root: known.root }))
@@ -108,7 +110,8 @@ impl Confirmation {
     /// The size of the first of these heads that matches this log.
     async fn newest_kept(&self, heads: &[Checkpoint]) -> Result<Option<u64>, AppError> {
         for head in heads {
-            if head.size <= self.access_log.stored.head().size && self.access_log.root_at(head.size).await? == head.root {
+            if head.size <= self.access_log.stored.head().size && self.access_log.root_at(head.size).await? == head.root
+            {
                 return Ok(Some(head.size));
             }
         }

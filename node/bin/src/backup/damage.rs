@@ -59,7 +59,8 @@ mod tests {
         let at = |name| folder.path().join(name);
         std::fs::write(at("whole"), "leaves").unwrap();
         std::fs::write(at("changed"), "loaves").unwrap();
-        let named = ["whole", "missing", "changed"].map(|name| (name.to_owned(), Hex32(comity_core::sha256(b"leaves"))));
+        let named =
+            ["whole", "missing", "changed"].map(|name| (name.to_owned(), Hex32(comity_core::sha256(b"leaves"))));
         let damage = |count, first| Some(Damage::Archives { count, first: at(first).display().to_string() });
         assert_eq!(of_archives(&named, folder.path(), false), damage(2, "missing"));
         assert_eq!(of_archives(&named, folder.path(), true), damage(1, "changed"));

@@ -31,7 +31,8 @@ impl BackupFile {
     /// The first run after this time deletes it, because the one of the next day would be too late.
     fn kept_until(&self, config: &Config) -> Timestamp {
         let kept_s = self.left_s(config, self.created_at) - DAY_S - LATE_S;
-        Timestamp::from_micros((self.created_at.as_seconds() + kept_s).saturating_mul(1_000_000)).unwrap_or(Timestamp::MAX)
+        Timestamp::from_micros((self.created_at.as_seconds() + kept_s).saturating_mul(1_000_000))
+            .unwrap_or(Timestamp::MAX)
     }
 
     /// For how long it may still be kept. Negative if it is overdue.
@@ -84,7 +85,10 @@ pub(crate) fn list(folder: &Path, member: MemberId) -> io::Result<Vec<BackupFile
 
 /// `None` also without `[backup]`.
 pub(crate) fn last_backup(config: &Config) -> io::Result<Option<BackupFile>> {
-    config.backup.as_ref().map_or(Ok(None), |backup| Ok(list(&backup.dir, config.member)?.into_iter().rfind(|file| file.counts(now()))))
+    config
+        .backup
+        .as_ref()
+        .map_or(Ok(None), |backup| Ok(list(&backup.dir, config.member)?.into_iter().rfind(|file| file.counts(now()))))
 }
 
 /// Nothing without `[backup]`. A folder that cannot be read counts as empty.

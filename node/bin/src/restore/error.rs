@@ -18,7 +18,9 @@ use crate::setup::SetupError;
 pub(crate) enum RestoreError {
     #[error("name the keys folder, which has backup.key, with --keys DIR")]
     NoKeys,
-    #[error("backup {path} has damage, which `comity-node backup verify` names: take an older one, or add --damaged-ok")]
+    #[error(
+        "backup {path} has damage, which `comity-node backup verify` names: take an older one, or add --damaged-ok"
+    )]
     Damaged { path: PathBuf },
     #[error(
         "{path} is not a file of erasures: expected the file `erasures` of the node's data folder, with ids of records"

@@ -23,7 +23,9 @@ pub(super) fn restored(manifest: &Manifest, has_newer_erasures: bool) {
 }
 
 pub(super) fn later_revocations() {
-    say("A person who was revoked after this backup and this copy of the keys folder may have got a new key: revoke them again");
+    say(
+        "A person who was revoked after this backup and this copy of the keys folder may have got a new key: revoke them again",
+    );
 }
 
 pub(super) fn unchanged(has_erasures: bool) {

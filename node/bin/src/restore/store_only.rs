@@ -1,6 +1,5 @@
 //! Restores the store of the node that is installed on this machine.
 
-
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};

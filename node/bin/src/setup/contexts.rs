@@ -22,7 +22,9 @@ pub(super) fn correct(folder: &Path, listen: &str, is_new_machine: bool) -> Resu
         let path = person.path().join("contexts.toml");
         let text = fs::read_to_string(&path).unwrap_or_default();
         let found = text.lines().find(|found| found.starts_with("endpoint = "));
-        if let Some(old) = found.filter(|old| *old != right && (is_new_machine || *old == line(DEFAULT_OPERATOR_LISTEN))) {
+        if let Some(old) =
+            found.filter(|old| *old != right && (is_new_machine || *old == line(DEFAULT_OPERATOR_LISTEN)))
+        {
             key_file::write_public(&path, text.replace(old, &right).as_bytes(), true)?;
         }
     }

@@ -106,7 +106,10 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
             path if path.exists() => format!("comity --config {}", path.display()),
             _ => "comity".to_owned(),
         };
-        steps.push("if the node is behind, an administrator and an approver declare the loss, each with their own context:".to_owned());
+        steps.push(
+            "if the node is behind, an administrator and an approver declare the loss, each with their own context:"
+                .to_owned(),
+        );
         steps.push(format!("  {} node restore --declare-loss --reason TEXT", comity("ops-1")));
         steps.push(format!("  {} approve yes APPROVAL", comity("desk-2")));
     }

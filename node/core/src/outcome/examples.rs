@@ -23,7 +23,7 @@ impl Outcome {
             Self::Refused { reason: "null".to_owned() },
             Self::Withdrawn,
             Self::Expired,
-Self::EndedByLoss,
+            Self::EndedByLoss,
             Self::Failed { reason: Some(Reason::VersionChanged), message: "it has changed".to_owned() },
             Self::Submitted,
             Self::Interrupted,

@@ -21,7 +21,8 @@ pub const NAME: &str = "revocations";
 /// The folder exists and cannot be read, or one of these lists is damaged.
 pub fn of_member(data_dir: &Path, member: MemberId) -> io::Result<Vec<RevocationList>> {
     let read = |path: PathBuf| {
-        let damaged = |error| io::Error::other(format!("{}: {error}. Delete it: partners send it again", path.display()));
+        let damaged =
+            |error| io::Error::other(format!("{}: {error}. Delete it: partners send it again", path.display()));
         parse(&path, &bytes_of(&path)?).map_err(damaged)
     };
     files(&data_dir.join(NAME))?.into_iter().filter(|path| member_of(path) == Some(member)).map(read).collect()

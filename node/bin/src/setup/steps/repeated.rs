@@ -34,7 +34,8 @@ pub(super) fn ensure_same_row(folder: &Path, options: &Options, endpoint: Option
 
 /// If a passphrase is asked for, the keys in this folder must have one.
 pub(super) fn ensure_encrypted(folder: &Path, options: &Options) -> Result<(), SetupError> {
-    let keys = [pki::AUTHORITY_KEY_FILE, "signing-recovery.key"].map(|name| passphrase::is_encrypted(&folder.join(name)).ok());
+    let keys =
+        [pki::AUTHORITY_KEY_FILE, "signing-recovery.key"].map(|name| passphrase::is_encrypted(&folder.join(name)).ok());
     let are_plain = keys.contains(&Some(false)) && !keys.contains(&Some(true));
     if are_plain && (options.encrypt || options.passphrase_file.is_some()) {
         return Err(SetupError::NotEncrypted { folder: folder.to_owned() });
@@ -48,7 +49,11 @@ pub(super) fn ensure_same_settings(path: &Path, config: &Config, options: &Optio
     let (store, health) = (&config.store, config.health.as_ref().map(|health| health.listen.clone()));
     let difference = first_difference([
         ("store.url", store.url.clone().unwrap_or_default(), options.store_url.clone()),
-        ("store.password_file", store.password_file.as_deref().map(file).unwrap_or_default(), options.store_password_file.as_deref().map(file)),
+        (
+            "store.password_file",
+            store.password_file.as_deref().map(file).unwrap_or_default(),
+            options.store_password_file.as_deref().map(file),
+        ),
         ("peer.listen", config.peer.listen.clone(), options.listen.map(|it| it.to_string())),
         ("operator.listen", config.operator.listen.clone(), options.operator_listen.map(|it| it.to_string())),
         ("health.listen", health.unwrap_or_default(), options.health_listen.map(|it| it.to_string())),
