@@ -15,8 +15,10 @@ use crate::sql::{Row, query};
 
 /// The most contradictions that are kept for one member.
 pub const CONFLICTS_MAX: i64 = 1_000;
-/// The most heads that are kept for one incarnation. If there are more, every second one of the older half is deleted.
+/// The most heads that are kept for one incarnation.
 pub const HEADS_MAX: usize = 64;
+/// So many of the newest heads are all kept.
+const NEWEST_KEPT: usize = 16;
 /// The most incarnations of one member's log whose heads are kept: the latest ones.
 pub const INCARNATIONS_MAX: usize = 32;
 
@@ -293,9 +295,9 @@ async fn delete_surplus_heads(
 ) -> Result<(), StoreError> {
     let of_this: Vec<&WitnessedLog> = heads.iter().filter(|head| head.incarnation == incarnation).collect();
     let mut gone: Vec<&WitnessedLog> = Vec::new();
-    if of_this.len() >= HEADS_MAX {
-        gone.extend(of_this.iter().take(HEADS_MAX / 2).skip(1).step_by(2));
-    }
+    let mut sizes: Vec<u64> = of_this.iter().map(|head| head.note.checkpoint.size).collect();
+    thin(&mut sizes);
+    gone.extend(of_this.iter().filter(|head| !sizes.contains(&head.note.checkpoint.size)));
     let mut incarnations: Vec<u64> = heads.iter().map(|head| head.incarnation).chain([incarnation]).collect();
     incarnations.dedup();
     let oldest = incarnations.iter().rev().nth(INCARNATIONS_MAX - 1).copied().unwrap_or(0);
@@ -304,6 +306,20 @@ async fn delete_surplus_heads(
         remove(connection, head.member, head.incarnation, head.note.checkpoint.size).await?;
     }
     Ok(())
+}
+
+/// Makes room for one more among these ascending sizes. A declared loss begins at a kept head. So gaps are kept small compared with the
+/// number of leaves after them, which a restore to that point would really lose.
+fn thin(sizes: &mut Vec<u64>) {
+    while sizes.len() >= HEADS_MAX {
+        let newest = sizes.last().copied().unwrap_or(0);
+        let around = (1..sizes.len() - NEWEST_KEPT).zip(sizes.iter().zip(sizes.iter().skip(2)));
+        let relative_gap = |before: u64, after: u64| {
+            (u128::from(after.abs_diff(before)) << 32) / u128::from(newest.abs_diff(after).max(1))
+        };
+        let least = around.min_by_key(|(_, (before, after))| relative_gap(**before, **after));
+        sizes.remove(least.map_or(1, |(index, _)| index));
+    }
 }
 
 async fn remove(connection: &mut Connection, member: MemberId, incarnation: u64, size: u64) -> Result<(), StoreError> {

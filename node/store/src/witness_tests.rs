@@ -144,3 +144,15 @@ async fn the_number_of_kept_heads_is_bounded_with_fewer_old_ones() {
     let refused = Witnessed::Refused(Unwitnessed::OtherRoot, known);
     assert_eq!(offered(&test, &other, sizes[1], 0, 2).await, refused);
 }
+
+#[test]
+fn a_loss_that_begins_at_a_kept_head_is_less_than_twice_the_real_one() {
+    const HEADS: u64 = 200_000;
+    let mut sizes = Vec::new();
+    for size in 1..=HEADS {
+        thin(&mut sizes);
+        sizes.push(size);
+    }
+    assert_eq!((sizes[0], sizes.len()), (1, HEADS_MAX));
+    assert!(sizes.windows(2).all(|pair| HEADS - pair[0] < 2 * (HEADS - pair[1] + 1)), "{sizes:?}");
+}

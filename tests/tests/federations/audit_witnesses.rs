@@ -226,7 +226,8 @@ async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss(
     setup.federation.spawn(FR).unwrap();
     wait_until("a loss that all know of", async || {
         let behind = until_standing(&setup, "behind").await;
-        if behind["witnesses_heard"] == 3 { Ok(()) } else { Err(behind) }
+        let heard = behind["witnesses"].as_array().unwrap().iter().filter(|it| it["size"].as_u64() > Some(kept));
+        if heard.count() == 3 { Ok(()) } else { Err(behind) }
     })
     .await;
     let declared =

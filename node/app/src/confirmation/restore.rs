@@ -148,12 +148,17 @@ impl Confirmation {
         store: &NationalStore,
         author: &SpiffeId,
         approver: &SpiffeId,
-        lost: Vec<LostRange>,
+        mut lost: Vec<LostRange>,
         reason: String,
     ) -> Result<Outcome, AppError> {
-        if !matches!(self.serving_state(), ServingState::Behind { .. }) {
-            return Err(nothing_lost());
+        let ServingState::Behind { lost: known_now, .. } = self.serving_state() else { return Err(nothing_lost()) };
+        // Members that have answered since the request may confirm more leaves.
+        for range in lost.iter_mut().filter(|range| range.first == 0) {
+            let same =
+                known_now.iter().filter(|it| (&it.origin, it.end, it.root) == (&range.origin, range.end, range.root));
+            range.first = same.map(|it| it.first).min().unwrap_or(0);
         }
+        lost.dedup();
         self.ensure_enough_heard()?;
         // INVARIANT: this comes first, so that the node never serves with an approval whose refusal is lost.
         let ended = store.approvals().end_pending(approver, fresh::now()).await.map_err(InternalError::Store)?;
