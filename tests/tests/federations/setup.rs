@@ -134,7 +134,14 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
 
     let before = files(folder);
     assert!(done(folder, &set_up).contains("set up here already"));
-    for option in ["--endpoint other.example:7443", "--store-url postgres://db/comity", "--recipient", "--encrypt"] {
+    for option in [
+        "--endpoint other.example:7443",
+        "--store-url postgres://db/comity",
+        "--recipient",
+        "--encrypt",
+        "--pki-root pki/de/ca.pem",
+        "--certificate pki/de/ca.pem --key pki/de/ca.key",
+    ] {
         refused(folder, &format!("{set_up} {option}"), "nothing was changed");
     }
     refused(folder, "comity-node setup --root fr --member DE", "nothing was changed");
@@ -167,7 +174,9 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     fs::remove_file(folder.join("jp/etc/comity/node.toml")).unwrap();
     let corrected = format!("{common} --root jp --join invite.json --member JP --endpoint 127.0.0.1:8 --recipient");
     refused(&folder, &corrected, "begin again");
-    fs::remove_dir_all(folder.join("safe/jp")).unwrap();
+    for left in ["safe/jp", "jp/var"] {
+        fs::remove_dir_all(folder.join(left)).unwrap();
+    }
     assert!(done(&folder, &corrected).contains("127.0.0.1:8 ceiling secret vote no"));
 
     // Only the recovery key is left.

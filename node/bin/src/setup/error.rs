@@ -10,7 +10,8 @@ use crate::backup::key::KeyError;
 use crate::config::ConfigError;
 use crate::start_error::StartError;
 
-const BEGIN_AGAIN: &str = "leave the option out, or begin again as \"Correct an option\" in docs/install.md says";
+const BEGIN_AGAIN: &str =
+    "leave the option out. One who is no member yet can begin again, as \"Correct an option\" in docs/install.md says";
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SetupError {
@@ -38,7 +39,7 @@ pub(crate) enum SetupError {
     OtherRow { path: PathBuf, setting: &'static str, found: String, given: String },
     #[error("{}: its keys were made without a passphrase; nothing was changed: {BEGIN_AGAIN}", folder.display())]
     NotEncrypted { folder: PathBuf },
-    #[error("{}: it has another {setting} than the option; nothing was changed: edit it there, and restart the node", path.display())]
+    #[error("{}: it has another {setting} than the option; nothing was changed: change that, and restart the node", path.display())]
     OtherSetting { path: PathBuf, setting: &'static str },
     #[error("--same-machine: there is no {}: repeat this without that option", path.display())]
     NotInstalled { path: PathBuf },

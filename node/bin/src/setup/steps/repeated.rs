@@ -2,7 +2,10 @@
 
 use std::path::Path;
 
+use comity_identity::key_file::read_public;
 use comity_identity::{passphrase, pki};
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject as _;
 
 use crate::config::Config;
 use crate::setup::contexts;
@@ -23,6 +26,13 @@ pub(super) fn ensure_same_row(folder: &Path, options: &Options, endpoint: Option
         return Ok(());
     }
     let row = contexts::row(folder)?;
+    let roots = certificates(row.roots_pem.join("\n").as_bytes());
+    for file in &options.pki_root {
+        if !certificates(&read_public(file)?).iter().all(|root| roots.contains(root)) {
+            let (found, given) = ("certificate".to_owned(), file.display().to_string());
+            return Err(SetupError::OtherRow { path, setting: "another root", found, given });
+        }
+    }
     let difference = first_difference([
         ("the endpoint", row.endpoint, endpoint.cloned()),
         ("the trust domain", row.trust_domain.to_string(), options.trust_domain.as_ref().map(ToString::to_string)),
@@ -30,6 +40,10 @@ pub(super) fn ensure_same_row(folder: &Path, options: &Options, endpoint: Option
         ("voting", row.voting.to_string(), options.recipient.then(|| false.to_string())),
     ]);
     difference.map_or(Ok(()), |(setting, found, given)| Err(SetupError::OtherRow { path, setting, found, given }))
+}
+
+fn certificates(pem: &[u8]) -> Vec<CertificateDer<'static>> {
+    CertificateDer::pem_slice_iter(pem).map_while(Result::ok).collect()
 }
 
 /// If a passphrase is asked for, the keys in this folder must have one.
@@ -45,6 +59,11 @@ pub(super) fn ensure_encrypted(folder: &Path, options: &Options) -> Result<(), S
 
 /// Compares an installed node's settings. The error has no values, because a URL may have a password.
 pub(super) fn ensure_same_settings(path: &Path, config: &Config, options: &Options) -> Result<(), SetupError> {
+    if let Some(given) = &options.certificate
+        && read_public(given)? != read_public(&config.tls.certificate)?
+    {
+        return Err(SetupError::OtherSetting { path: path.to_owned(), setting: "tls.certificate" });
+    }
     let file = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned()).display().to_string();
     let (store, health) = (&config.store, config.health.as_ref().map(|health| health.listen.clone()));
     let difference = first_difference([
