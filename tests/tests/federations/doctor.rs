@@ -174,7 +174,7 @@ fn faults_in_the_files_of_a_node_that_never_ran_are_named() {
     fs::create_dir(fr.0.join("backups")).unwrap();
     fr.finds("warning backup", "");
     let backup = |time: String| fr.0.join(format!("backups/comity-FR-{time}.tar.age"));
-    fs::write(backup(jiff::Timestamp::now().strftime("%Y%m%dT%H%M%SZ").to_string()), "").unwrap();
+    fs::write(backup(jiff::Timestamp::now().strftime("%Y%m%dT%H%M%SZ").to_string()), "content").unwrap();
     fr.finds("ok backup", "");
     fs::write(backup("20200101T000000Z".to_owned()), "").unwrap();
     fr.finds("warning backup", "2020");

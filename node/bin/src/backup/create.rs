@@ -11,7 +11,7 @@ use comity_core::canonical::Hex32;
 use comity_core::dsse::PublicKey;
 use comity_core::warning::Warning;
 use comity_identity::with_causes;
-use comity_store::{KeyFile, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
+use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use zeroize::Zeroizing;
 
 use super::error::BackupError;
@@ -108,6 +108,15 @@ fn make(
     });
     if written.is_err() {
         fs::remove_file(&partial).ok();
+    }
+    if let Err(BackupError::Store(OpenError::Store(_))) = &written {
+        // The store is too damaged to be opened. An empty file makes the node warn.
+        File::options()
+            .write(true)
+            .create_new(true)
+            .mode(0o600)
+            .open(folder.join(files::name(config.member, now, true)))
+            .ok();
     }
     // Closing alone would not unlock it while a child process has a copy of the descriptor.
     lock.unlock().ok();

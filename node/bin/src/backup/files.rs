@@ -25,7 +25,11 @@ pub(crate) struct BackupFile {
 impl BackupFile {
     /// An empty file, or one that a wrong clock has dated in the future, must not hide that no backups are made.
     fn counts(&self, now: Timestamp) -> bool {
-        self.bytes > 0 && self.created_at.as_seconds() <= now.as_seconds() + LATE_S
+        self.bytes > 0 && self.is_made_by(now)
+    }
+
+    fn is_made_by(&self, now: Timestamp) -> bool {
+        self.created_at.as_seconds() <= now.as_seconds() + LATE_S
     }
 
     /// The first run after this time deletes it, because the one of the next day would be too late.
@@ -95,12 +99,12 @@ pub(crate) fn last_backup(config: &Config) -> io::Result<Option<BackupFile>> {
 pub(crate) fn warnings(config: &Config, now: Timestamp) -> Vec<Warning> {
     let Some(backup) = &config.backup else { return Vec::new() };
     let files = list(&backup.dir, config.member).unwrap_or_default();
-    let newest = files.iter().rfind(|file| file.counts(now));
-    let damaged = newest.filter(|file| file.is_damaged).map(|file| Warning::BackupDamaged {
+    let checked = files.iter().rfind(|file| file.counts(now) || (file.is_damaged && file.is_made_by(now)));
+    let damaged = checked.filter(|file| file.is_damaged).map(|file| Warning::BackupDamaged {
         made: file.created_at,
         good_until: files.iter().rfind(|file| file.counts(now) && !file.is_damaged).map(|good| good.kept_until(config)),
     });
-    let last = newest.map(|file| file.created_at);
+    let last = files.iter().rfind(|file| file.counts(now)).map(|file| file.created_at);
     let allowed_s = i64::from(backup.warn_after_days) * DAY_S + LATE_S;
     let is_old = last.is_none_or(|last| now.as_seconds() - last.as_seconds() > allowed_s);
     let overdue = files.first().filter(|file| file.left_s(config, now) < -LATE_S);

@@ -231,6 +231,9 @@ fn damage_is_a_warning_until_it_is_mended() {
     fs::write(&database, whole).unwrap();
     node.back_up(30).unwrap();
     assert_eq!((files::warnings(&node.config, on(30)), node.days_kept()), (vec![], vec![29, 30]));
+    fs::write(&database, [0; 8_192]).unwrap();
+    assert!(matches!(node.back_up(31), Err(BackupError::Store(_))));
+    assert!(matches!(files::warnings(&node.config, on(31))[..], [Warning::BackupDamaged { good_until: Some(_), .. }]));
 }
 
 #[test]

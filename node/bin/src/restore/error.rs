@@ -19,7 +19,8 @@ pub(crate) enum RestoreError {
     #[error("name the keys folder, which has backup.key, with --keys DIR")]
     NoKeys,
     #[error(
-        "backup {path} has damage, which `comity-node backup verify` names: take an older one, or add --damaged-ok"
+        "backup {path} has damage, which `comity-node backup verify` names. If it is in national.db, take an older backup. If only in \
+         archives, add --damaged-ok, and copy these from an older backup"
     )]
     Damaged { path: PathBuf },
     #[error(
