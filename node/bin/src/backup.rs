@@ -2,7 +2,7 @@
 
 mod contents;
 mod create;
-pub(crate) mod damage;
+mod damage;
 pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod key;

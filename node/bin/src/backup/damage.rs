@@ -5,25 +5,10 @@ use std::io;
 use std::path::Path;
 
 use comity_core::canonical::Hex32;
-use comity_core::counted;
 use comity_identity::root_cause;
 use comity_store::Snapshot;
-use serde::{Deserialize, Serialize};
 
-use super::manifest::Hashing;
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Damage {
-    /// `problem` is in SQLite's words.
-    #[error("national.db is damaged ({problem}): restore the last good backup, as `comity-node restore --help` says")]
-    Database { problem: String },
-    #[error(
-        "the access log lacks {}, missing or changed, beginning with {first}: put back a copy, as docs/backup.md says",
-        counted(*count, "archive")
-    )]
-    Archives { count: usize, first: String },
-}
+use super::manifest::{Damage, Hashing};
 
 /// With `may_be_elsewhere`, a missing archive is no damage.
 pub(super) fn find(snapshot: &mut Snapshot, archive_folder: &Path, may_be_elsewhere: bool) -> Vec<Damage> {

@@ -6,9 +6,8 @@ use std::path::PathBuf;
 use comity_identity::SigningKeyError;
 use comity_store::OpenError;
 
-use super::damage::Damage;
 use super::key::KeyError;
-use super::manifest::ForeignBackup;
+use super::manifest::{Damage, ForeignBackup};
 use super::reader::ReadError;
 use crate::config::ConfigError;
 

@@ -7,11 +7,9 @@ use std::io::{self, Read};
 
 use comity_core::canonical::Hex32;
 use comity_core::dsse::PublicKey;
-use comity_core::{MemberId, Timestamp};
+use comity_core::{MemberId, Timestamp, counted};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
-
-use super::damage::Damage;
 
 pub(super) const FORMAT_FILE: &str = "format";
 pub(super) const FORMAT_NAME: &str = "comity-backup/";
@@ -58,6 +56,19 @@ pub(crate) struct Manifest {
     pub(crate) files: u64,
     pub(crate) bytes: u64,
     pub(super) sums_sha256: Hex32,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Damage {
+    /// `problem` is in SQLite's words.
+    #[error("national.db is damaged ({problem}): restore the last good backup, as `comity-node restore --help` says")]
+    Database { problem: String },
+    #[error(
+        "the access log lacks {}, missing or changed, beginning with {first}: put back a copy, as docs/backup.md says",
+        counted(*count, "archive")
+    )]
+    Archives { count: usize, first: String },
 }
 
 /// A complete backup, but not one of this member.
