@@ -108,6 +108,8 @@ fn end_of_word(text: &str) -> usize {
     (1..bytes.len())
         .find(|at| match bytes[*at] {
             b'-' => !is(at + 1, u8::is_ascii_alphanumeric),
+            // A list's digest, whose root may begin with a digit.
+            b':' if text.get(at + 1..at + 65).is_some_and(is_hexadecimal) => true,
             b'.' | b':' => !(is(at - 1, u8::is_ascii_digit) && is(at + 1, u8::is_ascii_digit)),
             other => !other.is_ascii_alphanumeric(),
         })
@@ -181,5 +183,12 @@ fn only_ids_and_times_may_differ() {
         format!("{came}more"),
     ] {
         assert!(examples.compare(&shown, &other).is_err(), "{other}");
+    }
+}
+
+#[test]
+fn a_digest_has_the_same_parts_whatever_its_root_begins_with() {
+    for root in ["2a".repeat(32), "a2".repeat(32)] {
+        assert_eq!(parts(&format!("1:{root}")), ["1", ":", &root]);
     }
 }
