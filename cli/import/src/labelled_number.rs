@@ -26,7 +26,33 @@ pub(crate) fn identifiers(kind: &Slug, text: &str) -> Vec<Identifier> {
         let kind = "other_id".parse().ok().filter(|_| is_day).unwrap_or_else(|| kind.clone());
         Identifier { kind, value: value.to_owned(), country: stated.or(named), scheme: label }
     });
-    read.collect()
+    let mut all: Vec<Identifier> = Vec::new();
+    for mut number in read {
+        // In `KPP 779901001 / 997450001` the label is that of both.
+        let is_bare = number.scheme.is_none() && number.country.is_none();
+        if let Some(last) =
+            all.last().filter(|last| is_bare && last.scheme.is_some() && are_alike(&last.value, &number.value))
+        {
+            number = Identifier { value: number.value, ..last.clone() };
+        }
+        let values: Vec<&str> = number.value.split('/').map(str::trim).collect();
+        if values.windows(2).all(|pair| matches!(pair, [one, other] if are_alike(one, other))) {
+            all.extend(values.into_iter().map(|value| Identifier {
+                kind: number.kind.clone(),
+                value: value.to_owned(),
+                country: number.country,
+                scheme: number.scheme.clone(),
+            }));
+        } else {
+            all.push(number);
+        }
+    }
+    all
+}
+
+/// Whether both are long numbers of the same length.
+fn are_alike(one: &str, other: &str) -> bool {
+    one.len() >= DIGITS_BESIDE_BLANK && [digits(one), other.len(), digits(other)] == [one.len(); 3]
 }
 
 /// The kind of a person's document, if its label names one. It counts more than the field that the number is in.
@@ -185,6 +211,13 @@ mod tests {
             ("1027700000000 (OGRN)0012345678(INN)", "1027700000000 - OGRN, 0012345678 - INN"),
             ("OGRN1027700000000INN0012345678", "1027700000000 - OGRN, 0012345678 - INN"),
             ("0012345678 Homs - Syria", "0012345678 Homs - Syria - -"),
+            ("KPP 779901001 / 997450001", "779901001 - KPP, 997450001 - KPP"),
+            (
+                "Russia KPP: 779901001/997450001, 770101001",
+                "779901001 RU Russia KPP, 997450001 RU Russia KPP, 770101001 RU Russia KPP",
+            ),
+            ("KPP 779901001, 1027700000000", "779901001 - KPP, 1027700000000 - -"),
+            ("KPP 779901001, 190000894 (Belarus)", "779901001 - KPP, 190000894 BY -"),
             ("HE 12", "HE 12 - -"),
             ("12-345/67, Damascus", "12-345/67, Damascus - -"),
         ] {

@@ -63,6 +63,13 @@ impl Designation {
         self.legal_basis.iter().find_map(|text| legal_basis::cited_act(text))
     }
 
+    /// Its number, as its authority cites it. Canada cites a place in a schedule, and the ids of its records are comity's own.
+    pub fn reference(&self) -> &str {
+        let is_canadian = self.subject.programmes.iter().any(|programme| programme.authority == "CA-GAC");
+        let place = self.legal_basis.iter().filter(|_| is_canadian).find_map(|text| legal_basis::place_in_regime(text));
+        place.unwrap_or(&self.record.id)
+    }
+
     /// When it was first listed, also if only a remark in its legal basis says so.
     pub fn first_listed_on(&self) -> Option<PartialDate> {
         self.listed_on.or_else(|| self.legal_basis.iter().filter_map(|text| legal_basis::listing_day(text)).min())

@@ -38,6 +38,13 @@ pub(super) fn listing_day(text: &str) -> Option<PartialDate> {
     })
 }
 
+/// `Schedule 1, Part 2, item 74`, or `Part 2, item 74` if the regime has only one schedule.
+pub(super) fn place_in_regime(text: &str) -> Option<&str> {
+    let (_, place) = text.rsplit_once(": ")?;
+    let short = place.strip_prefix("Schedule ").filter(|rest| rest.starts_with("Part")).unwrap_or(place);
+    place.rsplit(", ").next()?.starts_with("item ").then_some(short)
+}
+
 /// The first title of an Australian act, up to its year and its number.
 fn first_title(text: &str) -> Option<String> {
     let start = TITLE_STARTS.iter().filter_map(|start| text.find(start)).min()?;

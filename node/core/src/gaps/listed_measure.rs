@@ -39,6 +39,7 @@ pub struct ListedMeasure {
     pub record: SourceRecord,
     /// The codes of the record's programmes.
     pub programmes: Vec<String>,
+    reference: String,
     legal_act: Option<String>,
     from: Option<PartialDate>,
     imposes: Vec<Slug>,
@@ -79,6 +80,7 @@ impl ListedMeasure {
         Some(Self {
             record: source.record.clone(),
             programmes: codes(source),
+            reference: source.reference().to_owned(),
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
             imposes: given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default(),
@@ -116,7 +118,7 @@ impl ListedMeasure {
             [] => self.record.list.to_string(),
             codes => codes.join(", ").chars().take(Subject::TEXT_MAX_CHARS).collect(),
         };
-        let (reference, imposes) = (Some(self.record.id.clone()), self.imposes.clone());
+        let (reference, imposes) = (Some(self.reference.clone()), self.imposes.clone());
         Ok(Measure { id, programme, legal_act, reference, imposes, from, until: None })
     }
 }
@@ -165,6 +167,22 @@ mod tests {
         assert_eq!(parts(&measure), "SOR/2011-114; 2011-05-24; asset_freeze,travel_ban");
         assert_eq!((measure.id.as_str(), measure.programme.as_str()), ("ca-sema-Syria-Part-2-23", "Syria"));
         assert_eq!(measure.reference.as_deref(), Some("Syria:Part 2:23"));
+    }
+
+    #[test]
+    fn a_canadian_measure_has_the_number_that_canada_cites() {
+        for (basis, reference) in [
+            ("Syria / Syrie: Schedule Part 2, item 210", "Part 2, item 210"),
+            ("Russia / Russie: Schedule 1, Part 2, item 210", "Schedule 1, Part 2, item 210"),
+            ("Nicaragua: item 210", "item 210"),
+        ] {
+            let source = designation("syria-2-210-09b2", "Syria", json!({ "legal_basis": [basis] }));
+            let measure = measure(&[source], &given(false)).unwrap();
+            assert_eq!(
+                (measure.id.as_str(), measure.reference.as_deref()),
+                ("ca-sema-syria-2-210-09b2", Some(reference))
+            );
+        }
     }
 
     #[test]
