@@ -1204,12 +1204,15 @@ pub struct DraftWrite {
     /// The version that is replaced.
     #[prost(string, tag = "2")]
     pub etag: ::prost::alloc::string::String,
-    /// The document, JSON. One that replaces another must have no assessment and no sources: those of the replaced version stay.
+    /// The document, JSON. One that replaces another must have no assessment and no sources, unless `is_whole`: those of the replaced version stay.
     #[prost(bytes = "vec", tag = "3")]
     pub document: ::prost::alloc::vec::Vec<u8>,
     /// Required for a new one, at most 64 characters. A person gets one draft for each key, and another only after withdrawing it.
     #[prost(string, tag = "4")]
     pub key: ::prost::alloc::string::String,
+    /// The document replaces the assessment and the sources, too. Since 0.4.0.
+    #[prost(bool, tag = "5")]
+    pub is_whole: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveDraftsResponse {

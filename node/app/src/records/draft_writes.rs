@@ -29,8 +29,8 @@ pub struct DraftWrite {
 pub enum DraftTarget {
     /// A new draft, unless the author has one for this key.
     New { key: String },
-    /// The next version after this one. It keeps the assessment and the sources.
-    After { id: RecordId, version: VersionId },
+    /// The next version after this one. It keeps the assessment and the sources, unless `is_whole`.
+    After { id: RecordId, version: VersionId, is_whole: bool },
 }
 
 /// The result for one draft.
@@ -73,8 +73,8 @@ impl Records {
         for DraftWrite { target, document } in &drafts {
             let result = match target {
                 DraftTarget::New { key } if keys.insert(key) => self.check_new(author, key, document).await,
-                DraftTarget::After { id, version } if ids.insert(id) => {
-                    self.check_revision(author, *id, *version, document).await
+                DraftTarget::After { id, version, is_whole } if ids.insert(id) => {
+                    self.check_revision(author, *id, *version, *is_whole, document).await
                 }
                 _ => {
                     Err(Violations::one("drafts", FieldProblem::Invalid.explained("an earlier item is the same draft"))
@@ -135,6 +135,7 @@ impl Records {
         author: &SpiffeId,
         id: RecordId,
         expected: VersionId,
+        is_whole: bool,
         document: &[u8],
     ) -> Result<Checked, AppError> {
         let before = self.own_row(author, id).await?;
@@ -143,11 +144,14 @@ impl Records {
         };
         before.expect_revisable(expected)?;
         let mut proposal = Proposal::from_json(document)?;
-        if proposal.assessment.is_some() || !proposal.sources.is_empty() {
-            let problem = FieldProblem::NotAllowed.explained("the assessment and the sources cannot be changed here");
-            return Err(Violations::one("document", problem).into());
+        if !is_whole {
+            if proposal.assessment.is_some() || !proposal.sources.is_empty() {
+                let problem =
+                    FieldProblem::NotAllowed.explained("the assessment and the sources cannot be changed here");
+                return Err(Violations::one("document", problem).into());
+            }
+            (proposal.assessment, proposal.sources) = (old.assessment.clone(), old.sources.clone());
         }
-        (proposal.assessment, proposal.sources) = (old.assessment.clone(), old.sources.clone());
         let whole = comity_core::canonical::to_vec(&proposal);
         let document = self.check_document(author, RecordKind::Proposal, &whole).await?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;

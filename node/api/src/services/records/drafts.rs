@@ -92,7 +92,11 @@ fn check_count(field: &str, count: usize) -> Result<(), Status> {
 fn write((i, draft): (usize, v1::DraftWrite)) -> Result<DraftWrite, Status> {
     let field = |name: &str| format!("drafts[{i}].{name}");
     let target = if !draft.id.is_empty() {
-        DraftTarget::After { id: parse(&field("id"), &draft.id)?, version: parse(&field("etag"), &draft.etag)? }
+        DraftTarget::After {
+            id: parse(&field("id"), &draft.id)?,
+            version: parse(&field("etag"), &draft.etag)?,
+            is_whole: draft.is_whole,
+        }
     } else if draft.key.is_empty() {
         return Err(status::field(&field("key"), FieldProblem::Required));
     } else if draft.key.chars().count() > KEY_MAX_CHARS {

@@ -14,7 +14,7 @@ fn stored_id(written: &DraftWritten) -> RecordId {
 }
 
 #[tokio::test]
-async fn assessments_and_sources_are_not_read_and_stay_when_drafts_are_saved() {
+async fn assessments_and_sources_are_not_read_and_stay_unless_the_whole_draft_is_saved() {
     let (node, author) = (TestNode::new().await, operator());
     let mut whole = Proposal::from_json(proposal("First").as_bytes()).unwrap();
     whole.assessment = Some("He still holds the post.".to_owned());
@@ -25,7 +25,7 @@ async fn assessments_and_sources_are_not_read_and_stay_when_drafts_are_saved() {
     let text = String::from_utf8(read[0].row.document.to_json()).unwrap();
     assert!(!text.contains("post") && !text.contains("defector"), "{text}");
 
-    let target = DraftTarget::After { id: first.id, version: first.version };
+    let target = DraftTarget::After { id: first.id, version: first.version, is_whole: false };
     let write = DraftWrite { target, document: text.replace("First", "Second").into_bytes() };
     assert!(!node.records.save_drafts(&author, vec![write.clone()], true).await.unwrap().1);
     assert!(node.records.save_drafts(&author, vec![write.clone()], false).await.unwrap().1);
@@ -37,6 +37,12 @@ async fn assessments_and_sources_are_not_read_and_stay_when_drafts_are_saved() {
         matches!(&results[..], [DraftWritten::Valid, DraftWritten::Refused(error)] if error.reason() == Reason::VersionChanged)
     );
     assert!(!is_stored && node.records.drafts(&author, &[], "", 1_000).await.unwrap().0.len() == 1);
+
+    whole.assessment = None;
+    let target = DraftTarget::After { id: first.id, version: node.stored(first.id).await.version, is_whole: true };
+    let document = canonical::to_vec(&whole);
+    node.records.save_drafts(&author, vec![DraftWrite { target, document: document.clone() }], false).await.unwrap();
+    assert_eq!(node.stored(first.id).await.document.to_json(), document);
 }
 
 #[tokio::test]

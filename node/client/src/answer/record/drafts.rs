@@ -30,7 +30,7 @@ pub struct Draft {
     pub struck_from: Option<ApprovalId>,
     /// The parties that lose it if it is changed.
     pub shared_with: Vec<MemberId>,
-    /// Without the assessment and the sources.
+    /// Without the assessment and the sources, unless it is from [`Self::whole`].
     pub proposal: Proposal,
 }
 
@@ -41,6 +41,8 @@ pub enum DraftWrite {
     Create { key: String, proposal: Proposal },
     /// Replaces a version. Its assessment and its sources stay.
     Replace { id: RecordId, version: VersionId, proposal: Proposal },
+    /// Replaces a version with its assessment and its sources.
+    ReplaceWhole { id: RecordId, version: VersionId, proposal: Proposal },
 }
 
 /// The result for one draft.
@@ -87,6 +89,11 @@ impl Draft {
         Self::read_all(&[], list).await
     }
 
+    /// One proposal with its assessment and its sources.
+    pub async fn whole(node: &Node, id: RecordId) -> Result<Self, CallError> {
+        Self::of(Record::get(node, id).await?)
+    }
+
     pub fn can_be_edited(&self) -> bool {
         matches!(self.state, RecordState::Draft | RecordState::Shared)
     }
@@ -108,11 +115,10 @@ impl Draft {
             };
             records.extend(collect(DRAFTS_MAX, page).await?.0);
         }
-        records.into_iter().map(Self::read).collect()
+        records.into_iter().map(|record| Self::of(Record::read(record)?)).collect()
     }
 
-    fn read(record: v1::Record) -> Result<Self, CallError> {
-        let record = Record::read(record)?;
+    fn of(record: Record) -> Result<Self, CallError> {
         let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
         let Record { id, etag: version, state, author, struck_from, shared_with, .. } = record;
         Ok(Self { id, version, state, author, struck_from, shared_with, proposal })
@@ -145,9 +151,17 @@ impl DraftWrite {
     fn to_wire(&self) -> v1::DraftWrite {
         let (id, etag, key, proposal) = match self {
             Self::Create { key, proposal } => (String::new(), String::new(), key.clone(), proposal),
-            Self::Replace { id, version, proposal } => (id.to_string(), version.to_string(), String::new(), proposal),
+            Self::Replace { id, version, proposal } | Self::ReplaceWhole { id, version, proposal } => {
+                (id.to_string(), version.to_string(), String::new(), proposal)
+            }
         };
-        v1::DraftWrite { id, etag, key, document: canonical::to_vec(proposal) }
+        v1::DraftWrite {
+            id,
+            etag,
+            key,
+            document: canonical::to_vec(proposal),
+            is_whole: matches!(self, Self::ReplaceWhole { .. }),
+        }
     }
 }
 
