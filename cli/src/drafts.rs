@@ -3,12 +3,14 @@
 mod cell;
 mod columns;
 mod complete;
+mod digests;
 mod edited_file;
 mod export;
 mod fields;
 mod import;
 mod missing;
 mod moved;
+mod own_rows;
 mod report;
 mod saving;
 mod selection;
@@ -31,8 +33,11 @@ pub(crate) enum DraftsCommand {
     /// Store the edits of an exported spreadsheet, or make drafts of your own spreadsheet
     ///
     /// Only edited cells change a draft. All rows are checked first: if one is refused, nothing is stored. A row is
-    /// refused if its draft has changed since the export. Importing a file again changes nothing. The drafts of
-    /// deleted rows are named, and stay unless you add --withdraw-missing.
+    /// refused if it edits a field that has changed since the export. The drafts of deleted rows are named, and stay
+    /// unless you add --withdraw-missing.
+    ///
+    /// Of your own spreadsheet, what is hidden or struck out is left out and named. A row that you imported before
+    /// makes no second draft: what differs is shown, and --update stores it.
     #[command(
         after_long_help = "Examples:\n  comity proposal import drafts.xlsx --dry-run\n  comity proposal import drafts.xlsx\n  comity proposal import our-list.xlsx --map map.toml --tier restricted"
     )]

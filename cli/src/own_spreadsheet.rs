@@ -29,7 +29,7 @@ pub(crate) struct MapOptions {
     /// Print a map of the file's columns to start from, and import nothing
     #[arg(long, conflicts_with = "map")]
     print_map: bool,
-    /// The sheet of a workbook [default: the one with most known headers]
+    /// The sheet of a workbook [default: the visible one with most known headers]
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
     /// The kind of the subjects whose row gives none: person, organization, vessel, aircraft or public_body
@@ -61,13 +61,13 @@ impl MapOptions {
     }
 }
 
-/// Checks every row, and returns their drafts. `None` if only the map was printed.
+/// Checks every row, and returns their drafts and the fields that the sheet has. `None` if only the map was printed.
 pub(crate) async fn read(
     session: &mut Session<'_>,
     file: &Path,
     options: MapOptions,
     is_export: fn(&Grid) -> bool,
-) -> Result<Option<Vec<NewDraft>>, Failure> {
+) -> Result<Option<(Vec<NewDraft>, Vec<Field>)>, Failure> {
     let (hints, sheet) = (options.hints(), options.sheet.as_deref());
     let map: ColumnMap = options.map.as_deref().map(read_map).transpose()?.unwrap_or_default();
     let grid = Grid::read_sheet(file, sheet, &hints, &|header| map.field(header).is_some()).map_err(unreadable)?;
@@ -85,14 +85,20 @@ pub(crate) async fn read(
     if options.print_map {
         return session.output.line(&printed_map(&columns)).map(|()| None);
     }
-    note_columns(session, &columns);
+    note_columns(session, &grid, &columns);
+    grid.taken_out
+        .notes("left out", "left out")
+        .iter()
+        .for_each(|note| session.output.note(&format!("warning: {note}")));
     let no_marking = || Failure::usage("new drafts need a marking").next("repeat this with --tier TIER");
     let marking = options.marking.marking(session).await?.ok_or_else(no_marking)?;
     let mut violations = Violations::default();
     marking.check("marking", &mut violations);
     violations.into_result().map_err(|violations| Failure::usage("the marking is invalid").fields(&violations))?;
     let drafts = spreadsheet::drafts(&grid, &columns, options.kind, &marking, &hints);
-    drafts.map(Some).map_err(|error| refused(file, sheet, error))
+    drafts
+        .map(|drafts| Some((drafts, spreadsheet::fields(&grid, &columns))))
+        .map_err(|error| refused(file, sheet, error))
 }
 
 pub(crate) fn read_map<F: DeserializeOwned>(file: &Path) -> Result<ColumnMap<F>, Failure> {
@@ -120,10 +126,11 @@ fn printed_map(columns: &[Column]) -> String {
     lines.join("\n")
 }
 
-fn note_columns(session: &mut Session<'_>, columns: &[Column]) {
+fn note_columns(session: &mut Session<'_>, grid: &Grid, columns: &[Column]) {
     for column in columns {
         session.output.note(&match column.field {
             Some(Field::Ignore) => format!("{column}: ignored"),
+            _ if !grid.shows(column.at) => format!("{column}: hidden or struck out, so not imported"),
             Some(field) => format!("{column}: {field}"),
             None => format!("{column}: not mapped, so not imported"),
         });

@@ -135,6 +135,7 @@ fn screen_file(options: &ScreenOptions, path: &Path, session: &mut Session<'_>) 
         let others = one_line(&file.other_sheets().join(", "));
         session.output.note(&format!("warning: sheets that are not screened (choose one with --sheet): {others}"));
     }
+    file.taken_out().notes("screened, too", "screened, too").iter().for_each(|note| session.output.note(note));
 
     let screening = read_lists(options, session)?;
     let bar = session.output.progress_bar("screening".to_owned(), std::fs::metadata(path).map_or(0, |file| file.len()));

@@ -191,6 +191,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
             }
         }
     }
+    source.taken_out.replace(sheet.finish(file)?);
     sheet.take_unclosed().into_iter().for_each(|line| sink.leave_out(line, None, UNCLOSED_QUOTE.to_owned()));
     let orders = orders(&subjects, &columns, source.hints).map_err(|problem| {
         let options = DayOrder::OPTIONS;
@@ -412,12 +413,12 @@ impl Reader<'_> {
     fn birth_dates(&mut self) -> Vec<DateRange> {
         let mut dates = Vec::new();
         for cell in self.dated(BIRTH_DATE) {
-            let (found, is_whole) = match &cell {
-                Cell::Text(text) => match dates::saved(text, self.orders.birth_date) {
+            let (found, is_whole) = match (cell.is_number, cell.text()) {
+                (false, text) => match dates::saved(text, self.orders.birth_date) {
                     Some(day) => (vec![DateRange::single(day)], true),
                     None => written_dates::read(text),
                 },
-                Cell::Number(number) => {
+                (true, number) => {
                     let date = match number.len() {
                         4 if !dates::is_serial(number) => dates::parse(number),
                         4.. => self.sheet.day(number).map(DateRange::single),
@@ -451,7 +452,7 @@ impl Reader<'_> {
         let mut cells: Vec<Cell> = Vec::new();
         for cell in self.entry.rows.iter().filter_map(|row| self.columns.cell(row, name)) {
             let is_known = stated(cell.text()).is_some() && !cell.text().eq_ignore_ascii_case("na");
-            if is_known && !cells.contains(cell) {
+            if is_known && !cells.iter().any(|known| known.text() == cell.text()) {
                 cells.push(cell.clone());
             }
         }
@@ -460,8 +461,8 @@ impl Reader<'_> {
 
     /// Like [`Self::distinct`], for a column of dates. A text such as `45,963` is a number that a spreadsheet formatted.
     fn dated(&self, name: &str) -> Vec<Cell> {
-        let number = |cell: Cell| match &cell {
-            Cell::Text(text) if let Cow::Owned(number) = record_number(text) => Cell::Number(number.into()),
+        let number = |cell: Cell| match record_number(cell.text()) {
+            Cow::Owned(number) if !cell.is_number => Cell::of_number(&number),
             _ => cell,
         };
         self.distinct(name).into_iter().map(number).collect()
@@ -474,9 +475,9 @@ impl Reader<'_> {
     fn texts_and_days(&mut self, name: &str) -> (Vec<String>, Vec<PartialDate>) {
         let (mut texts, mut days) = (Vec::new(), Vec::new());
         for cell in self.dated(name) {
-            match &cell {
-                Cell::Number(number) if let Some(day) = self.sheet.day(number) => days.push(day),
-                other => texts.push(other.text().to_owned()),
+            match cell.date.or_else(|| self.sheet.day(cell.text()).filter(|_| cell.is_number)) {
+                Some(day) => days.push(day),
+                None => texts.push(cell.text().to_owned()),
             }
         }
         (texts, days)

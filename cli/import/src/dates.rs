@@ -14,7 +14,7 @@ mod typed;
 pub(crate) use self::claim::{approximate, day_first, is_circa, of_parts, parse, strip_circa, with_remark};
 pub(crate) use self::day_order::Evidence;
 pub use self::day_order::{DayOrder, UnknownDayOrder};
-pub(crate) use self::months::month;
+pub(crate) use self::months::{any_month, month};
 pub(crate) use self::numbers::{is_serial, of_serial};
 pub(crate) use self::parts::{FIRST_YEAR, LAST_YEAR};
 pub(crate) use self::saved::{in_any_order, saved, saved_of_list};

@@ -1,17 +1,19 @@
 //! The table of supported formats.
 
+use std::cell::RefCell;
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use comity_core::MemberId;
+use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::Progress;
-use crate::sink::Sink;
+use crate::sink::{Sink, Stopped};
 use crate::source::{Source, Spec};
 use crate::workbook::Sheet;
 use crate::{
@@ -67,13 +69,60 @@ impl Format {
         self.0.list
     }
 
-    /// The default list of these files. This is [`Self::list`], unless the authority publishes several lists in one format: then the names
-    /// of the files decide.
+    /// The default list of these files. This is [`Self::list`], unless the authority publishes several lists in one format: then their records
+    /// decide, or else their names.
     pub fn list_in(self, files: &[PathBuf]) -> &'static str {
         match files {
-            [first, ..] if self.0.list == ofac::SDN => ofac::list_in(first),
+            [first, ..] if self.0.list == ofac::SDN => {
+                let named = ofac::list_named(first);
+                self.ofac_list_in(files, named).unwrap_or(named)
+            }
             _ => self.0.list,
         }
+    }
+
+    /// Checks a list that the user has named.
+    ///
+    /// # Errors
+    /// It is the SDN list, whose subjects get an asset freeze, and the files have OFAC's other list.
+    pub fn check_list(self, list: &Slug, files: &[PathBuf]) -> Result<(), ImportError> {
+        if [self.0.list, list.as_str()] == [ofac::SDN; 2]
+            && self.ofac_list_in(files, ofac::SDN) == Some(ofac::CONSOLIDATED)
+        {
+            let found = format!("the non-SDN list: import it as `{}`", ofac::CONSOLIDATED);
+            return Err(ImportError::Files { expected: "OFAC's SDN list", found });
+        }
+        Ok(())
+    }
+
+    /// The list of most of the first records. `wanted` chooses the files if a folder has both lists.
+    fn ofac_list_in(self, files: &[PathBuf], wanted: &str) -> Option<&'static str> {
+        const SAMPLE_RECORDS: usize = 200;
+        /// The non-SDN list has a few MiB in its largest format.
+        const NON_SDN_MAX_BYTES: u64 = 20 * 1024 * 1024;
+        if files.iter().any(|file| file.metadata().is_ok_and(|file| file.len() > NON_SDN_MAX_BYTES)) {
+            return Some(ofac::SDN);
+        }
+        let mut lists = Vec::new();
+        let mut take = |record: Designation| {
+            lists.push(ofac::list_of(&record.subject));
+            if lists.len() < SAMPLE_RECORDS { Ok(()) } else { Err(Stopped) }
+        };
+        // The other formats are read as neither list, so that no reader refuses the file.
+        let list = if self.0.name == ofac_csv::SPEC.name { wanted } else { "us-ofac" }.parse().ok()?;
+        // The import reports what is wrong with the files.
+        drop(
+            self.read(
+                &self.source(files, list, &Hints::default(), &Progress::default()),
+                &mut Sink::new(None, &mut take),
+            ),
+        );
+        let is_of_most = |list: &&str| lists.iter().flatten().filter(|it| *it == list).count() * 2 > lists.len();
+        // A few records may be of a new programme that freezes nothing.
+        [ofac::SDN, ofac::CONSOLIDATED]
+            .into_iter()
+            .find(is_of_most)
+            .filter(|list| *list != ofac::SDN || lists.len() == SAMPLE_RECORDS)
     }
 
     /// The member whose measures the list contains. `None` for a list that is not a state's, such as the UN's.
@@ -109,7 +158,16 @@ impl Format {
         hints: &'a Hints,
         progress: &'a Progress,
     ) -> Source<'a> {
-        Source { spec: self.0, recognise, recognise_workbook, files, list, hints, progress }
+        Source {
+            spec: self.0,
+            recognise,
+            recognise_workbook,
+            files,
+            list,
+            hints,
+            progress,
+            taken_out: RefCell::default(),
+        }
     }
 
     pub(crate) fn read(self, source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {

@@ -1,14 +1,18 @@
 //! A spreadsheet that people keep: a workbook or CSV, with any columns and any titles above them.
 
+mod areas;
+mod converted;
 mod of_table;
 mod of_workbook;
 mod part;
 mod stream;
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use comity_core::edtf::DateRange;
 
+pub use self::converted::{is_converted, is_formula_error, looks_like_date};
 pub use self::part::GridRow;
 use self::part::Part;
 pub use self::stream::{RowStream, StreamedRow};
@@ -17,9 +21,9 @@ use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
 use crate::text::whole_number;
-use crate::workbook;
+use crate::workbook::{self, TakenOut};
 
-/// The cells of one sheet, as texts.
+/// The cells of one sheet, as they are shown. It also has those that are hidden or struck out.
 #[derive(Debug, Clone)]
 pub struct Grid {
     /// The rows above the header.
@@ -28,13 +32,18 @@ pub struct Grid {
     pub header: Vec<String>,
     /// The rows below the header that are not blank, each as wide as the header.
     pub rows: Vec<GridRow>,
-    /// The names of the sheets that have rows and were not read.
+    /// The names of the sheets that have rows and were not read, for people: `2023 (hidden)`.
     pub other_sheets: Vec<String>,
+    hidden_columns: BTreeSet<usize>,
+    /// Those whose header is struck out.
+    struck_columns: BTreeSet<usize>,
+    /// For a note to the user.
+    pub taken_out: TakenOut,
     is_from_1904: bool,
 }
 
 impl Grid {
-    /// Reads XLSX, XLS, ODS or CSV. The header is the one among the first rows of any sheet that has most cells for which `is_known` is
+    /// Reads XLSX, XLS, ODS or CSV. The header is the one among the first rows of any visible sheet that has most cells for which `is_known` is
     /// true, and otherwise the widest.
     ///
     /// # Errors
@@ -80,15 +89,26 @@ impl Grid {
         RowStream::of_table(path, hints, is_known, progress).map(|(sample, rows)| (Self::of(sample), rows))
     }
 
-    fn of(part: Part) -> Self {
-        let mut above = part.rows;
+    fn of(mut part: Part) -> Self {
+        let mut above = std::mem::take(&mut part.rows);
         let mut rows = above.split_off(above.len().min(part.header_at + 1));
-        let mut header = above.pop().map(|row| row.cells).unwrap_or_default();
+        let (header, mut taken_out) = (above.pop().unwrap_or_default(), TakenOut::default());
+        for row in std::iter::once(&header).chain(&rows) {
+            taken_out.add_row(row.number, row.is_hidden && row.number != header.number, row.partly_struck());
+        }
+        let struck_columns = header.partly_struck().filter(|column| header.is_struck(*column)).collect();
+        let (mut header, Part { other_sheets, hidden_columns, is_from_1904, .. }) = (header.cells, part);
         let width = rows.iter().map(|row| row.cells.len()).fold(header.len(), usize::max);
         header.resize(width, String::new());
         rows.iter_mut().for_each(|row| row.cells.resize(width, String::new()));
         let above = above.into_iter().map(|row| row.cells).collect();
-        Self { above, header, rows, other_sheets: part.other_sheets, is_from_1904: part.is_from_1904 }
+        hidden_columns.range(..width).for_each(|column| taken_out.add_hidden_column(*column));
+        Self { above, header, rows, other_sheets, hidden_columns, struck_columns, taken_out, is_from_1904 }
+    }
+
+    /// Whether a column is neither hidden, nor has a header that is struck out.
+    pub fn shows(&self, column: usize) -> bool {
+        !self.hidden_columns.contains(&column) && !self.struck_columns.contains(&column)
     }
 
     /// What a cell with this text is read as. Reading normalises spaces, accents and line ends.

@@ -64,11 +64,12 @@ pub use self::countries::of_people as country;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
-pub use self::grid::{Grid, GridRow, RowStream, StreamedRow};
+pub use self::grid::{Grid, GridRow, RowStream, StreamedRow, is_converted, is_formula_error, looks_like_date};
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;
 pub use self::sink::{LeftOut, Stopped, Tally};
+pub use self::workbook::{TakenOut, Unclear};
 
 /// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:
 /// [`Format::list_in`], unless the same format carries another list.
@@ -103,7 +104,7 @@ pub fn read_with(
     let mut sink = sink::Sink::new(format.imposes(&list), take);
     let source = format.source(files, list, hints, progress);
     let published = format.read(&source, &mut sink)?;
-    let tally = sink.finish(published);
+    let tally = Tally { taken_out: source.taken_out.take(), ..sink.finish(published) };
     // An empty list would look as if everybody had been delisted.
     if tally.records == 0 {
         let found = match (tally.not_sanctioned, tally.left_out_first.first()) {

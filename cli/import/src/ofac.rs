@@ -12,7 +12,7 @@ pub(crate) mod testing;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use comity_core::subject::{Address, Programme, Slug, SubjectKind};
+use comity_core::subject::{Address, Programme, Slug, Subject, SubjectKind};
 
 pub(crate) use self::document::Document;
 pub(crate) use self::features::period;
@@ -31,9 +31,24 @@ pub(crate) const AUTHORITY: &str = "US-OFAC";
 /// The member whose measures the lists contain.
 pub(crate) const MEMBER: Option<&str> = Some("US");
 
-/// Which of the two lists is in a file or folder. OFAC publishes both in the same formats, and only the names of the files differ
-/// (`cons_prim.csv`, `CONSOLIDATED.XML`, `CONS_ADVANCED.ZIP`).
-pub(crate) fn list_in(file: &Path) -> &'static str {
+/// Which of the two lists a record is from, if its programmes show it. OFAC publishes both lists in the same formats.
+pub(crate) fn list_of(subject: &Subject) -> Option<&'static str> {
+    /// How the codes of the programmes begin that freeze nothing.
+    const NON_SDN: [&str; 8] = ["NS-", "CMIC", "CCMC", "FSE-", "561", "CAPTA", "SSI", "13599"];
+    /// Both lists use these. In the non-SDN list, a directive says what is forbidden.
+    const OF_BOTH: [&str; 4] = ["UKRAINE-EO13662", "RUSSIA-EO14024", "VENEZUELA-EO13850", "BURMA-EO14014"];
+    let is_among = |known: &[&str], it: &Programme| known.iter().any(|start| it.code.starts_with(start));
+    let count = |known: &[&str]| subject.programmes.iter().filter(|it| is_among(known, it)).count();
+    let has_directive = || subject.notes.iter().any(|note| note.contains("Directive"));
+    match (count(&NON_SDN), count(&OF_BOTH), subject.programmes.len()) {
+        (0, 0, 1..) => Some(SDN),
+        (non_sdn, of_both, all) if non_sdn + of_both == all && (non_sdn > 0 || has_directive()) => Some(CONSOLIDATED),
+        _ => None,
+    }
+}
+
+/// Which of the two lists a file or folder is named for: `cons_prim.csv`, `CONSOLIDATED.XML`, `CONS_ADVANCED.ZIP`.
+pub(crate) fn list_named(file: &Path) -> &'static str {
     let is_of_rest = |name: &OsStr| name.to_string_lossy().to_ascii_lowercase().starts_with("cons");
     let holds_rest = match std::fs::read_dir(file) {
         Ok(items) => {

@@ -14,6 +14,7 @@ use comity_core::subject::{Slug, Subject};
 use crate::error::ImportError;
 use crate::text::CodePage;
 use crate::tidy::{mark_false_papers, mark_shared_codes, once, prose, tidy};
+use crate::workbook::TakenOut;
 
 /// Values of a record that fit into no field: for each its place in the source, and its text.
 pub(crate) type Unread = Vec<(String, String)>;
@@ -49,6 +50,9 @@ pub struct Tally {
     /// If the file combines several lists: their names, and how many rows each has.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub sources: BTreeMap<String, u64>,
+    /// What is hidden or struck out in a workbook. It is among the designations.
+    #[serde(skip_serializing_if = "TakenOut::is_empty")]
+    pub taken_out: TakenOut,
 }
 
 /// A record or row that could not be read.

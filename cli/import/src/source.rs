@@ -1,5 +1,6 @@
 //! The input of a reader, and the description of its format.
 
+use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
 use comity_core::edtf::PartialDate;
@@ -9,6 +10,7 @@ use crate::error::{FormatName, ImportError};
 use crate::hints::Hints;
 use crate::input::{GZIP, Input, Progress};
 use crate::sink::Sink;
+use crate::workbook::TakenOut;
 use crate::{layout, other_file, workbook, xml};
 
 /// The description of a format.
@@ -52,6 +54,8 @@ pub(crate) struct Source<'a> {
     pub(crate) list: Slug,
     pub(crate) hints: &'a Hints,
     pub(crate) progress: &'a Progress,
+    /// Set when a workbook was read.
+    pub(crate) taken_out: RefCell<TakenOut>,
 }
 
 impl Source<'_> {
@@ -77,9 +81,10 @@ impl Source<'_> {
         let mut input = Input::open(file, progress)?;
         if !self.spec.columns.is_empty()
             && workbook::looks_like(input.peek()?)
-            && let Some(table) = workbook::as_table(file, progress, self.spec.columns)?
+            && let Some((table, taken_out)) = workbook::as_table(file, progress, self.spec.columns)?
         {
             input = table;
+            self.taken_out.replace(taken_out);
         }
         let start = input.peek()?;
         other_file::refuse(file, start)?;

@@ -1,6 +1,7 @@
 //! Makes draft proposals from a coalition's own spreadsheet: one row for each subject, in columns that a [`ColumnMap`] explains.
 
 mod cells;
+mod correction;
 mod field;
 mod map;
 mod problem;
@@ -13,7 +14,8 @@ use comity_core::proposal::Proposal;
 use comity_core::subject::SubjectKind;
 
 use self::cells::{Cells, ReadColumn};
-pub use self::cells::{FORMULA_ERRORS, country, known, subject_kind};
+pub use self::cells::{country, known, subject_kind};
+pub use self::correction::corrected;
 pub use self::field::{ColumnField, Field};
 pub use self::map::{Column, ColumnMap};
 pub use self::problem::{CellProblem, SpreadsheetError};
@@ -38,6 +40,8 @@ pub struct NewDraft {
 
 /// Makes a draft of each row. `kind` is for the rows that give none.
 ///
+/// INVARIANT: nothing that is hidden or struck out gets into a draft.
+///
 /// # Errors
 /// A needed column is missing, there are no rows or too many, or cells are invalid. All of those cells are named.
 pub fn drafts(
@@ -47,7 +51,7 @@ pub fn drafts(
     marking: &Marking,
     hints: &Hints,
 ) -> Result<Vec<NewDraft>, SpreadsheetError> {
-    let has = |field| columns.iter().any(|column| column.field == Some(field));
+    let has = |field| fields(grid, columns).contains(&field);
     if !has(Field::Name) && !has(Field::FamilyName) {
         return Err(SpreadsheetError::NoNames);
     }
@@ -63,9 +67,11 @@ pub fn drafts(
         }
         read.push(ReadColumn { column, field, order: has_dates.then(|| grid.day_order(column.at, hints)).flatten() });
     }
+    let shown: Vec<ReadColumn<'_>> = read.iter().copied().filter(|read| grid.shows(read.column.at)).collect();
     // People repeat the header on each page, and number rows that they have not filled yet.
-    let rows = grid.rows.iter().filter(|row| row.cells != grid.header).map(|row| Cells::new(grid, &read, row));
-    let rows: Vec<Cells<'_>> = rows.filter(|cells| !cells.is_blank()).collect();
+    let rows = grid.rows.iter().filter(|row| !row.is_hidden && row.cells != grid.header);
+    let rows = rows.map(|row| (Cells::new(grid, &shown, row), Cells::new(grid, &read, row)));
+    let rows: Vec<_> = rows.filter(|(cells, _)| !cells.is_blank() && !cells.is_struck()).collect();
     match rows.len() {
         0 => return Err(SpreadsheetError::NoRows),
         rows if rows > ROWS_MAX => return Err(SpreadsheetError::TooManyRows { rows, max: ROWS_MAX }),
@@ -74,14 +80,18 @@ pub fn drafts(
 
     let (mut drafts, mut problems) = (Vec::new(), Vec::new());
     let (mut keys, mut references) = (HashMap::new(), HashMap::new());
-    for mut cells in rows {
+    for (mut cells, mut with_hidden) in rows {
         let row = cells.number();
         if let Some(proposal) = row::proposal(&mut cells, kind, marking) {
-            let reference = cells.joined(Field::Reference, " ");
-            let key = row::key(&proposal.subject, reference.as_deref());
+            // Hiding a column must not make a new subject of each row.
+            let whole = (shown.len() < read.len()).then(|| row::proposal(&mut with_hidden, kind, marking)).flatten();
+            let reference = with_hidden.joined(Field::Reference, " ");
+            let key = row::key(&whole.as_ref().unwrap_or(&proposal).subject, reference.as_deref());
             let with_reference = reference.map_or(row, |reference| *references.entry(reference).or_insert(row));
             let with_key = *keys.entry(key.clone()).or_insert(row);
-            if with_reference != row {
+            if cells.has_merged_name() {
+                cells.report(Field::Name, "is merged with the row above: expected one row for each subject".to_owned());
+            } else if with_reference != row {
                 cells.report(
                     Field::Reference,
                     format!("the same as in row {with_reference}: expected one row for each subject"),
@@ -97,5 +107,12 @@ pub fn drafts(
     if problems.is_empty() { Ok(drafts) } else { Err(SpreadsheetError::Cells(problems)) }
 }
 
+/// The fields of the columns that the sheet shows.
+pub fn fields(grid: &Grid, columns: &[Column]) -> Vec<Field> {
+    columns.iter().filter(|column| grid.shows(column.at)).filter_map(|column| column.field).collect()
+}
+
+#[cfg(test)]
+mod shown_tests;
 #[cfg(test)]
 mod tests;

@@ -6,8 +6,12 @@
 
 mod cells;
 mod compound;
+mod number_format;
 mod ods;
+mod sheet;
+mod styles;
 mod table;
+mod taken_out;
 mod xls;
 mod xlsx;
 
@@ -16,10 +20,13 @@ use std::path::Path;
 
 use comity_core::edtf::PartialDate;
 
-pub(crate) use self::cells::{Cell, Row};
-use self::cells::{Rows, malformed};
+pub(crate) use self::cells::Cell;
+pub use self::cells::Unclear;
 use self::ods::Ods;
+pub(crate) use self::sheet::{Area, Areas, Row, SheetName, TOO_MANY_AREAS, letters};
+use self::sheet::{COLUMNS_MAX, Rows, malformed};
 use self::table::Table;
+pub use self::taken_out::TakenOut;
 use self::xls::Xls;
 use self::xlsx::Xlsx;
 use crate::dates;
@@ -39,7 +46,11 @@ const HEADER_MAX_ROWS: usize = 20;
 const TABLE_MAX_BYTES: usize = 512 * 1024 * 1024;
 
 /// Converts the sheet with these columns to a table. `None` if there is no such sheet.
-pub(crate) fn as_table(path: &Path, progress: &Progress, columns: &[&str]) -> Result<Option<Input>, ImportError> {
+pub(crate) fn as_table(
+    path: &Path,
+    progress: &Progress,
+    columns: &[&str],
+) -> Result<Option<(Input, TakenOut)>, ImportError> {
     let failed = |source| ImportError::Read { file: path.to_owned(), source };
     let Ok((mut sheet, header)) = Sheet::find(path, progress, columns)? else { return Ok(None) };
     let mut table = csv::WriterBuilder::new().flexible(true).from_writer(tempfile::tempfile().map_err(failed)?);
@@ -65,21 +76,26 @@ pub(crate) fn as_table(path: &Path, progress: &Progress, columns: &[&str]) -> Re
     table.flush().map_err(failed)?;
     let mut file = table.into_inner().map_err(|error| failed(io::Error::other(error.to_string())))?;
     file.rewind().map_err(failed)?;
-    Input::from_workbook(path, file, sheet.rows.is_from_1904()).map(Some)
+    Input::from_workbook(path, file, sheet.rows.is_from_1904()).and_then(|input| Ok(Some((input, sheet.finish(path)?))))
 }
 
-/// No list has this many columns.
-const COLUMNS_MAX: usize = 1_000;
-
-/// A sheet of a workbook.
+/// The sheet of an official list. What is hidden or struck out in it is read, too: an authority does not delist in that way.
 pub(crate) struct Sheet {
     rows: Box<dyn Rows>,
     /// The rows above the header.
     above: Vec<Row>,
+    header: Row,
+    /// The number of the row that was read last.
+    last: u64,
+    taken_out: TakenOut,
 }
 
 impl Sheet {
-    /// Opens the first sheet that has a header with these columns, and returns the header. People put notes on earlier sheets, and titles
+    fn new(rows: Box<dyn Rows>, above: Vec<Row>, header: Row) -> (Self, Row) {
+        (Self { rows, above, header: header.clone(), last: 0, taken_out: TakenOut::default() }, header)
+    }
+
+    /// Opens the first visible sheet that has a header with these columns, and returns the header. People put notes on earlier sheets, and titles
     /// above it.
     pub(crate) fn open(path: &Path, progress: &Progress, columns: &[&str]) -> Result<(Self, Row), ImportError> {
         Self::find(path, progress, columns)?.map_err(|problem| malformed(path, 1, &problem))
@@ -91,14 +107,18 @@ impl Sheet {
             return Ok(Err("no workbook in it: expected a workbook (.xlsx, .xls or .ods)".to_owned()));
         };
         let mut found = Vec::new();
-        while let Some(name) = rows.next_sheet()? {
+        while let Some(SheetName { name, is_hidden }) = rows.next_sheet()? {
+            if is_hidden {
+                found.push(format!("`{name}` is hidden"));
+                continue;
+            }
             let mut above = Vec::new();
             while above.len() < HEADER_MAX_ROWS
                 && let Some(row) = rows.next_row()?
             {
                 let has = |column: &&str| row.cells.iter().any(|(_, cell)| is_column(column, cell.text()));
                 if columns.iter().all(has) {
-                    return Ok(Ok((Self { rows, above }, row)));
+                    return Ok(Ok(Self::new(rows, above, row)));
                 }
                 if above.is_empty() {
                     let cells: Vec<String> =
@@ -120,7 +140,7 @@ impl Sheet {
         let path = input.path().to_owned();
         let mut table = Table::open(input, layout)?;
         let header = table.next_row()?.ok_or_else(|| malformed(&path, 1, "no row in it"))?;
-        Ok((Self { rows: Box::new(table), above: Vec::new() }, header))
+        Ok(Self::new(Box::new(table), Vec::new(), header))
     }
 
     /// The day on which the workbook was last saved, if it records that.
@@ -130,7 +150,25 @@ impl Sheet {
 
     /// The next row that is not empty. `None` at the end.
     pub(crate) fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
-        self.rows.next_row()
+        let Some(row) = self.rows.next_row()? else { return Ok(None) };
+        let struck = row.cells.iter().filter(|(_, cell)| cell.unstruck.is_some());
+        self.taken_out.add_row(row.number, row.is_hidden, struck.map(|(column, _)| *column));
+        self.last = row.number;
+        Ok(Some(row))
+    }
+
+    /// Call it after the last row. Fails if rows were read without the value of a cell that is merged over them.
+    pub(crate) fn finish(&mut self, path: &Path) -> Result<TakenOut, ImportError> {
+        let (areas, within) = (self.rows.take_areas(), self.header.number.saturating_add(1)..self.last);
+        let is_over_rows = |Area { rows, .. }: &&Area| within.contains(rows.start()) && rows.start() < rows.end();
+        if let Some(Area { rows, columns }) = areas.merged.iter().find(is_over_rows) {
+            let cell = format!("{}{}", letters(*columns.start()), rows.start());
+            let problem = format!("{cell} is merged over several rows: take the list as its authority publishes it");
+            return Err(malformed(path, *rows.start(), &problem));
+        }
+        let hidden = self.header.cells.iter().filter(|(column, _)| areas.hidden_columns.contains(column));
+        hidden.for_each(|(column, _)| self.taken_out.add_hidden_column(*column));
+        Ok(std::mem::take(&mut self.taken_out))
     }
 
     /// For a table, the lines that were skipped because of an unclosed quote.
@@ -140,8 +178,7 @@ impl Sheet {
 
     /// The day for a serial number, if it is one.
     pub(crate) fn day(&self, number: &str) -> Option<PartialDate> {
-        let days = number.parse::<f64>().ok().filter(|days| (1.0..3_000_000.0).contains(days))? as i32;
-        dates::of_serial(days, self.rows.is_from_1904())
+        dates::of_serial(Cell::of_number(number).serial()?, self.rows.is_from_1904())
     }
 }
 

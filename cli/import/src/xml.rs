@@ -39,8 +39,9 @@ pub(crate) struct Document {
     root: Element,
     /// The elements around the next record, without their contents. `None` after the root has ended.
     around: Option<Vec<Element>>,
-    /// Inline elements, as in `a <span>long</span> word`, each with the text that it means when it is empty.
-    marks: &'static [(&'static str, &'static str)],
+    /// See [`Self::with_mixed`].
+    mixed: &'static [&'static str],
+    keeps_lines: bool,
 }
 
 impl Document {
@@ -50,8 +51,15 @@ impl Document {
         let decoding = encoding::decode(input)?;
         let mut reader = Reader::from_reader(Metered::new(decoding));
         reader.config_mut().expand_empty_elements = true;
-        let mut document =
-            Self { file, reader, buffer: Vec::new(), root: Element::default(), around: Some(Vec::new()), marks: &[] };
+        let mut document = Self {
+            file,
+            reader,
+            buffer: Vec::new(),
+            root: Element::default(),
+            around: Some(Vec::new()),
+            mixed: &[],
+            keeps_lines: false,
+        };
         document.root = loop {
             match document.next()? {
                 Piece::Start(root) => break root,
@@ -63,13 +71,14 @@ impl Document {
         Ok(document)
     }
 
-    /// Treats these elements as inline elements of a text.
-    pub(crate) fn with_marks(self, marks: &'static [(&'static str, &'static str)]) -> Self {
-        Self { marks, ..self }
+    /// In these elements, as in `a <span>long</span> word`, each text becomes a child without a name, so that the order stays.
+    pub(crate) fn with_mixed(self, mixed: &'static [&'static str]) -> Self {
+        Self { mixed, ..self }
     }
 
-    fn mark(&self, element: &Element) -> Option<&'static str> {
-        self.marks.iter().find(|(name, _)| *name == element.name).map(|(_, empty)| *empty)
+    /// A text that is only a line end stays one, and does not become a space.
+    pub(crate) fn keeping_lines(self) -> Self {
+        Self { keeps_lines: true, ..self }
     }
 
     /// The innermost element with this name around the last record, without its contents.
@@ -138,15 +147,17 @@ impl Document {
                 Piece::Start(_) => {
                     return Err(self.malformed(&format!("more than {MAX_DEPTH} elements in one another")));
                 }
-                Piece::Text(text) => {
-                    if let Some(element) = open.last_mut() {
-                        element.push_text(text);
+                Piece::Text(text) => match open.last_mut() {
+                    Some(element) if self.mixed.contains(&element.name.as_str()) => {
+                        let mut part = Element::new("", element.line);
+                        part.push_text(text);
+                        held += part.held_bytes();
+                        element.push_child(part);
                     }
-                }
+                    Some(element) => element.push_text(text),
+                    None => {}
+                },
                 Piece::End => match (open.pop().map(Element::ended), open.last_mut()) {
-                    (Some(done), Some(parent)) if let Some(empty) = self.mark(&done) => {
-                        parent.push_text(if done.raw_text().is_empty() { empty } else { done.raw_text() });
-                    }
                     (Some(done), Some(parent)) => parent.push_child(done),
                     (Some(done), None) if done.place_bytes() > RECORD_MAX_HELD_BYTES => {
                         return Err(self.malformed("longer names of elements than any list has"));
@@ -204,7 +215,8 @@ impl Document {
                 Event::Eof => return Ok(Piece::Eof),
                 // Most texts are white space between elements. Do not allocate a string for them.
                 Event::Text(text) if text.bytes().all(|byte| byte.is_ascii_whitespace()) => {
-                    return Ok(Piece::Text(Cow::Borrowed(" ")));
+                    let is_line_end = self.keeps_lines && text.contains('\n');
+                    return Ok(Piece::Text(Cow::Borrowed(if is_line_end { "\n" } else { " " })));
                 }
                 Event::Text(text) => return Ok(Piece::Text(text.xml10_content().into_owned().into())),
                 Event::CData(text) => return Ok(Piece::Text(text.xml10_content().into_owned().into())),

@@ -5,7 +5,9 @@ use std::path::Path;
 use comity_core::edtf::DateRange;
 use comity_import::spreadsheet::{self, Column, ColumnMap, SpreadsheetError, known};
 use comity_import::text::number_as_issued;
-use comity_import::{DayOrder, Grid, GridRow, Hints, ImportError, Progress, RowStream, StreamedRow};
+use comity_import::{
+    DayOrder, Grid, GridRow, Hints, ImportError, Progress, RowStream, StreamedRow, TakenOut, is_formula_error,
+};
 use comity_names::{Customer, Screener};
 
 use crate::customer_field::CustomerField as Field;
@@ -92,6 +94,11 @@ impl CustomerFile {
         &self.sample.other_sheets
     }
 
+    /// What is hidden or struck out. It is read like the rest, so that no customer goes unscreened.
+    pub fn taken_out(&self) -> &TakenOut {
+        &self.sample.taken_out
+    }
+
     /// Reads a row of this file.
     pub fn customer(&self, StreamedRow { row, is_broken }: &StreamedRow) -> CustomerRow {
         let mut unread = Vec::new();
@@ -109,6 +116,12 @@ impl CustomerFile {
         // Several columns or lines can be parts of one name, several names, or a name and an address.
         let lines = self.cells(row, Field::Name).flat_map(str::lines).map(str::to_owned);
         let given: Vec<&str> = self.cells(row, Field::GivenNames).chain(self.cells(row, Field::FamilyName)).collect();
+        // A corrected name has its old and its new spelling in one cell.
+        let names = self.columns.iter().filter(|column| column.field == Some(Field::Name));
+        let corrected = names.filter_map(|it| {
+            known(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
+        });
+        let lines = lines.chain(corrected.map(str::to_owned));
         let others = (given.len() > 1).then(|| given.join(" ")).into_iter().chain(lines);
         customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
         let id = self.cells(row, Field::Id).next().map_or_else(|| row.number.to_string(), str::to_owned);
@@ -122,9 +135,10 @@ impl CustomerFile {
 
     fn name(&self, row: &GridRow) -> String {
         let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
-            let cells =
-                self.cells(row, field).filter_map(known).filter(|cell| !spreadsheet::FORMULA_ERRORS.contains(cell));
-            Some(cells.collect::<Vec<_>>().join(" ")).filter(|name| !name.is_empty())
+            let mut cells: Vec<&str> =
+                self.cells(row, field).filter_map(known).filter(|it| !is_formula_error(it)).collect();
+            cells.dedup_by(|cell, before| cell == before && cell.contains(' '));
+            Some(cells.join(" ")).filter(|name| !name.is_empty())
         });
         spreadsheet::whole_name(whole, given, family).unwrap_or_default()
     }
@@ -139,7 +153,8 @@ impl CustomerFile {
     ) -> Vec<T> {
         let texts: Vec<&str> =
             self.cells(row, field).flat_map(|cell| cell.split([';', '\n'])).filter_map(known).collect();
-        let values: Vec<T> = texts.iter().copied().take(VALUES_MAX).filter_map(read).collect();
+        let values: Vec<T> =
+            texts.iter().copied().take(VALUES_MAX).filter(|it| !is_formula_error(it)).filter_map(read).collect();
         unread.extend((values.len() < texts.len()).then_some(field));
         values
     }

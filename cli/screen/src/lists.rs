@@ -12,7 +12,7 @@ use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, Timestamp};
-use comity_import::{Format, ImportError, Progress, UnknownFormat};
+use comity_import::{Format, ImportError, Progress, TakenOut, UnknownFormat};
 use comity_publish::VerifiedFolder;
 use serde::Serialize;
 
@@ -32,6 +32,8 @@ pub struct ListInfo {
     pub entries: usize,
     /// Records that could not be read.
     pub left_out: u64,
+    #[serde(skip_serializing_if = "TakenOut::is_empty")]
+    pub taken_out: TakenOut,
     /// If its authority closed it: when, and which list replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<&'static str>,
@@ -87,7 +89,7 @@ impl ListInfo {
     fn new(list: &str, date: Option<PartialDate>, entries: usize, now: Timestamp) -> Self {
         let fresh_since = Timestamp::from_micros(now.as_micros() - Self::FRESH_DAYS * 86_400_000_000);
         let is_old = date.zip(fresh_since).is_some_and(|(date, since)| date.is_before(since));
-        Self { list: list.to_owned(), date, is_old, entries, left_out: 0, ended: None }
+        Self { list: list.to_owned(), date, is_old, entries, left_out: 0, taken_out: TakenOut::default(), ended: None }
     }
 }
 
@@ -136,7 +138,10 @@ impl List {
             Ok(())
         })?;
         let info = ListInfo::new(name, tally.published, entries.len(), now);
-        Ok(Self { info: ListInfo { left_out: tally.left_out, ended: format.ended(), ..info }, entries })
+        Ok(Self {
+            info: ListInfo { left_out: tally.left_out, taken_out: tally.taken_out, ended: format.ended(), ..info },
+            entries,
+        })
     }
 }
 

@@ -30,7 +30,8 @@ impl ListInfo {
                 format!("{list}: {records} could not be read, and nobody was compared with these: download it again")
             }),
         ];
-        warnings.into_iter().flatten()
+        let taken_out = self.taken_out.notes("read, too", "read, too");
+        warnings.into_iter().flatten().chain(taken_out.into_iter().map(move |note| format!("{list}: {note}")))
     }
 }
 

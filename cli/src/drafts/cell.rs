@@ -2,15 +2,11 @@
 
 use comity_core::csv;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_import::Grid;
+use comity_import::{Grid, is_converted, is_formula_error};
 use comity_publish::CELL_MAX_UNITS;
 
 /// Stands for a text that no cell has room for.
 pub(super) const TOO_LONG: &str = "(too long for a cell: use comity proposal edit)";
-/// Spreadsheets convert no longer text to a date or a number.
-const CONVERTED_MAX_CHARS: usize = 30;
-/// The results of formulas that failed.
-const FORMULA_ERRORS: [&str; 8] = ["#NAME?", "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!", "#SPILL!"];
 
 const MONTHS: [&str; 12] = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
@@ -23,13 +19,16 @@ pub(super) fn fits(text: &str) -> bool {
 
 /// Puts an apostrophe before a text that a spreadsheet would read from CSV as a formula, a number or a date.
 pub(super) fn guarded(text: &str) -> String {
-    let is_converted =
-        begins_with_digit(text) && (text.starts_with('\'') || text.chars().count() <= CONVERTED_MAX_CHARS);
-    if is_converted { format!("'{text}") } else { csv::guarded(text) }
+    if needs_guard(text) { format!("'{text}") } else { csv::guarded(text) }
 }
 
 pub(super) fn unguarded(cell: &str) -> &str {
-    cell.strip_prefix('\'').filter(|text| begins_with_digit(text) || csv::guarded(text) != *text).unwrap_or(cell)
+    let was_guarded = |text: &&str| begins_with_digit(text) || guarded(text) != *text;
+    cell.strip_prefix('\'').filter(was_guarded).unwrap_or(cell)
+}
+
+fn needs_guard(text: &str) -> bool {
+    is_converted(text.trim_start_matches('\'')) || (text.starts_with('\'') && begins_with_digit(text))
 }
 
 fn begins_with_digit(text: &str) -> bool {
@@ -47,8 +46,7 @@ pub(super) fn is_unedited(exported: &str, cell: &str) -> bool {
         let is_saved_as = |(old, new): (char, char)| old == new || (!old.is_ascii() && is_substitute(new));
         exported.chars().count() == cell.chars().count() && exported.chars().zip(cell.chars()).all(is_saved_as)
     };
-    // A workbook escapes the first underscore of a text such as `_x0041_`.
-    is_same(cell) || is_same(unguarded(cell)) || is_same(&cell.replace("_x005F_", "_"))
+    is_same(cell) || is_same(unguarded(cell))
 }
 
 fn is_substitute(c: char) -> bool {
@@ -60,7 +58,7 @@ pub(super) fn check_edit(exported: &str, cell: &str) -> Result<(), String> {
     let substitutes = |text: &str| text.chars().filter(|c| is_substitute(*c)).count();
     let lacks_letters = || exported.chars().any(|c| !c.is_ascii() && c.is_alphabetic() && !cell.contains(c));
     let is_rounded = cell.contains("E+") && cell.replace(',', ".").parse::<f64>().is_ok();
-    if FORMULA_ERRORS.contains(&cell) || (cell.starts_with('=') && !exported.starts_with('=')) {
+    if is_formula_error(cell) || (cell.starts_with('=') && !exported.starts_with('=')) {
         Err("is a formula, or its error: write the text itself".to_owned())
     } else if is_rounded {
         Err(format!("`{cell}` is a rounded number: format the cell as text, and write it again"))

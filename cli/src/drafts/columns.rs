@@ -5,6 +5,8 @@ pub(super) const ID: &str = "id";
 pub(super) const VERSION: &str = "version";
 /// The name under which the node remembers the drafts of this file.
 pub(super) const EXPORT: &str = "export";
+/// What the cells of the row were when it was exported.
+pub(super) const DIGESTS: &str = "digests";
 /// Cannot be edited. Its heading also has the marking of the whole file, where sorting does not move it.
 pub(super) const MARKING: &str = "marking";
 /// How that heading begins.
@@ -80,7 +82,7 @@ impl Column {
 /// The column that has this heading. Letter case and a remark in brackets do not matter.
 pub(super) fn name_of(heading: &str) -> Option<&'static str> {
     let name = heading.split('(').next().unwrap_or_default().trim().to_lowercase().replace(' ', "_");
-    [ID, MARKING, EXPORT, VERSION]
+    [ID, MARKING, EXPORT, VERSION, DIGESTS]
         .into_iter()
         .chain(COLUMNS.iter().map(|column| column.name))
         .find(|known| *known == name)

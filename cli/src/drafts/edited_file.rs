@@ -7,10 +7,11 @@ use comity_client::answer::Draft;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
-use comity_import::{DayOrder, Grid, GridRow, Hints};
+use comity_import::{DayOrder, Grid, GridRow, Hints, Unclear};
 
 use super::cell::unguarded;
-use super::columns::{COLUMNS, EXPORT, ID, MARKING, MARKING_HEADING, VERSION, name_of};
+use super::columns::{COLUMNS, Column, DIGESTS, EXPORT, ID, MARKING, MARKING_HEADING, Shape, VERSION, name_of};
+use super::digests::Digests;
 use super::fields::Fields;
 use super::moved::refuse_moved;
 use super::report::{Row, RowResult};
@@ -19,7 +20,7 @@ use crate::failure::Failure;
 
 #[derive(Debug)]
 pub(super) struct EditedFile {
-    grid: Grid,
+    pub(super) grid: Grid,
     /// The place of each known column.
     places: BTreeMap<&'static str, usize>,
     day_order: Option<DayOrder>,
@@ -58,7 +59,7 @@ impl EditedFile {
         Ok(Self { grid, places, day_order })
     }
 
-    /// The columns and sheets that have no effect.
+    /// The columns and sheets that have no effect, and what is hidden or struck out.
     pub(super) fn notes(&self) -> Vec<String> {
         let unknown = self.grid.header.iter().zip(1_usize..).filter(|(heading, _)| name_of(heading).is_none());
         let unknown = unknown
@@ -73,6 +74,7 @@ impl EditedFile {
             .iter()
             .filter(|(_, names)| !names.is_empty())
             .map(|(what, names)| format!("{what}: {}", names.join(", ")))
+            .chain(self.grid.taken_out.notes("refused if they were edited", "removed"))
             .collect()
     }
 
@@ -114,38 +116,82 @@ impl EditedFile {
     }
 
     fn compare_row(&self, row: &GridRow, draft: &Draft) -> Row {
-        let mut compared = Row::of(draft, self.edited(row, &draft.proposal));
+        let version = unguarded(self.cell(row, VERSION).unwrap_or_default()).parse::<VersionId>().ok();
+        let earlier = version.filter(|version| *version != draft.version);
+        let digests = earlier.and_then(|version| Digests::read(draft.id, version, self.cell(row, DIGESTS)?));
+        // The fields that have changed since the export, and those of them whose cells have not.
+        let fields = Fields::of(&draft.proposal);
+        let texts =
+            COLUMNS.iter().map(|it| (it.name, fields.cell(it))).chain([(MARKING, draft.proposal.marking.to_string())]);
+        let newer: Vec<&str> = digests
+            .map(|digests| texts.filter(|(name, text)| !digests.had(name, text)).map(|it| it.0).collect())
+            .unwrap_or_default();
+        let is_as_exported =
+            |name: &&str| digests.zip(self.places.get(name)).is_some_and(|(it, at)| it.had(name, row.unstruck(*at)));
+        let kept: Vec<&str> = newer.iter().copied().filter(is_as_exported).collect();
+
+        let mut compared = Row::of(draft, self.edited(row, &draft.proposal, &kept));
+        compared.newer_in_draft = kept;
         // A row that says what its draft says needs no version, so a repeated import is harmless.
         if compared.result == RowResult::Unchanged || !draft.can_be_edited() {
             return compared;
         }
-        match unguarded(self.cell(row, VERSION).unwrap_or_default()).parse::<VersionId>() {
-            Ok(version) if version == draft.version => {}
-            Ok(_) => {
-                let problem =
-                    "the draft has changed since the export, or only some columns were sorted: export it again";
-                compared.refuse(Some(Reason::VersionChanged), problem.to_owned());
-            }
-            Err(_) => compared
-                .refuse(Some(Reason::FieldInvalid), "its version is missing or was edited: export it again".to_owned()),
-        }
+        let changed = |is_meant: &dyn Fn(&&str) -> bool| {
+            let names: Vec<&str> = compared.changes.iter().map(|change| change.field).filter(is_meant).collect();
+            (!names.is_empty()).then(|| names.join(", "))
+        };
+        let is_hidden = |name: &&str| row.is_hidden || self.places.get(name).is_some_and(|at| !self.grid.shows(*at));
+        let (reason, problem) = if version.is_none() {
+            (Reason::FieldInvalid, "its version is missing or was edited: export it again".to_owned())
+        } else if earlier.is_some() && digests.is_none() {
+            let problem = "the draft has changed since the export, or only some columns were sorted: export it again";
+            (Reason::VersionChanged, problem.to_owned())
+        } else if let Some(names) = changed(&|name| newer.contains(name)) {
+            (Reason::VersionChanged, format!("{names}: the draft has changed here since the export: export it again"))
+        } else if let Some(names) = changed(&is_hidden) {
+            (
+                Reason::FieldInvalid,
+                format!("{names}: was edited, and is hidden or filtered out: show it, or undo the edit"),
+            )
+        } else {
+            return compared;
+        };
+        compared.refuse(Some(reason), problem);
         compared
     }
 
-    fn edited(&self, row: &GridRow, before: &Proposal) -> Result<Proposal, String> {
-        if self.cell(row, MARKING).is_some_and(|cell| !cell.is_empty() && cell != before.marking.to_string()) {
+    /// The columns in `kept` are not read.
+    fn edited(&self, row: &GridRow, before: &Proposal, kept: &[&str]) -> Result<Proposal, String> {
+        if [ID, "name"].iter().filter_map(|name| self.places.get(name)).any(|at| row.is_struck(*at)) {
+            return Err("it is struck out: to withdraw its draft, delete the row and add --withdraw-missing".to_owned());
+        }
+        let marking = self.cell(row, MARKING).filter(|cell| !cell.is_empty() && !kept.contains(&MARKING));
+        if marking.is_some_and(|cell| cell != before.marking.to_string()) {
             return Err("marking: cannot be changed here: use comity proposal edit".to_owned());
         }
         let (mut fields, mut problems) = (Fields::of(before), Vec::new());
-        for column in COLUMNS {
-            let Some(cell) = self.cell(row, column.name) else { continue };
-            if let Err(problem) = fields.edit(column, cell, &|text| self.grid.date(text, self.day_order)) {
+        for column in COLUMNS.iter().filter(|column| !kept.contains(&column.name)) {
+            if let Err(problem) = self.edit(&mut fields, row, column) {
                 problems.push(format!("{}: {problem}", column.name));
                 // The invalid value must not make the following cells invalid, too.
                 fields = Fields::of(before);
             }
         }
         if problems.is_empty() { fields.to_proposal() } else { Err(problems.join("; ")) }
+    }
+
+    fn edit(&self, fields: &mut Fields, row: &GridRow, column: &Column) -> Result<(), String> {
+        let Some(at) = self.places.get(column.name).copied() else { return Ok(()) };
+        let (cell, read_date) = (row.unstruck(at), |text: &str| self.grid.date(text, self.day_order));
+        // A spreadsheet converts a month to its first day.
+        let month = cell.strip_suffix("-01").filter(|_| row.unclear(at, false) == Some(Unclear::Date));
+        if [cell].into_iter().chain(month).any(|cell| fields.is_unedited(column, cell, &read_date)) {
+            return Ok(());
+        }
+        match row.unclear(at, column.shape == Shape::Dates) {
+            Some(unclear) => Err(unclear.to_string()),
+            None => fields.edit(column, cell, &read_date),
+        }
     }
 
     fn id(&self, row: &GridRow) -> Option<RecordId> {

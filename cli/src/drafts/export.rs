@@ -8,7 +8,8 @@ use comity_core::{Marking, RecordId, counted};
 use serde::Serialize;
 
 use super::cell::{TOO_LONG, guarded};
-use super::columns::{COLUMNS, EXPORT, ID, MARKING_HEADING, VERSION};
+use super::columns::{COLUMNS, DIGESTS, EXPORT, ID, MARKING_HEADING, VERSION};
+use super::digests::Digests;
 use super::fields::Fields;
 use super::selection::{self, Selection, Whose, refused};
 use crate::exit::Exit;
@@ -99,13 +100,13 @@ fn highest_marking(drafts: &[Draft]) -> String {
 pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<Vec<u8>, Failure> {
     let mut columns = vec![(ID.to_owned(), 25), (format!("{MARKING_HEADING} {})", highest_marking(drafts)), 32)];
     columns.extend(COLUMNS.iter().map(|column| (column.heading(), column.width)));
-    columns.extend([(EXPORT.to_owned(), 20), (VERSION.to_owned(), 36)]);
+    columns.extend([(EXPORT.to_owned(), 20), (VERSION.to_owned(), 36), (DIGESTS.to_owned(), 140)]);
     let row = |draft: &Draft| {
         let fields = Fields::of(&draft.proposal);
         let first = [draft.id.to_string(), draft.proposal.marking.to_string()].into_iter();
         first
             .chain(COLUMNS.iter().map(|column| fields.cell(column)))
-            .chain([name.to_owned(), draft.version.to_string()])
+            .chain([name.to_owned(), draft.version.to_string(), Digests::cell(draft)])
             .collect()
     };
     let rows: Vec<Vec<String>> = drafts.iter().map(row).collect();

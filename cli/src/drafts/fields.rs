@@ -4,6 +4,8 @@ use comity_core::edtf::DateRange;
 use comity_core::proposal::Proposal;
 use comity_core::subject::CountryCode;
 use comity_core::subject::NameKind;
+use comity_import::spreadsheet::known;
+use comity_import::{Unclear, looks_like_date};
 use serde_json::{Map, Value};
 
 use super::cell::{self, ReadDate, TOO_LONG};
@@ -61,13 +63,18 @@ impl Fields {
         Some(self.text(column)).filter(|text| cell::fits(&cell::guarded(text))).unwrap_or_else(|| TOO_LONG.to_owned())
     }
 
-    /// Takes over a cell, if it was edited. Lines that were not edited keep their items exactly as they are.
+    /// Whether a cell says what the field does.
+    pub(super) fn is_unedited(&self, column: &Column, cell: &str, read_date: ReadDate<'_>) -> bool {
+        let exported = self.cell(column);
+        cell::is_unedited(&exported, cell)
+            || (column.shape == Shape::Dates && cell::is_saved_date(&exported, cell, read_date))
+    }
+
+    /// Takes over an edited cell. Lines that were not edited keep their items exactly as they are.
     pub(super) fn edit(&mut self, column: &Column, cell: &str, read_date: ReadDate<'_>) -> Result<(), String> {
         let exported = self.cell(column);
-        if cell::is_unedited(&exported, cell)
-            || (column.shape == Shape::Dates && cell::is_saved_date(&exported, cell, read_date))
-        {
-            return Ok(());
+        if column.shape != Shape::Dates && column.name != "incidents" && looks_like_date(cell) {
+            return Err(Unclear::Date.to_string());
         }
         if exported == TOO_LONG || cell.contains(TOO_LONG) || !cell::fits(cell) {
             return Err("is too long for a cell, so a part may be missing: use comity proposal edit".to_owned());
@@ -77,6 +84,7 @@ impl Fields {
             Some(edited_lines(items(self.get(column)), text, shape)?.into())
         } else {
             cell::check_edit(&exported, cell)?;
+            let text = known(text).unwrap_or_default();
             match shape {
                 Shape::OptionalText if text.is_empty() => None,
                 Shape::Word => Some(word(text).into()),
@@ -132,7 +140,7 @@ fn edited_lines(before: &[Value], cell: &str, shape: Shape) -> Result<Vec<Value>
             Some(at) => after.push(unused.remove(at).1.clone()),
             None => {
                 cell::check_edit(&exported, text)?;
-                after.push(item(text, shape)?);
+                after.extend(known(text).map(|text| item(text, shape)).transpose()?);
             }
         }
     }
@@ -153,13 +161,13 @@ fn item(line: &str, shape: Shape) -> Result<Value, String> {
         };
         ((*name).to_owned(), Value::from(text))
     };
-    Ok(names.iter().zip(parts).filter(|(_, text)| !text.is_empty()).map(field).collect::<Map<_, _>>().into())
+    Ok(names.iter().zip(parts).filter(|(_, text)| known(text).is_some()).map(field).collect::<Map<_, _>>().into())
 }
 
 /// Values that are separated by semicolons or lines, or else by commas.
 fn list(text: &str, read: &dyn Fn(&str) -> Option<String>, expected: &str) -> Result<Value, String> {
     let mut values: Vec<String> = Vec::new();
-    for text in text.split([';', '\n']).map(str::trim).filter(|text| !text.is_empty()) {
+    for text in text.split([';', '\n']).filter_map(known) {
         let several = || text.split(',').map(|text| read(text.trim())).collect();
         let read = read(text).map(|value| vec![value]).or_else(several);
         for value in read.ok_or_else(|| format!("`{text}` is not {expected}"))? {

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_client::answer::{Draft, DraftWrite};
+use comity_client::answer::Draft;
 use comity_core::RecordId;
 
 use super::edited_file::{EditedFile, is_export};
 use super::missing::MissingRows;
-use super::report::{Row, RowResult};
+use super::own_rows::{self, OwnRows};
 use super::saving::{self, SaveOptions};
 use super::selection::refused;
 use crate::failure::Failure;
@@ -25,6 +25,10 @@ pub(crate) struct ImportOptions {
     /// Withdraw the drafts of the export whose rows were deleted from the file
     #[arg(long)]
     withdraw_missing: bool,
+    /// Store what differs in the rows of your own spreadsheet that you imported before: all, or only these fields
+    #[arg(long, value_name = "FIELD", num_args = 0.., require_equals = true, value_delimiter = ',')]
+    #[arg(value_parser = clap::builder::PossibleValuesParser::new(own_rows::names()), requires = "tier")]
+    update: Option<Vec<String>>,
     #[command(flatten)]
     save: SaveOptions,
     #[command(flatten)]
@@ -73,15 +77,12 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
 }
 
 async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let Some(drafts) = own_spreadsheet::read(session, &options.spreadsheet, options.map, is_export).await? else {
+    let Some((drafts, fields)) = own_spreadsheet::read(session, &options.spreadsheet, options.map, is_export).await?
+    else {
         return Ok(());
     };
-    let rows = drafts.into_iter().map(|draft| Row {
-        row: Some(draft.row),
-        name: draft.proposal.subject.primary_name().to_owned(),
-        result: RowResult::Created,
-        write: Some(DraftWrite::Create { key: draft.key, proposal: draft.proposal }),
-        ..Row::default()
-    });
-    saving::save(&session.node_for_long().await?, rows.collect(), MissingRows::default(), options.save, session).await
+    let node = session.node_for_long().await?;
+    session.output.working("comparing the rows with the drafts");
+    let own = OwnRows { fields: &fields, update: options.update.as_deref(), with_values: options.save.dry_run };
+    saving::save(&node, own.rows(&node, drafts).await?, MissingRows::default(), options.save, session).await
 }

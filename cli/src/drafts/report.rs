@@ -8,7 +8,7 @@ use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
 use serde::Serialize;
 
-use super::columns::{COLUMNS, Column};
+use super::columns::{COLUMNS, MARKING};
 use super::fields::Fields;
 use crate::member_codes::in_cell;
 use crate::page::{Page, Style, table};
@@ -22,7 +22,14 @@ pub(super) struct Row {
     pub(super) name: String,
     pub(super) result: RowResult,
     pub(super) is_stored: bool,
+    /// For a new draft, its values, in a dry run.
     pub(super) changes: Vec<Change>,
+    /// For a row that was imported before, what it says otherwise than its draft.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) differences: Vec<Change>,
+    /// The fields that stay, because the draft has changed since the export and their cells have not.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) newer_in_draft: Vec<&'static str>,
     /// The partners that lose the draft when it is changed.
     pub(super) withdrawn_from: Vec<MemberId>,
     pub(super) reason: Option<Reason>,
@@ -51,6 +58,30 @@ pub(super) struct Change {
     pub(super) after: String,
 }
 
+impl Change {
+    /// The fields that differ. Without `before`, all that have a value.
+    pub(super) fn all(before: Option<&Proposal>, after: &Proposal) -> Vec<Self> {
+        let mut old = before.map(texts).into_iter().flatten().map(|(_, text)| text);
+        let changes = texts(after).into_iter().map(|(field, after)| Self {
+            field,
+            before: old.next().unwrap_or_default(),
+            after,
+        });
+        changes.filter(|change| change.before != change.after).collect()
+    }
+}
+
+fn texts(proposal: &Proposal) -> Vec<(&'static str, String)> {
+    let fields = Fields::of(proposal);
+    let sources: Vec<&str> = proposal.sources.iter().map(|source| source.description.as_str()).collect();
+    let others = [
+        ("assessment", proposal.assessment.clone().unwrap_or_default()),
+        ("sources", sources.join("\n")),
+        (MARKING, proposal.marking.to_string()),
+    ];
+    COLUMNS.iter().map(|column| (column.name, fields.text(column))).chain(others).collect()
+}
+
 impl Row {
     /// A draft that is to have this document, or the reason why it cannot.
     pub(super) fn of(draft: &Draft, edited: Result<Proposal, String>) -> Self {
@@ -63,10 +94,7 @@ impl Row {
             }
             Err(problem) => row.refuse(Some(Reason::FieldInvalid), problem),
             Ok(proposal) => {
-                let (old, new) = (Fields::of(&draft.proposal), Fields::of(&proposal));
-                let change =
-                    |column: &Column| Change { field: column.name, before: old.text(column), after: new.text(column) };
-                row.changes = COLUMNS.iter().map(change).filter(|change| change.before != change.after).collect();
+                row.changes = Change::all(Some(&draft.proposal), &proposal);
                 (row.result, row.withdrawn_from) = (RowResult::Changed, draft.shared_with.clone());
                 row.write = Some(DraftWrite::Replace { id: draft.id, version: draft.version, proposal });
             }
@@ -85,7 +113,8 @@ impl Row {
     }
 
     fn result_in_words(&self) -> String {
-        let fields = self.changes.iter().map(|change| change.field).collect::<Vec<_>>().join(", ");
+        let fields =
+            self.changes.iter().chain(&self.differences).map(|change| change.field).collect::<Vec<_>>().join(", ");
         let partners = match self.withdrawn_from.as_slice() {
             [] => String::new(),
             parties => format!("; withdrawn from {}", in_cell(parties)),
@@ -97,23 +126,29 @@ impl Row {
             (RowResult::Created, false) => "would be created".to_owned(),
             (RowResult::Unchanged, _) => "unchanged".to_owned(),
             (RowResult::Duplicate, _) => "skipped: repeats an earlier row".to_owned(),
-            (RowResult::ImportedBefore, _) => "skipped: imported before".to_owned(),
+            (RowResult::ImportedBefore, _) if fields.is_empty() => "skipped: imported before".to_owned(),
+            (RowResult::ImportedBefore, _) => format!("skipped: imported before, and differs: {fields}"),
             (RowResult::Refused, _) => format!("refused: {}", self.problem.as_deref().unwrap_or_default()),
         }
     }
 }
 
-/// A table of the rows that are not unchanged, the refused ones last. `with_texts` puts the removed and added lines before it.
+/// A table of the rows that are not unchanged, the refused ones last. `with_texts` puts the new values and the changed lines before it.
 pub(super) fn in_words(style: &Style, rows: &[Row], with_texts: bool) -> String {
     let mut shown: Vec<&Row> = rows.iter().filter(|row| row.result != RowResult::Unchanged).collect();
     shown.sort_by_key(|row| row.result == RowResult::Refused);
     let id = |row: &Row| row.id.map(|id| id.to_string()).unwrap_or_default();
     let mut page = Page::new(style);
-    for row in shown.iter().filter(|row| with_texts && !row.changes.is_empty()) {
-        page.heading(&format!("{}  {}", row.name, id(row)));
-        for change in &row.changes {
-            page.line(&format!("  {}", change.field));
-            page.fields("", changed_lines(change));
+    for row in shown.iter().filter(|row| (with_texts && !row.changes.is_empty()) || !row.differences.is_empty()) {
+        let place = row.row.filter(|_| row.id.is_none()).map_or_else(|| id(row), |number| format!("row {number}"));
+        page.heading(&format!("{}  {place}", row.name));
+        for change in row.changes.iter().chain(&row.differences) {
+            if row.result == RowResult::Created {
+                page.fields(change.field, change.after.lines());
+            } else {
+                page.line(&format!("  {}", change.field));
+                page.fields("", changed_lines(change));
+            }
         }
     }
     let has_numbers = rows.iter().any(|row| row.row.is_some());

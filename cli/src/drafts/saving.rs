@@ -1,5 +1,7 @@
 //! Has the node check all rows, stores them, and says what was done.
 
+use std::collections::BTreeSet;
+
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{DraftWrite, DraftWritten};
@@ -18,7 +20,7 @@ use crate::session::Session;
 pub(super) struct SaveOptions {
     /// Show the changes, and store nothing
     #[arg(long)]
-    dry_run: bool,
+    pub(super) dry_run: bool,
     /// Store the others if some drafts are refused
     #[arg(long)]
     skip_refused: bool,
@@ -65,6 +67,7 @@ pub(super) async fn save(
         return Err(refused(error));
     }
     session.output.note(&summary(&rows, stored));
+    not_taken_over(&rows).for_each(|note| session.output.note(&note));
     missing.notes().iter().for_each(|note| session.output.note(note));
     withdrawn?;
     if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
@@ -84,6 +87,20 @@ pub(super) async fn save(
             Err(Failure::new(exit, format!("{} refused{advice}", counted(refused, "draft"))))
         }
     }
+}
+
+/// Says where the drafts stay different from the file.
+fn not_taken_over(rows: &[Row]) -> impl Iterator<Item = String> {
+    let newer = rows.iter().filter(|row| !row.newer_in_draft.is_empty()).count();
+    let fields = Vec::from_iter(BTreeSet::from_iter(rows.iter().flat_map(|row| row.newer_in_draft.clone()))).join(", ");
+    let differing = rows.iter().filter(|row| !row.differences.is_empty()).count();
+    let advice = "repeat this with --update to store them, or with --update=FIELD,FIELD for some";
+    let notes = [
+        (newer > 0).then(|| format!("changed since the export in {}, and kept: {fields}", counted(newer, "draft"))),
+        (differing > 0)
+            .then(|| format!("warning: the differences of {} are not stored: {advice}", counted(differing, "row"))),
+    ];
+    notes.into_iter().flatten()
 }
 
 fn writes(rows: &[Row]) -> Vec<&DraftWrite> {

@@ -2,6 +2,7 @@ use comity_client::answer::{Draft, DraftWrite, RecordState};
 use comity_core::proposal::{Involvement, Proposal};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
+use comity_import::spreadsheet::Field;
 use comity_import::{Grid, Hints};
 use serde_json::json;
 
@@ -10,6 +11,7 @@ use super::columns::name_of;
 use super::complete::{self, completed};
 use super::edited_file::{EditedFile, is_export};
 use super::export::{FileFormat, bytes};
+use super::own_rows::OwnRows;
 use super::report::{Row, RowResult};
 
 fn draft(number: u8) -> Draft {
@@ -152,7 +154,77 @@ fn only_edited_cells_change_and_a_second_import_changes_nothing() {
 
     (drafts[0].proposal, drafts[0].version) = (expected, VersionId::new([9; 16]));
     assert_eq!(results(&sheet.import(&drafts)), [RowResult::Unchanged]);
-    assert_eq!(sheet.with(1, "gender", "male").import(&drafts)[0].reason, Some(Reason::VersionChanged));
+    assert_eq!(sheet.with(1, "nationalities", "LB").import(&drafts)[0].reason, Some(Reason::VersionChanged));
+}
+
+#[test]
+fn a_row_is_refused_only_if_a_field_that_it_edits_has_changed_since_the_export() {
+    let (exported, mut drafts) = ([draft(1), draft(2)], [draft(1), draft(2)]);
+    drafts[0].proposal = completed(&drafts[0].proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
+    drafts[0].proposal.marking.releasable_to.clear();
+    drafts[0].proposal.subject.birth_dates.clear();
+    drafts[0].version = VersionId::new([9; 16]);
+    let sheet = || Sheet::of(&exported).with(1, "gender", "male");
+    let (row, mut expected) = (sheet().import(&drafts).remove(0), drafts[0].proposal.clone());
+    expected.subject.gender = Some("male".to_owned());
+    assert_eq!(written(&row), expected);
+    assert_eq!(row.newer_in_draft, ["involvement", "statement_of_case", "birth_dates", "marking"]);
+
+    let of_other_row = sheet().cell(2, "digests").clone();
+    for sheet in [
+        sheet().with(1, "involvement", "develops"),
+        sheet().without("digests"),
+        sheet().with(1, "digests", &of_other_row),
+    ] {
+        assert_eq!(sheet.import(&drafts)[0].reason, Some(Reason::VersionChanged));
+    }
+}
+
+#[test]
+fn a_dash_is_nothing_and_a_name_like_a_date_is_guarded() {
+    let mut drafts = [draft(1)];
+    drafts[0].proposal.title = "May 15".to_owned();
+    let mut sheet = Sheet::of(&drafts).with(1, "gender", "n/a").with(1, "birth_places", "–").with(1, "measures", "-");
+    assert_eq!(sheet.cell(1, "title"), "'May 15");
+    assert_eq!(results(&sheet.import(&drafts)), [RowResult::Unchanged]);
+    let subject = written(&sheet.with(1, "aliases", "N/A").with(1, "birth_dates", "-").import(&drafts)[0]).subject;
+    assert_eq!((subject.names.len(), subject.birth_dates.len()), (1, 0));
+}
+
+#[test]
+fn a_deleted_cell_refuses_the_rows_below_it() {
+    let mut drafts = [1, 2, 3, 4].map(draft);
+    drafts
+        .iter_mut()
+        .zip(["A", "B", "C", "D"])
+        .for_each(|(it, post)| it.proposal.subject.positions = vec![post.into()]);
+    let rows =
+        Sheet::of(&drafts).with(2, "positions", "C").with(3, "positions", "D").with(4, "positions", "").import(&drafts);
+    assert_eq!(rows[0].result, RowResult::Unchanged);
+    assert!(rows[1..].iter().all(|row| row.problem.as_ref().unwrap().starts_with("positions: has moved")), "{rows:?}");
+}
+
+#[test]
+fn a_corrected_row_keeps_what_its_sheet_cannot_say_and_lowers_no_marking() {
+    let (mut stored, mut row) = (draft(1), draft(2).proposal);
+    stored.proposal = completed(&stored.proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
+    row.subject.identifiers[0].country = None;
+    row.subject.names[2].quality = row.subject.names[1].quality;
+    let fields =
+        [Field::Name, Field::Aliases, Field::Passports, Field::Positions, Field::StatementOfCase, Field::Involvement];
+    let compare =
+        |row: &Proposal, update| OwnRows { fields: &fields, update, with_values: false }.compare(&stored, row);
+    assert_eq!(compare(&row, None).differences, []);
+
+    (row.statement_of_case, row.subject.positions) = ("He signed.".to_owned(), Vec::new());
+    let (shown, mut expected) = (compare(&row, None), stored.proposal.clone());
+    assert_eq!(Vec::from_iter(shown.differences.iter().map(|it| it.field)), ["statement_of_case", "positions"]);
+    assert!(shown.write.is_none());
+    expected.subject.positions.clear();
+    let only = ["positions".to_owned()];
+    assert_eq!(written(&compare(&row, Some(&only))), expected);
+    expected.statement_of_case = "Common grounds: We agree.\n\nHe signed.".to_owned();
+    assert_eq!(written(&compare(&row, Some(&[]))), expected);
 }
 
 #[test]
@@ -160,6 +232,8 @@ fn a_damaged_cell_refuses_its_row_and_names_the_column() {
     let drafts = [draft(1), draft(2)];
     for (column, text, problem) in [
         ("title", "#NAME?", "title: is a formula"),
+        ("aliases", "#NV", "aliases: is a formula"),
+        ("name", "05/15/26", "name: is a date"),
         ("positions", "=A1", "positions: is a formula"),
         ("name", "1,2E+11", "name: `1,2E+11` is a rounded number"),
         ("name", "", "name: "),
@@ -274,4 +348,14 @@ fn completing_loses_no_text_that_a_person_wrote() {
     assert_eq!(results(&rows), [RowResult::Refused, RowResult::Changed, RowResult::Refused]);
     assert_eq!(replaced.as_deref(), Some("Common grounds: First."));
     assert!(rows[2].problem.as_ref().unwrap().starts_with("somebody wrote text after"));
+}
+
+#[test]
+fn a_hidden_row_is_not_missing_and_its_edits_are_refused() {
+    let (drafts, saved) = ([draft(1), draft(2)], tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(&saved, Sheet::of(&drafts).with(1, "gender", "male").text()).unwrap();
+    let mut file = EditedFile::read(saved.path(), None, &Hints::default()).unwrap();
+    file.grid.rows.iter_mut().for_each(|row| row.is_hidden = true);
+    assert_eq!(file.ids(), [drafts[0].id, drafts[1].id]);
+    assert_eq!(results(&file.compare(&drafts)), [RowResult::Refused, RowResult::Unchanged]);
 }

@@ -76,7 +76,7 @@ pub(crate) struct ListOptions {
 
 pub(super) async fn run(format: Format, options: ListOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let list = match options.list.clone() {
-        Some(list) => list,
+        Some(list) => format.check_list(&list, &options.files).map(|()| list).map_err(Failure::error)?,
         None => format.list_in(&options.files).parse().map_err(|_| {
             Failure::usage(format!("{format}: several authorities use this format: name the list with --list NAME"))
         })?,
@@ -258,6 +258,7 @@ fn report(
         page.finish()
     })?;
     report_skipped(session, &view.tally);
+    view.tally.taken_out.notes("read, too", "read, too").iter().for_each(|note| session.output.note(note));
     if let Some(encoding) = &view.tally.guessed_encoding {
         session.output.note(&format!(
             "by its letters the file is in {encoding}: look at a name with accents, and if it is wrong, repeat this with --encoding NAME"

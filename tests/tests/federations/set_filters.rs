@@ -108,3 +108,23 @@ async fn filters_leave_out_a_higher_marking_a_deleted_row_and_a_struck_draft() {
     let shown = setup.read("FR", Approver, &["approve", "show", by_id["id"].as_str().unwrap()]).await;
     assert!(shown.contains("2 to look at first") && shown.contains("The quiet title"), "{shown}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_corrected_row_and_a_higher_tier_are_shown_and_stored_on_request() {
+    let setup = Setup::start(&["FR"], "unanimity").await;
+    let import = async |cells: &str, options: &[&str]| {
+        let file = setup.file("ours.csv", &format!("Name,Type,Function,Notes\nAnna Orlo,person,{cells}\n"));
+        setup.ok("FR", Operator, &[&["proposal", "import", &file, "--tier"], options].concat()).await["rows"][0].clone()
+    };
+    let tried = import("Chemist,Ask Weber", &["official", "--dry-run"]).await;
+    assert!(texts(&tried["changes"], "after").contains(&"Chemist"), "{tried}");
+    let id = import("Chemist,Ask Weber", &["official"]).await["id"].clone();
+    let again = import("Director,", &["restricted"]).await;
+    assert_eq!((&again["result"], &again["id"]), (&json!("imported_before"), &id));
+    assert_eq!(texts(&again["differences"], "field"), ["assessment", "marking", "positions"]);
+
+    let partly = import("Director,", &["restricted", "--update=positions"]).await;
+    assert_eq!(texts(&partly["changes"], "after"), ["Director", "RESTRICTED"]);
+    assert_eq!(texts(&import("Director,", &["restricted", "--update"]).await["changes"], "before"), ["Ask Weber"]);
+    assert_eq!(import("Director,", &["official", "--update"]).await["result"], "imported_before");
+}

@@ -8,7 +8,6 @@ use super::names;
 use crate::countries;
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::input::Progress;
 use crate::source::Source;
 use crate::tidy::shared;
 use crate::xml::Document;
@@ -68,9 +67,7 @@ impl Tables {
     pub(super) fn read(source: &Source<'_>) -> Result<Self, ImportError> {
         let mut tables = Self::default();
         // Progress is shown for the second reading, which takes longer.
-        let unseen = Progress::default();
-        let source = Source { progress: &unseen, list: source.list.clone(), ..*source };
-        let mut document = Document::open(source.open_only()?)?;
+        let mut document = Document::open(source.open_first_pass()?)?;
         while let Some(element) = document.next_element(&[])? {
             match element.name.as_str() {
                 "sanctions-program" => tables.add_programme(&element),

@@ -108,7 +108,7 @@ pub(crate) fn month(text: &str) -> Option<i8> {
 }
 
 /// The number of a month, by its name or the beginning of its name in any of these languages. `None` if it is ambiguous.
-pub(super) fn any_month(text: &str) -> Option<i8> {
+pub(crate) fn any_month(text: &str) -> Option<i8> {
     const LETTERS_MIN: usize = 3;
     if let Some(month) = month(text) {
         return Some(month);

@@ -72,7 +72,7 @@ impl RowStream {
         let row = next_row(&mut rows, &mut self.number)?;
         for _ in rows.take_unclosed() {
             self.ready
-                .push_back(StreamedRow { row: GridRow { number: self.number, cells: Vec::new() }, is_broken: true });
+                .push_back(StreamedRow { row: GridRow { number: self.number, ..GridRow::default() }, is_broken: true });
             self.number += 1;
         }
         let Some(GridRow { mut cells, .. }) = row else { return Ok(()) };
@@ -86,7 +86,8 @@ impl RowStream {
             && (cells.len() > self.columns
                 || rows.columns() > self.separated
                 || (rows.columns() < self.columns && rows.is_misquoted()));
-        self.ready.push_back(StreamedRow { row: GridRow { number: self.number, cells }, is_broken });
+        self.ready
+            .push_back(StreamedRow { row: GridRow { number: self.number, cells, ..GridRow::default() }, is_broken });
         self.rest = Some(rows);
         Ok(())
     }

@@ -54,7 +54,15 @@ impl Files {
 
     /// Opens the main file for a first pass, which is not counted as progress.
     pub(super) fn open_first_pass(&self, source: &Source<'_>) -> Result<Input, ImportError> {
-        open(&Source { progress: &Progress::default(), list: source.list.clone(), ..*source }, &self.main)
+        open(
+            &Source {
+                progress: &Progress::default(),
+                list: source.list.clone(),
+                taken_out: source.taken_out.clone(),
+                ..*source
+            },
+            &self.main,
+        )
     }
 }
 

@@ -149,3 +149,24 @@ fn the_declared_encoding_is_used() {
     let (all, _) = read_bytes("ofac-xml", &bytes).unwrap();
     assert!(all[0].subject.names[0].full.starts_with("JOSÉ CENTER"));
 }
+
+#[test]
+fn the_records_say_which_list_a_file_is_and_else_its_name() {
+    let (folder, format) = (tempfile::tempdir().unwrap(), crate::Format(&super::SPEC));
+    for (name, programme, remarks, list) in [
+        ("sdn.xml", "CMIC-EO13959", "", "us-ofac-consolidated"),
+        ("download.xml", "UKRAINE-EO13662", "Subject to Directive 1", "us-ofac-consolidated"),
+        ("consolidated.xml", "NPWMD", "", "us-ofac-sdn"),
+        ("sdn.xml", "RUSSIA-EO14024", "", "us-ofac-sdn"),
+    ] {
+        let files = [folder.path().join(name)];
+        let entry = format!(
+            "<lastName>LANHE</lastName><sdnType>Entity</sdnType><remarks>{remarks}</remarks>\
+            <programList><program>{programme}</program></programList>"
+        );
+        let entries: String = (1..=200).map(|id| format!("<sdnEntry><uid>{id}</uid>{entry}</sdnEntry>")).collect();
+        std::fs::write(&files[0], format!("<sdnList>{entries}</sdnList>")).unwrap();
+        assert_eq!(format.list_in(&files), list, "{programme}");
+        assert_eq!(format.check_list(&"us-ofac-sdn".parse().unwrap(), &files).is_ok(), list == "us-ofac-sdn");
+    }
+}

@@ -5,19 +5,21 @@ use comity_core::list::Measure;
 use comity_core::proposal::{Involvement, MeasureSought};
 use comity_core::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
 
-use super::field::Field;
+use super::field::{ColumnField as _, Field};
 use super::map::Column;
 use super::problem::CellProblem;
 use crate::countries;
 use crate::dates::{DayOrder, Evidence};
 use crate::element::stated;
-use crate::grid::{Grid, GridRow};
+use crate::grid::{Grid, GridRow, looks_like_date};
 use crate::text::{clean, number_as_issued, word};
+use crate::workbook::Unclear;
 
-/// What spreadsheets show for a formula that failed.
-pub const FORMULA_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
+/// The columns that say who a row is.
+const NAMES: [Field; 3] = [Field::Name, Field::GivenNames, Field::FamilyName];
 
 /// A column that is mapped to a field.
+#[derive(Clone, Copy)]
 pub(super) struct ReadColumn<'a> {
     pub(super) column: &'a Column,
     pub(super) field: Field,
@@ -35,11 +37,17 @@ pub(super) struct Cells<'a> {
 
 impl<'a> Cells<'a> {
     pub(super) fn new(grid: &'a Grid, columns: &'a [ReadColumn<'a>], row: &'a GridRow) -> Self {
-        let has_error = |read: &&ReadColumn<'_>| {
-            row.cells.get(read.column.at).is_some_and(|cell| FORMULA_ERRORS.contains(&cell.as_str()))
+        let problem = |ReadColumn { column, field, .. }: &ReadColumn<'a>| {
+            let allows_dates =
+                matches!(field, Field::BirthDates | Field::Reference | Field::Assessment | Field::Sources);
+            let is_date =
+                (NAMES.contains(field) || *field == Field::Aliases) && looks_like_date(row.unstruck(column.at));
+            let unclear = row.unclear(column.at, allows_dates).or(is_date.then_some(Unclear::Date))?;
+            // A reference is not stored.
+            (*field != Field::Reference || unclear == Unclear::FormulaError)
+                .then(|| (Some(*column), unclear.to_string()))
         };
-        let failed = columns.iter().filter(has_error);
-        let problems = failed.map(|read| (Some(read.column), "has a formula without a result".to_owned())).collect();
+        let problems = columns.iter().filter_map(problem).collect();
         Self { grid, columns, row, problems }
     }
 
@@ -51,10 +59,24 @@ impl<'a> Cells<'a> {
         Field::ALL.into_iter().all(|field| field == Field::Reference || self.filled(field).is_empty())
     }
 
+    /// Whether the keeper has struck out the subject's name, or family name.
+    pub(super) fn is_struck(&self) -> bool {
+        let is_gone = |field| {
+            self.filled(field).is_empty()
+                && self.columns.iter().any(|it| it.field == field && self.row.is_struck(it.column.at))
+        };
+        is_gone(Field::Name) || is_gone(Field::FamilyName)
+    }
+
+    /// Whether its whole name is that of the row above, in merged cells.
+    pub(super) fn has_merged_name(&self) -> bool {
+        NAMES.into_iter().flat_map(|field| self.filled(field)).all(|(read, _)| self.row.is_merged(read.column.at))
+    }
+
     /// The cells of a field that have a value, from left to right.
     fn filled(&self, field: Field) -> Vec<(&'a ReadColumn<'a>, &'a str)> {
         let (columns, row) = (self.columns.iter().filter(|read| read.field == field), self.row);
-        columns.filter_map(|read| Some((read, known(row.cells.get(read.column.at)?)?))).collect()
+        columns.filter_map(|read| Some((read, known(row.unstruck(read.column.at))?))).collect()
     }
 
     /// The cells of a field in one line.
@@ -63,10 +85,33 @@ impl<'a> Cells<'a> {
         Some(texts.join(separator)).filter(|text| !text.is_empty())
     }
 
-    /// The cells of a field, each with its lines.
+    /// The cells of a field in one line, once for each language: `Nom` repeats `Name`, but `Name 2` and `Middle name` continue it.
+    pub(super) fn versions(&self, field: Field, separator: &str) -> Vec<String> {
+        let is_whole = |header: &str| {
+            Field::of_header(header) == Some(field)
+                && !header.ends_with(|c: char| c.is_ascii_digit())
+                && !word(header).starts_with("middle")
+        };
+        let (mut versions, mut has_whole) = (Vec::<String>::new(), false);
+        for (read, text) in self.filled(field) {
+            let (text, is_whole) = (clean(text, false), is_whole(&read.column.header));
+            match versions.last_mut() {
+                // One word can be in a name twice.
+                Some(last) if *last == text && text.contains(' ') => {}
+                Some(last) if !(is_whole && has_whole) => last.extend([separator, &text]),
+                _ => versions.push(text),
+            }
+            has_whole |= is_whole;
+        }
+        versions
+    }
+
+    /// The different cells of a field, each with its lines.
     pub(super) fn prose(&self, field: Field) -> Vec<String> {
         let cleaned = |text: &str| text.lines().map(|line| clean(line, false)).collect::<Vec<_>>().join("\n");
-        self.filled(field).into_iter().map(|(_, text)| cleaned(text)).collect()
+        let mut texts = Vec::new();
+        self.filled(field).into_iter().for_each(|(_, text)| push_new(&mut texts, cleaned(text)));
+        texts
     }
 
     pub(super) fn texts(&mut self, field: Field) -> Vec<String> {
@@ -84,6 +129,10 @@ impl<'a> Cells<'a> {
         const VALUES_MAX: usize = 1_000;
         let mut values = Vec::new();
         for (ReadColumn { column, order, .. }, cell) in self.filled(field) {
+            // That was reported.
+            if self.row.unclear(column.at, true).is_some() {
+                continue;
+            }
             for text in cell.split([';', '\n']).filter_map(known).take(VALUES_MAX).map(|text| clean(text, false)) {
                 let found = read(&text, *order).map(|value| vec![value]).or_else(|problem| {
                     let divided = separators.iter().fold(text.clone(), |text, separator| text.replace(separator, ";"));

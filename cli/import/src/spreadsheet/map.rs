@@ -9,6 +9,7 @@ use super::field::{ColumnField, Field};
 use super::problem::SpreadsheetError;
 use crate::grid::Grid;
 use crate::text::title;
+use crate::workbook::letters;
 
 /// Fields by the headers of their columns. A column without a header is called `column F`. The default recognises the usual headers.
 #[derive(Debug, Clone, Deserialize)]
@@ -77,10 +78,4 @@ impl<F> fmt::Display for Column<F> {
 
 fn comparable(header: &str) -> String {
     title(header).to_lowercase()
-}
-
-/// `A` for 0, `AA` for 26.
-fn letters(at: usize) -> String {
-    let before = (at / 26).checked_sub(1).map(letters).unwrap_or_default();
-    before.chars().chain(('A'..='Z').nth(at % 26)).collect()
 }

@@ -14,7 +14,7 @@ pub enum SpreadsheetError {
         "no column is known to say whether a subject is a person, an organization, a vessel, an aircraft or a public body"
     )]
     NoKinds,
-    #[error("no rows below the header")]
+    #[error("no rows below the header that are neither hidden nor struck out")]
     NoRows,
     #[error("{rows} rows: at most {max} can be imported at once")]
     TooManyRows { rows: usize, max: usize },

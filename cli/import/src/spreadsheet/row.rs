@@ -1,5 +1,7 @@
 //! Makes the draft for one row.
 
+use std::collections::BTreeSet;
+
 use comity_core::marking::Marking;
 use comity_core::proposal::{Proposal, PublicPart, Source};
 use comity_core::subject::{Address, Name, NameKind, NameQuality, Subject, SubjectKind};
@@ -9,7 +11,7 @@ use super::cells::Cells;
 use super::field::Field;
 use crate::script;
 
-const IDENTIFIERS: [(Field, &str); 4] = [
+pub(super) const IDENTIFIERS: [(Field, &str); 4] = [
     (Field::Passports, "passport"),
     (Field::NationalIds, "national_id"),
     (Field::RegistrationNumbers, "registration_number"),
@@ -18,9 +20,9 @@ const IDENTIFIERS: [(Field, &str); 4] = [
 
 /// The draft of a row. It is valid only if no problem was reported to `cells`. `None` if the row has no name or no kind.
 pub(super) fn proposal(cells: &mut Cells<'_>, kind: Option<SubjectKind>, marking: &Marking) -> Option<Proposal> {
-    let (kind, name) = (self::kind(cells, kind), name(cells));
+    let (kind, names) = (self::kind(cells, kind), names(cells));
     // The other cells are checked in any case, so that one run shows all problems.
-    let subject = subject(cells, kind.unwrap_or(SubjectKind::Person), name.as_deref().unwrap_or_default());
+    let subject = subject(cells, kind.unwrap_or(SubjectKind::Person), &names);
     let prose = |field| Some(cells.prose(field).join("\n\n")).filter(|text| !text.is_empty());
     let to_complete = || {
         format!("{} what the subject has to do with chemical weapons, and what shows it.", Proposal::TO_BE_COMPLETED)
@@ -37,7 +39,7 @@ pub(super) fn proposal(cells: &mut Cells<'_>, kind: Option<SubjectKind>, marking
         incidents: Vec::new(),
         involvement: cells.involvement().into_iter().collect(),
     };
-    name.and(kind)?;
+    names.first().and(kind)?;
     let checked = Proposal::from_json(&canonical::to_vec(&proposal))
         .and_then(|_| PublicPart::from_json(&canonical::to_vec(&proposal.public_part())));
     for violation in checked.err().iter().flat_map(|violations| violations.as_slice()) {
@@ -60,19 +62,32 @@ fn kind(cells: &mut Cells<'_>, default: Option<SubjectKind>) -> Option<SubjectKi
     kinds.first().copied()
 }
 
-fn name(cells: &mut Cells<'_>) -> Option<String> {
-    let [whole, given, family] =
-        [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| cells.joined(field, " "));
-    let name = whole_name(whole, given, family);
-    if name.is_none() {
+/// The name in each language of the columns. One that only repeats words of another is left out.
+fn names(cells: &mut Cells<'_>) -> Vec<String> {
+    let parts = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| cells.versions(field, " "));
+    let mut names: Vec<String> = Vec::new();
+    for at in 0..parts.iter().map(Vec::len).max().unwrap_or_default() {
+        let [whole, given, family] = parts.each_ref().map(|versions| versions.get(at).or(versions.first()).cloned());
+        if let Some(name) =
+            whole_name(whole, given, family).filter(|it| !names.iter().any(|known| has_words(known, it)))
+        {
+            names.retain(|known| !has_words(&name, known));
+            names.push(name);
+        }
+    }
+    if names.is_empty() {
         cells.report(Field::Name, "is empty: expected a name".to_owned());
     }
-    name
+    names
+}
+
+fn has_words(whole: &str, part: &str) -> bool {
+    let whole = BTreeSet::from_iter(words(whole));
+    words(part).iter().all(|word| whole.contains(word))
 }
 
 /// The name in the columns for the whole name, the given names and the family name.
 pub fn whole_name(whole: Option<String>, given: Option<String>, family: Option<String>) -> Option<String> {
-    let has_words = |whole: &str, part: &str| words(part).iter().all(|word| words(whole).contains(word));
     // Beside a column with one part of the name, a column `Name` may have the other.
     match (given, whole, family) {
         (Some(given), Some(whole), None) if !has_words(&whole, &given) => Some(format!("{given} {whole}")),
@@ -83,7 +98,8 @@ pub fn whole_name(whole: Option<String>, given: Option<String>, family: Option<S
     }
 }
 
-fn subject(cells: &mut Cells<'_>, kind: SubjectKind, name: &str) -> Subject {
+fn subject(cells: &mut Cells<'_>, kind: SubjectKind, names: &[String]) -> Subject {
+    let name = names.first().map_or("", String::as_str);
     let named = |full: &str, kind| Name {
         full: full.to_owned(),
         kind,
@@ -92,13 +108,14 @@ fn subject(cells: &mut Cells<'_>, kind: SubjectKind, name: &str) -> Subject {
         language: None,
     };
     let aliases = cells.texts(Field::Aliases);
-    let aliases = aliases.iter().filter(|alias| *alias != name).map(|alias| named(alias, NameKind::Alias));
+    let aliases = names.iter().skip(1).chain(aliases.iter().filter(|alias| !names.contains(alias)));
+    let aliases = aliases.map(|alias| named(alias, NameKind::Alias));
     Subject {
         names: [named(name, NameKind::Primary)].into_iter().chain(aliases).collect(),
         birth_dates: cells.dates(),
         birth_places: cells.texts(Field::BirthPlaces),
         nationalities: cells.countries(Field::Nationalities),
-        gender: cells.joined(Field::Gender, " "),
+        gender: cells.versions(Field::Gender, " ").into_iter().next(),
         positions: cells.texts(Field::Positions),
         identifiers: IDENTIFIERS.into_iter().flat_map(|(field, kind)| cells.identifiers(field, kind)).collect(),
         addresses: addresses(cells),
@@ -113,7 +130,8 @@ fn addresses(cells: &mut Cells<'_>) -> Vec<Address> {
     let street = Some(street.collect::<Vec<_>>().join(", ")).filter(|street| !street.is_empty());
     let mut countries = cells.countries(Field::Country);
     let country = if countries.len() == 1 { countries.pop() } else { None };
-    let first = Address { street, city: cells.joined(Field::City, ", "), country, ..Address::default() };
+    let first =
+        Address { street, city: cells.versions(Field::City, ", ").into_iter().next(), country, ..Address::default() };
     let others = countries.into_iter().map(|country| Address { country: Some(country), ..Address::default() });
     [first].into_iter().filter(|first| *first != Address::default()).chain(others).collect()
 }

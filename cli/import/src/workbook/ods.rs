@@ -1,8 +1,15 @@
 //! OpenDocument spreadsheets (ISO/IEC 26300), as LibreOffice saves them and the United Kingdom publishes its list. All sheets are in one document.
 
+mod cell;
+mod styles;
+
+use std::rc::Rc;
+
 use comity_core::edtf::PartialDate;
 
-use super::cells::{Cell, HAS_PASSWORD, Row, Rows, malformed};
+use self::styles::Styles;
+use super::cells::Cell;
+use super::sheet::{Area, Areas, COLUMNS_MAX, HAS_PASSWORD, Row, Rows, SheetName, TOO_MUCH_TEXT, malformed};
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
@@ -10,13 +17,22 @@ use crate::xml::Document;
 
 pub(super) const CONTENT: &str = "content.xml";
 const PROPERTIES: &str = "meta.xml";
+const STYLES: &str = "styles.xml";
 const MANIFEST: &str = "META-INF/manifest.xml";
 
-/// The elements around rows, including groups of rows.
-const AROUND_ROWS: [&str; 6] = ["body", "spreadsheet", "table", "table-header-rows", "table-rows", "table-row-group"];
-
-/// The elements within a text: formatting, links and spaces.
-const MARKS: &[(&str, &str)] = &[("span", ""), ("a", ""), ("s", " "), ("tab", " "), ("line-break", "\n")];
+/// The elements around styles, rows and columns.
+const AROUND: &[&str] = &[
+    "automatic-styles",
+    "body",
+    "spreadsheet",
+    "table",
+    "table-header-rows",
+    "table-rows",
+    "table-row-group",
+    "table-header-columns",
+    "table-columns",
+    "table-column-group",
+];
 
 /// Only blank cells and rows are repeated more often than this.
 const REPEATED_MAX: usize = 1_000;
@@ -35,10 +51,13 @@ pub(super) fn looks_like(start: &[u8]) -> bool {
 pub(super) struct Ods {
     content: Document,
     saved_on: Option<PartialDate>,
-    /// The name of the sheet.
-    sheet: Option<String>,
-    /// The name of the next row's sheet, and the row's element.
-    next: Option<(String, Element)>,
+    styles: Styles,
+    sheet: Option<SheetName>,
+    /// For each column so far, the style of the cells that have none.
+    column_styles: Vec<Option<Rc<str>>>,
+    areas: Areas,
+    /// The next row or column, and its sheet.
+    next: Option<(SheetName, Element)>,
     /// The row that was read last, and its remaining repetitions.
     repeated: Option<(Row, usize)>,
     /// How many rows were before the next one.
@@ -53,33 +72,84 @@ impl Ods {
         {
             return Err(malformed(content.path(), 1, HAS_PASSWORD));
         }
-        let content = Document::open(content)?.with_marks(MARKS);
+        let content = Document::open(content)?.with_mixed(cell::MIXED);
+        let styles = Input::part(archive, STYLES)?.map(named_styles).transpose()?.unwrap_or_default();
         let saved_on = Input::part(archive, PROPERTIES)?.map(saved_on).transpose()?.flatten();
-        Ok(Self { content, saved_on, sheet: None, next: None, repeated: None, rows: 0, copies_bytes: 0 })
+        Ok(Self {
+            content,
+            saved_on,
+            styles,
+            sheet: None,
+            column_styles: Vec::new(),
+            areas: Areas::default(),
+            next: None,
+            repeated: None,
+            rows: 0,
+            copies_bytes: 0,
+        })
     }
 
-    /// Reads up to the next row of any sheet, unless that was done.
+    /// Reads up to the next row or column of any sheet, unless that was done.
     fn look_ahead(&mut self) -> Result<(), ImportError> {
         while self.next.is_none()
-            && let Some(element) = self.content.next_element(&AROUND_ROWS)?
+            && let Some(element) = self.content.next_element(AROUND)?
         {
-            if element.name == "table-row" {
-                // Rows may be in groups, so the sheet is not always the innermost element around them.
-                let sheet = self.content.around("table").and_then(|sheet| sheet.attribute("name"));
-                self.next = Some((sheet.unwrap_or_default().to_owned(), element));
+            // Rows may be in groups, so the sheet is not always the innermost element around them.
+            if let ("table-row" | "table-column", Some(sheet)) = (element.name.as_str(), self.content.around("table")) {
+                let name = sheet.attribute("name").unwrap_or_default().to_owned();
+                let is_hidden = self.styles.hides_sheet(sheet.attribute("style-name"));
+                self.next = Some((SheetName { name, is_hidden }, element));
+            } else if !self.styles.add(&element) {
+                return Err(malformed(self.content.file(), 1, TOO_MUCH_TEXT));
             }
         }
         Ok(())
     }
+
+    fn add_columns(&mut self, columns: &Element) {
+        let first = self.column_styles.len();
+        let end = first.saturating_add(repeated(columns, "number-columns-repeated")).min(COLUMNS_MAX);
+        self.column_styles.resize(end, columns.attribute("default-cell-style-name").map(Rc::from));
+        if is_hidden(columns) {
+            self.areas.hide(first, end - 1);
+        }
+    }
+
+    /// The cells that are not empty, of a row that stands for `rows` rows. `None` if their copies grow over the limit.
+    fn cells(&mut self, row: &Element, number: u64, rows: usize) -> Option<Vec<(usize, Cell)>> {
+        let (mut cells, mut next) = (Vec::new(), 0_usize);
+        for element in row.all_children().filter(|child| matches!(&*child.name, "table-cell" | "covered-table-cell")) {
+            let (first, times) = (next, repeated(element, "number-columns-repeated"));
+            next = first.saturating_add(times);
+            let [below, beside] = ["number-rows-spanned", "number-columns-spanned"].map(|it| repeated(element, it) - 1);
+            // Nobody sees what a merged cell covers.
+            for column in (first..next).take(REPEATED_MAX).take_while(|_| element.name == "table-cell") {
+                let style = element.attribute("style-name").or(row.attribute("default-cell-style-name"));
+                let style = style.or_else(|| self.column_styles.get(column)?.as_deref());
+                let Some(cell) = cell::read(element, style, &self.styles) else { break };
+                let bytes =
+                    size_of::<(usize, Cell)>() + if column == first { cell.text().len() } else { element.held_bytes() };
+                let bytes = (rows.min(REPEATED_MAX) - usize::from(column == first)).checked_mul(bytes)?;
+                self.copies_bytes = self.copies_bytes.checked_add(bytes).filter(|all| *all <= COPIES_MAX_BYTES)?;
+                cells.push((column, cell));
+                if below > 0 || beside > 0 {
+                    let rows = number..=number.saturating_add(below as u64);
+                    self.areas.merged.push(Area { rows, columns: column..=column.saturating_add(beside) });
+                }
+            }
+        }
+        Some(cells)
+    }
 }
 
 impl Rows for Ods {
-    fn next_sheet(&mut self) -> Result<Option<String>, ImportError> {
+    fn next_sheet(&mut self) -> Result<Option<SheetName>, ImportError> {
         loop {
             self.look_ahead()?;
             let Some((sheet, _)) = &self.next else { return Ok(None) };
             if self.sheet.as_ref() != Some(sheet) {
                 (self.sheet, self.repeated, self.rows) = (Some(sheet.clone()), None, 0);
+                (self.column_styles, self.areas) = Default::default();
                 return Ok(self.sheet.clone());
             }
             self.next = None;
@@ -96,22 +166,29 @@ impl Rows for Ods {
         }
         loop {
             self.look_ahead()?;
-            let Some((_, element)) = self.next.take_if(|(sheet, _)| self.sheet.as_deref() == Some(sheet.as_str()))
-            else {
+            let Some((_, element)) = self.next.take_if(|(sheet, _)| self.sheet.as_ref() == Some(sheet)) else {
                 return Ok(None);
             };
-            let times = repeated(&element, "number-rows-repeated");
-            let Some(cells) = cells(&element, times, &mut self.copies_bytes) else {
+            if element.name == "table-column" {
+                self.add_columns(&element);
+                continue;
+            }
+            let (number, times) = (self.rows.saturating_add(1), repeated(&element, "number-rows-repeated"));
+            let Some(cells) = self.cells(&element, number, times) else {
                 return Err(malformed(self.content.file(), element.line, "more repeated cells than any list has"));
             };
-            let number = self.rows.saturating_add(1);
+            self.areas.check(self.content.file(), number)?;
             self.rows = self.rows.saturating_add(times as u64);
             if !cells.is_empty() {
-                let row = Row { number, cells };
+                let row = Row { number, cells, is_hidden: is_hidden(&element) };
                 self.repeated = Some((row.clone(), times.min(REPEATED_MAX) - 1));
                 return Ok(Some(row));
             }
         }
+    }
+
+    fn take_areas(&mut self) -> Areas {
+        std::mem::take(&mut self.areas)
     }
 
     fn saved_on(&self) -> Option<PartialDate> {
@@ -123,37 +200,19 @@ fn repeated(element: &Element, attribute: &str) -> usize {
     element.attribute(attribute).and_then(|times| times.parse().ok()).unwrap_or(1).max(1)
 }
 
-/// The cells that are not empty, of a row that stands for `rows` rows. `None` if `copies_bytes` grows over its limit.
-fn cells(row: &Element, rows: usize, copies_bytes: &mut usize) -> Option<Vec<(usize, Cell)>> {
-    let (mut cells, mut column) = (Vec::new(), 0_usize);
-    for element in row.all_children().filter(|child| matches!(&*child.name, "table-cell" | "covered-table-cell")) {
-        let times = repeated(element, "number-columns-repeated");
-        if let Some(cell) = cell(element) {
-            let copies = times.min(REPEATED_MAX) * rows.min(REPEATED_MAX) - 1;
-            let bytes = copies.checked_mul(size_of::<(usize, Cell)>() + cell.text().len())?;
-            *copies_bytes = copies_bytes.checked_add(bytes).filter(|all| *all <= COPIES_MAX_BYTES)?;
-            cells.extend((0..times.min(REPEATED_MAX)).map(|at| (column.saturating_add(at), cell.clone())));
-        }
-        column = column.saturating_add(times);
-    }
-    Some(cells)
+/// For a row or a column.
+fn is_hidden(element: &Element) -> bool {
+    matches!(element.attribute("visibility"), Some("collapse" | "filter"))
 }
 
-fn cell(cell: &Element) -> Option<Cell> {
-    let shown: Vec<&str> = cell.children("p").map(Element::raw_text).collect();
-    let shown = shown.join("\n");
-    match cell.attribute("value-type") {
-        Some("float" | "percentage" | "currency") => {
-            let value = cell.attribute("value")?;
-            // A number that is shown with leading zeros, such as 000478882, is a document number.
-            let is_number = shown.starts_with('0') && shown.bytes().all(|byte| byte.is_ascii_digit());
-            let is_same = is_number && shown.parse::<f64>().ok() == value.parse().ok();
-            Some(Cell::of_number(if is_same { &shown } else { value }))
+fn named_styles(part: Input) -> Result<Styles, ImportError> {
+    let (mut document, mut styles) = (Document::open(part)?, Styles::default());
+    while let Some(element) = document.next_element(&["styles"])? {
+        if !styles.add(&element) {
+            return Err(malformed(document.file(), 1, TOO_MUCH_TEXT));
         }
-        Some("date") => cell.attribute("date-value").and_then(Cell::of_text),
-        Some("boolean") => cell.attribute("boolean-value").map(|value| Cell::of_boolean(value == "true")),
-        _ => cell.attribute("string-value").and_then(Cell::of_text).or_else(|| Cell::of_text(&shown)),
     }
+    Ok(styles)
 }
 
 fn saved_on(properties: Input) -> Result<Option<PartialDate>, ImportError> {

@@ -1,6 +1,7 @@
 //! A sheet that somebody saved as a table.
 
-use super::cells::{Cell, Row, Rows};
+use super::cells::Cell;
+use super::sheet::{Row, Rows, SheetName};
 use crate::error::ImportError;
 use crate::input::Input;
 use crate::layout::Layout;
@@ -21,7 +22,7 @@ impl Table {
 }
 
 impl Rows for Table {
-    fn next_sheet(&mut self) -> Result<Option<String>, ImportError> {
+    fn next_sheet(&mut self) -> Result<Option<SheetName>, ImportError> {
         Ok(None)
     }
 
@@ -34,7 +35,7 @@ impl Rows for Table {
             let cells: Vec<(usize, Cell)> =
                 self.0.texts().filter_map(|(at, cell)| Some((at, Cell::of_text(&cell)?))).collect();
             if !cells.is_empty() {
-                return Ok(Some(Row { number: self.0.line(), cells }));
+                return Ok(Some(Row { number: self.0.line(), cells, is_hidden: false }));
             }
         }
         Ok(None)

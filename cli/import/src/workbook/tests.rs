@@ -55,15 +55,15 @@ fn all_cell_types_are_read() {
         </sheetData><pageMargins left="0.7"/></worksheet>"#;
     let (mut sheet, first) = opened(&workbook(sheet, strings, ""), &["name"]).unwrap();
     assert_eq!(sheet.saved_on().map(|day| day.to_string()).as_deref(), Some("2024-11-11"));
-    assert_eq!((first.number, first.cells), (1, vec![(0, Cell::Text("Name".into()))]));
+    assert_eq!((first.number, first.cells), (1, vec![(0, Cell::of_text("Name").unwrap())]));
     let second = sheet.next_row().unwrap().unwrap();
     let expected = [
-        (27, Cell::Text("Bassam X".into())),
-        (28, Cell::Number("41988".into())),
-        (29, Cell::Text("in line".into())),
-        (30, Cell::Text("formula".into())),
-        (31, Cell::Text("TRUE".into())),
-        (32, Cell::Text("FALSE".into())),
+        (27, Cell::of_text("Bassam X").unwrap()),
+        (28, Cell::of_number("41988")),
+        (29, Cell::of_text("in line").unwrap()),
+        (30, Cell::of_text("formula").unwrap()),
+        (31, Cell::of_text("TRUE").unwrap()),
+        (32, Cell::of_text("FALSE").unwrap()),
     ];
     assert_eq!((second.number, second.cells.as_slice()), (7, expected.as_slice()));
     assert!(sheet.next_row().unwrap().is_none());
@@ -145,4 +145,19 @@ fn a_workbook_with_too_much_shared_text_is_refused() {
     let file = workbook("<worksheet/>", &strings, "");
     assert!(file.len() < 200 * 1024);
     assert!(opened(&file, &[]).err().unwrap().contains("more text than any list"));
+}
+
+#[test]
+fn an_official_list_keeps_hidden_rows_and_is_refused_with_merged_ones() {
+    let finished = |merged: &str| {
+        let rows = r#"<row><c><v>1</v></c></row><row hidden="1"><c><v>2</v></c></row><row><c><v>3</v></c></row>"#;
+        let sheet = format!(
+            r#"<worksheet><sheetData>{rows}</sheetData><mergeCells><mergeCell ref="{merged}"/></mergeCells></worksheet>"#
+        );
+        let (mut sheet, _) = opened(&workbook(&sheet, "<sst/>", ""), &[]).unwrap();
+        assert_eq!(std::iter::from_fn(|| sheet.next_row().unwrap()).count(), 2);
+        sheet.finish(Path::new("FILE")).map_err(|error| error.to_string())
+    };
+    assert_eq!(finished("A1:B1").unwrap().notes("read", ""), ["hidden or filtered rows are read: 2"]);
+    assert!(finished("B2:B3").unwrap_err().contains("B2 is merged over several rows"));
 }

@@ -1,12 +1,17 @@
 //! Workbooks of Excel 97 to 2003 (MS-XLS): records, each with its type and length. All sheets are in one stream, one
 //! after the other.
 
-use std::collections::HashMap;
+mod record;
+
+use std::collections::BTreeSet;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use super::cells::{Cell, HAS_PASSWORD, Row, Rows, SHEETS_MAX, Shared, TOO_MUCH_TEXT, Widths, malformed};
+use self::record::{Pieces, Record, Text};
+use super::cells::{Cell, RichText, Run};
 use super::compound::{self, u16_at, u32_at};
+use super::sheet::{Area, Areas, HAS_PASSWORD, Row, Rows, SHEETS_MAX, SheetName, TOO_MUCH_TEXT, malformed};
+use super::styles::{Shared, Styles};
 use crate::error::ImportError;
 use crate::input::{Input, Progress};
 
@@ -15,7 +20,6 @@ const MAX_BYTES: u64 = 64 * 1024 * 1024;
 
 const BEGIN: u16 = 0x0809;
 const END: u16 = 0x000A;
-const CONTINUE: u16 = 0x003C;
 const ENCRYPTED: u16 = 0x002F;
 const DATE_MODE: u16 = 0x0022;
 const NUMBER_FORMAT: u16 = 0x041E;
@@ -31,9 +35,12 @@ const SHORT_NUMBERS: u16 = 0x00BD;
 const FORMULA: u16 = 0x0006;
 const TEXT_OF_FORMULA: u16 = 0x0207;
 const TRUTH_VALUE: u16 = 0x0205;
-
-/// A record has up to 8 KiB. No text of a list continues over this many records.
-const PIECES_MAX: usize = 16 * 1024;
+const FONT: u16 = 0x0031;
+const ROW: u16 = 0x0208;
+const COLUMNS: u16 = 0x007D;
+const MERGED_CELLS: u16 = 0x00E5;
+const CONDITIONAL_AREAS: u16 = 0x01B0;
+const CONDITION: u16 = 0x01B1;
 
 /// The version of Excel 97 and later.
 const BIFF_8: u16 = 0x0600;
@@ -43,14 +50,20 @@ pub(super) struct Xls {
     file: PathBuf,
     stream: Vec<u8>,
     /// The remaining sheets, each with its name and offset.
-    sheets: std::vec::IntoIter<(String, usize)>,
+    sheets: std::vec::IntoIter<(SheetName, usize)>,
     strings: Shared,
-    widths: Widths,
-    is_from_1904: bool,
+    styles: Styles,
+    /// From 0. The file has them before their cells.
+    hidden_rows: BTreeSet<u16>,
+    areas: Areas,
+    /// The areas to which the next conditions apply.
+    conditional: Vec<Area>,
+    /// How many sheets have begun and not ended. A chart is a sheet within a sheet.
+    depth: usize,
     /// Where the next record begins. `None` at the end of the sheet.
     at: Option<usize>,
-    /// The cell of the formula whose text comes next.
-    formula: Option<(u16, u16)>,
+    /// The row, column and style of the formula whose text comes next.
+    formula: Option<[u16; 3]>,
 }
 
 impl Xls {
@@ -74,34 +87,35 @@ impl Xls {
 
     fn of(path: &Path, stream: Vec<u8>) -> Result<Self, ImportError> {
         let unfit = |problem: &str| malformed(path, 1, problem);
-        let (mut sheets, mut strings, mut is_from_1904) = (Vec::new(), Shared::default(), false);
-        let (mut widths, mut written) = (Widths::default(), HashMap::new());
+        let (mut sheets, mut strings, mut styles) = (Vec::new(), Shared::default(), Styles::default());
         let mut at = 0;
         while let Some(record) = Record::at(&stream, at) {
+            let number = |at| u16_at(record.data, at).unwrap_or_default();
             match record.kind {
                 BEGIN if u16_at(record.data, 0) != Some(BIFF_8) => {
                     return Err(unfit("a workbook of a version before Excel 97: save it as .xlsx or CSV"));
                 }
                 ENCRYPTED => return Err(unfit(HAS_PASSWORD)),
-                DATE_MODE => is_from_1904 = u16_at(record.data, 0) == Some(1),
+                DATE_MODE => styles.is_from_1904 = number(0) == 1,
+                FONT => styles.push_font(number(2) & 0x08 > 0),
                 NUMBER_FORMAT => {
                     let mut format = Pieces::of(&stream, at);
                     format.skip(2);
-                    written.extend(u16_at(record.data, 0).zip(format.text().as_deref().and_then(Widths::of)));
+                    if let Some(code) = format.text() {
+                        styles.add_format(number(0), &code.whole());
+                    }
                 }
-                CELL_FORMAT => {
-                    widths.push(u16_at(record.data, 2).and_then(|id| written.get(&id)));
-                }
+                CELL_FORMAT => styles.push_style(font(number(0)), number(2)),
                 // Charts and macros are sheets, too.
                 SHEET if record.data.get(5) == Some(&0) && sheets.len() < SHEETS_MAX => {
-                    sheets.extend(sheet(record.data))
+                    sheets.extend(sheet(&stream, at))
                 }
                 STRINGS => {
                     // The record begins with the total and the unique number of texts.
                     let mut pieces = Pieces::of(&stream, at);
                     pieces.skip(8);
                     while let Some(text) = pieces.text() {
-                        if !strings.push(&text) {
+                        if !strings.push(rich_text(&text, &styles)) {
                             return Err(unfit(TOO_MUCH_TEXT));
                         }
                     }
@@ -112,64 +126,98 @@ impl Xls {
             at = record.end;
         }
         let (file, sheets) = (path.to_owned(), sheets.into_iter());
-        Ok(Self { file, stream, sheets, strings, widths, is_from_1904, at: None, formula: None })
+        let (hidden_rows, areas, conditional) = Default::default();
+        Ok(Self {
+            file,
+            stream,
+            sheets,
+            strings,
+            styles,
+            hidden_rows,
+            areas,
+            conditional,
+            depth: 0,
+            at: None,
+            formula: None,
+        })
     }
 
     /// The cells in the record that begins there, each with its row and column.
     fn cells(&mut self, at: usize) -> Option<Vec<(u16, u16, Cell)>> {
         let record = Record::at(&self.stream, at)?;
         let data = record.data;
-        let (row, column) = (u16_at(data, 0).unwrap_or_default(), u16_at(data, 2).unwrap_or_default());
-        let one = |cell: Option<Cell>| -> Vec<(u16, u16, Cell)> {
-            cell.map(|cell| (row, column, cell)).into_iter().collect()
-        };
-        // The number of a cell's format is before its value.
-        let shown = |format_at: usize, value: f64| {
-            self.widths.shown(u16_at(data, format_at).map(usize::from), Cell::of_number(&value.to_string()))
-        };
+        let mut place = [0, 2, 4].map(|at| u16_at(data, at).unwrap_or_default());
+        let shown =
+            |[row, column, style]: [u16; 3], value: &RichText| Some((row, column, self.styles.shown(style, value)?));
+        let number = |value: f64| RichText::from(Cell::of_number(&value.to_string()));
+        let truth = |at: usize| data.get(at).map(|value| Cell::of_boolean(*value != 0).into());
         let text = |before: usize| {
             let mut pieces = Pieces::of(&self.stream, at);
             pieces.skip(before);
-            pieces.text().as_deref().and_then(Cell::of_text)
+            let mut text = pieces.text()?;
+            if let Some(count) = pieces.number().filter(|_| record.kind == FORMATTED_TEXT) {
+                text.fonts = pieces.fonts(count);
+            }
+            Some(rich_text(&text, &self.styles))
         };
-        let cells = match record.kind {
-            SHARED_TEXT => {
-                let shared = u32_at(data, 6).and_then(|at| usize::try_from(at).ok());
-                one(self.strings.cell(shared?)?)
-            }
-            TEXT | FORMATTED_TEXT => one(text(6)),
-            NUMBER => one(f64_at(data, 6).map(|value| shown(4, value))),
-            SHORT_NUMBER => one(u32_at(data, 6).map(|short| shown(4, unpacked(short)))),
+        let value = match record.kind {
+            SHARED_TEXT => Some(self.strings.get(usize::try_from(u32_at(data, 6)?).ok()?)?.clone()),
+            TEXT | FORMATTED_TEXT => text(6),
+            NUMBER => f64_at(data, 6).map(number),
+            SHORT_NUMBER => u32_at(data, 6).map(unpacked).map(number),
             SHORT_NUMBERS => {
-                let places = (4..data.len().saturating_sub(2)).step_by(6);
-                let numbers = places.filter_map(|place| Some(shown(place, unpacked(u32_at(data, place + 2)?))));
-                (0..).zip(numbers).map(|(at, number)| (row, column.saturating_add(at), number)).collect()
+                let ([row, first, _], places) = (place, (4..data.len().saturating_sub(2)).step_by(6));
+                let cell =
+                    |(column, at)| shown([row, column, u16_at(data, at)?], &number(unpacked(u32_at(data, at + 2)?)));
+                return Some((first..=u16::MAX).zip(places).filter_map(cell).collect());
             }
-            TRUTH_VALUE if data.get(7) == Some(&0) => one(data.get(6).map(|value| Cell::of_boolean(*value != 0))),
+            TRUTH_VALUE if data.get(7) == Some(&0) => truth(6),
+            TRUTH_VALUE => Some(Cell::of_error().into()),
             FORMULA => match (data.get(12..14), data.get(6)) {
                 // The result of the formula is a text, which is in the next record.
                 (Some([0xFF, 0xFF]), Some(0)) => {
-                    self.formula = Some((row, column));
-                    Vec::new()
+                    self.formula = Some(place);
+                    None
                 }
-                (Some([0xFF, 0xFF]), Some(1)) => one(data.get(8).map(|value| Cell::of_boolean(*value != 0))),
-                (Some([0xFF, 0xFF]), _) => Vec::new(),
-                _ => one(f64_at(data, 6).map(|value| shown(4, value))),
+                (Some([0xFF, 0xFF]), Some(1)) => truth(8),
+                (Some([0xFF, 0xFF]), Some(2)) => Some(Cell::of_error().into()),
+                (Some([0xFF, 0xFF]), _) => None,
+                _ => f64_at(data, 6).map(number),
             },
-            TEXT_OF_FORMULA => {
-                let place = self.formula.zip(text(0));
-                place.map(|((row, column), text)| (row, column, text)).into_iter().collect()
+            TEXT_OF_FORMULA if let Some(of_formula) = self.formula => {
+                place = of_formula;
+                text(0)
             }
-            _ => Vec::new(),
+            _ => None,
         };
-        Some(cells)
+        Some(value.and_then(|value| shown(place, &value)).into_iter().collect())
+    }
+
+    fn note_area(&mut self, at: usize) {
+        let Some(Record { kind, data, .. }) = Record::at(&self.stream, at) else { return };
+        let number = |at| u16_at(data, at).unwrap_or_default();
+        let areas = |start: usize| {
+            (start..data.len().saturating_sub(7)).step_by(8).map(move |at| Area {
+                rows: u64::from(number(at)) + 1..=u64::from(number(at + 2)) + 1,
+                columns: number(at + 4).into()..=number(at + 6).into(),
+            })
+        };
+        match kind {
+            ROW if number(12) & 0x20 > 0 => self.hidden_rows.extend([number(0)]),
+            COLUMNS if number(8) & 1 > 0 || number(4) == 0 => self.areas.hide(number(0).into(), number(2).into()),
+            MERGED_CELLS => self.areas.merged.extend(areas(2)),
+            CONDITIONAL_AREAS => self.conditional = areas(14).collect(),
+            CONDITION if condition_strikes(data) == Some(true) => self.areas.maybe_struck.append(&mut self.conditional),
+            _ => {}
+        }
     }
 }
 
 impl Rows for Xls {
-    fn next_sheet(&mut self) -> Result<Option<String>, ImportError> {
+    fn next_sheet(&mut self) -> Result<Option<SheetName>, ImportError> {
         let next = self.sheets.next();
         self.at = next.as_ref().map(|(_, at)| *at);
+        (self.hidden_rows, self.areas, self.depth) = Default::default();
         Ok(next.map(|(name, _)| name))
     }
 
@@ -177,139 +225,72 @@ impl Rows for Xls {
         let mut found: Option<Row> = None;
         while let Some(at) = self.at {
             let record = Record::at(&self.stream, at).map(|record| (record.kind, record.end));
-            let Some((_, end)) = record.filter(|(kind, _)| *kind != END) else {
+            let Some((kind, end)) = record.filter(|(kind, _)| *kind != END || self.depth > 1) else {
                 self.at = None;
                 break;
             };
+            self.depth = self.depth + usize::from(kind == BEGIN) - usize::from(kind == END);
+            if self.depth > 1 {
+                self.at = Some(end);
+                continue;
+            }
             let row = found.as_ref().map_or(0, |row| row.number);
+            self.note_area(at);
+            self.areas.check(&self.file, row)?;
             let cells = self.cells(at).ok_or_else(|| {
                 malformed(&self.file, row + 1, "a cell whose text is not in the workbook: save it as .xlsx or CSV")
             })?;
             if let Some((first, ..)) = cells.first() {
-                let number = u64::from(*first) + 1;
+                let (number, is_hidden) = (u64::from(*first) + 1, self.hidden_rows.contains(first));
                 // The record is read again as the first of the next row.
                 if found.as_ref().is_some_and(|row| row.number != number) {
                     break;
                 }
                 let cells = cells.into_iter().map(|(_, column, cell)| (usize::from(column), cell));
-                found.get_or_insert_with(|| Row { number, cells: Vec::new() }).cells.extend(cells);
+                found.get_or_insert_with(|| Row { number, cells: Vec::new(), is_hidden }).cells.extend(cells);
             }
             self.at = Some(end);
         }
         Ok(found)
     }
 
-    fn is_from_1904(&self) -> bool {
-        self.is_from_1904
+    fn take_areas(&mut self) -> Areas {
+        std::mem::take(&mut self.areas)
     }
-}
 
-struct Record<'a> {
-    kind: u16,
-    data: &'a [u8],
-    /// Where the next one begins.
-    end: usize,
-}
-
-impl<'a> Record<'a> {
-    fn at(stream: &'a [u8], at: usize) -> Option<Self> {
-        let (kind, length) = (u16_at(stream, at)?, usize::from(u16_at(stream, at + 2)?));
-        let end = at + 4 + length;
-        Some(Self { kind, data: stream.get(at + 4..end)?, end })
+    fn is_from_1904(&self) -> bool {
+        self.styles.is_from_1904
     }
 }
 
 /// The name and offset of a sheet.
-fn sheet(data: &[u8]) -> Option<(String, usize)> {
-    let mut name = Pieces { pieces: vec![data.get(6..)?], at: 0 };
-    let length = name.byte()?;
-    let is_wide = name.byte()? & 1 == 1;
-    Some((name.letters(usize::from(length), is_wide)?, usize::try_from(u32_at(data, 0)?).ok()?))
+fn sheet(stream: &[u8], at: usize) -> Option<(SheetName, usize)> {
+    let (data, mut name) = (Record::at(stream, at)?.data, Pieces::of(stream, at));
+    name.skip(6);
+    let name = SheetName { name: name.short_text()?, is_hidden: data.get(4)? & 3 > 0 };
+    Some((name, usize::try_from(u32_at(data, 0)?).ok()?))
 }
 
-/// The data of a record, which may continue in the next records.
-struct Pieces<'a> {
-    pieces: Vec<&'a [u8]>,
-    at: usize,
+/// The place of a font among the fonts. No font has the number 4.
+fn font(number: u16) -> u16 {
+    number - u16::from(number > 4)
 }
 
-impl<'a> Pieces<'a> {
-    fn of(stream: &'a [u8], at: usize) -> Self {
-        let mut pieces = Vec::new();
-        let mut next = Record::at(stream, at);
-        while let Some(record) = next.filter(|_| pieces.len() < PIECES_MAX) {
-            pieces.push(record.data);
-            next = Record::at(stream, record.end).filter(|record| record.kind == CONTINUE);
-        }
-        Self { pieces, at: 0 }
-    }
+fn rich_text(text: &Text, styles: &Styles) -> RichText {
+    let runs = text.runs().map(|(text, own)| (text, own.map(|number| styles.strikes(font(number)))));
+    RichText::of(&runs.collect::<Vec<Run>>())
+}
 
-    /// The unread bytes of the current piece.
-    fn rest(&mut self) -> Option<&'a [u8]> {
-        while self.pieces.get(self.at)?.is_empty() {
-            self.at += 1;
-        }
-        self.pieces.get(self.at).copied()
-    }
-
-    fn take(&mut self, most: usize) -> Option<&'a [u8]> {
-        let rest = self.rest()?;
-        let (taken, left) = rest.split_at(most.min(rest.len()));
-        *self.pieces.get_mut(self.at)? = left;
-        Some(taken)
-    }
-
-    fn byte(&mut self) -> Option<u8> {
-        self.take(1)?.first().copied()
-    }
-
-    fn number(&mut self) -> Option<u16> {
-        Some(u16::from_le_bytes([self.byte()?, self.byte()?]))
-    }
-
-    fn skip(&mut self, mut bytes: usize) {
-        while bytes > 0
-            && let Some(taken) = self.take(bytes)
-        {
-            bytes -= taken.len();
-        }
-    }
-
-    /// Reads a text with its length before it, and skips its formatting and phonetic data.
-    fn text(&mut self) -> Option<String> {
-        const WIDE: u8 = 0x01;
-        const PRONOUNCED: u8 = 0x04;
-        const FORMATTED: u8 = 0x08;
-        let length = self.number()?;
-        let flags = self.byte()?;
-        let formats = if flags & FORMATTED > 0 { usize::from(self.number()?) } else { 0 };
-        let pronounced = if flags & PRONOUNCED > 0 {
-            let (low, high) = (self.number()?, self.number()?);
-            usize::from(low) | (usize::from(high) << 16)
-        } else {
-            0
-        };
-        let text = self.letters(usize::from(length), flags & WIDE > 0)?;
-        self.skip(4 * formats + pronounced);
-        Some(text)
-    }
-
-    /// Reads this many letters of one or two bytes. If they continue in another record, its first byte gives their width.
-    fn letters(&mut self, count: usize, mut is_wide: bool) -> Option<String> {
-        let mut units: Vec<u16> = Vec::new();
-        while units.len() < count {
-            if self.pieces.get(self.at)?.is_empty() {
-                is_wide = self.byte()? & 1 == 1;
-            }
-            let size = if is_wide { 2 } else { 1 };
-            let taken = self.take((count - units.len()) * size)?;
-            units.extend(taken.chunks(size).map(|unit| match unit {
-                [low, high] => u16::from_le_bytes([*low, *high]),
-                _ => unit.first().copied().map_or(0, u16::from),
-            }));
-        }
-        Some(String::from_utf16_lossy(&units))
-    }
+/// Reads the font of a conditional format (`DXFN`, `DXFFntD`), which comes after its number format.
+fn condition_strikes(data: &[u8]) -> Option<bool> {
+    const HAS_FORMAT: u32 = 1 << 25;
+    const HAS_FONT: u32 = 1 << 26;
+    const STRIKES: u32 = 0x80;
+    let (parts, is_own_format) = (u32_at(data, 6)?, u16_at(data, 10)? & 1 > 0);
+    let format_bytes = if is_own_format { usize::from(u16_at(data, 12)?) } else { 2 };
+    let font = 12 + if parts & HAS_FORMAT > 0 { format_bytes } else { 0 };
+    let (style, ignored) = (u32_at(data, font + 68)?, u32_at(data, font + 88)?);
+    Some(parts & HAS_FONT > 0 && style & !ignored & STRIKES > 0)
 }
 
 fn f64_at(data: &[u8], at: usize) -> Option<f64> {

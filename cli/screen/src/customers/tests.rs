@@ -82,3 +82,11 @@ fn a_column_without_names_is_refused_and_a_map_chooses_another() {
     }
     assert!(matches!(read("id,Kunde\n1,Ivo Halden\n"), Err(CustomersError::Table(SpreadsheetError::NoNames))));
 }
+
+#[test]
+fn hidden_and_struck_customers_are_read() {
+    let rows =
+        read_with(include_bytes!("../../../import/src/spreadsheet/shown/list.ods"), &ColumnMap::default()).unwrap();
+    let names = Vec::from_iter(rows.iter().map(|row| row.customer.name.as_str()));
+    assert_eq!(names, ["Rim Sarvo", "Hidden Row", "Anna Orlo", "Struck Row", "Milo Vek"]);
+}

@@ -3,6 +3,7 @@ use std::io::Cursor;
 use calamine::{Data, Reader as _};
 use proptest::prelude::*;
 
+use super::record::CONTINUE;
 use super::*;
 use crate::workbook::tests::made::{place, record, stream, text, xls};
 
@@ -11,7 +12,7 @@ fn told(stream: Vec<u8>) -> Result<Vec<String>, String> {
     let mut book = Xls::of(Path::new("FILE"), stream).map_err(|error| error.to_string())?;
     let mut told = Vec::new();
     while let Some(name) = book.next_sheet().map_err(|error| error.to_string())? {
-        told.push(name);
+        told.push(name.name);
         while let Some(row) = book.next_row().map_err(|error| error.to_string())? {
             let cells = row.cells.iter().map(|(column, cell)| format!("{column}={}", cell.text()));
             told.push(format!("{}: {}", row.number, cells.collect::<Vec<_>>().join(" ")));
