@@ -61,13 +61,13 @@ impl MapOptions {
     }
 }
 
-/// Checks every row, and returns their drafts and the fields that the sheet has. `None` if only the map was printed.
+/// Checks every row, and returns their drafts. `None` if only the map was printed.
 pub(crate) async fn read(
     session: &mut Session<'_>,
     file: &Path,
     options: MapOptions,
     is_export: fn(&Grid) -> bool,
-) -> Result<Option<(Vec<NewDraft>, Vec<Field>)>, Failure> {
+) -> Result<Option<Vec<NewDraft>>, Failure> {
     let (hints, sheet) = (options.hints(), options.sheet.as_deref());
     let map: ColumnMap = options.map.as_deref().map(read_map).transpose()?.unwrap_or_default();
     let grid = Grid::read_sheet(file, sheet, &hints, &|header| map.field(header).is_some()).map_err(unreadable)?;
@@ -96,9 +96,7 @@ pub(crate) async fn read(
     marking.check("marking", &mut violations);
     violations.into_result().map_err(|violations| Failure::usage("the marking is invalid").fields(&violations))?;
     let drafts = spreadsheet::drafts(&grid, &columns, options.kind, &marking, &hints);
-    drafts
-        .map(|drafts| Some((drafts, spreadsheet::fields(&grid, &columns))))
-        .map_err(|error| refused(file, sheet, error))
+    drafts.map(Some).map_err(|error| refused(file, sheet, error))
 }
 
 pub(crate) fn read_map<F: DeserializeOwned>(file: &Path) -> Result<ColumnMap<F>, Failure> {

@@ -36,6 +36,8 @@ pub struct NewDraft {
     pub key: String,
     /// It passed [`Proposal::check`].
     pub proposal: Proposal,
+    /// The fields in which the row can correct an earlier draft.
+    pub fields: Vec<Field>,
 }
 
 /// Makes a draft of each row. `kind` is for the rows that give none.
@@ -51,7 +53,7 @@ pub fn drafts(
     marking: &Marking,
     hints: &Hints,
 ) -> Result<Vec<NewDraft>, SpreadsheetError> {
-    let has = |field| fields(grid, columns).contains(&field);
+    let has = |field| columns.iter().any(|column| column.field == Some(field) && grid.shows(column.at));
     if !has(Field::Name) && !has(Field::FamilyName) {
         return Err(SpreadsheetError::NoNames);
     }
@@ -100,16 +102,11 @@ pub fn drafts(
                 let advice = "merge the rows, or give each its own reference";
                 cells.report(Field::Name, format!("the same name and dates of birth as in row {with_key}: {advice}"));
             }
-            drafts.push(NewDraft { row, key, proposal });
+            drafts.push(NewDraft { row, key, proposal, fields: with_hidden.stated_fields() });
         }
         problems.extend(cells.into_problems());
     }
     if problems.is_empty() { Ok(drafts) } else { Err(SpreadsheetError::Cells(problems)) }
-}
-
-/// The fields of the columns that the sheet shows.
-pub fn fields(grid: &Grid, columns: &[Column]) -> Vec<Field> {
-    columns.iter().filter(|column| grid.shows(column.at)).filter_map(|column| column.field).collect()
 }
 
 #[cfg(test)]

@@ -148,9 +148,10 @@ impl Sheet {
         self.rows.saved_on()
     }
 
-    /// The next row that is not empty. `None` at the end.
+    /// The next row that is not empty, without the formulas that failed. `None` at the end.
     pub(crate) fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
-        let Some(row) = self.rows.next_row()? else { return Ok(None) };
+        let Some(mut row) = self.rows.next_row()? else { return Ok(None) };
+        row.cells.retain(|(_, cell)| cell.unclear != Some(Unclear::FormulaError));
         let struck = row.cells.iter().filter(|(_, cell)| cell.unstruck.is_some());
         self.taken_out.add_row(row.number, row.is_hidden, struck.map(|(column, _)| *column));
         self.last = row.number;

@@ -77,12 +77,18 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
 }
 
 async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let Some((drafts, fields)) = own_spreadsheet::read(session, &options.spreadsheet, options.map, is_export).await?
-    else {
+    let Some(drafts) = own_spreadsheet::read(session, &options.spreadsheet, options.map, is_export).await? else {
         return Ok(());
     };
     let node = session.node_for_long().await?;
     session.output.working("comparing the rows with the drafts");
-    let own = OwnRows { fields: &fields, update: options.update.as_deref(), with_values: options.save.dry_run };
-    saving::save(&node, own.rows(&node, drafts).await?, MissingRows::default(), options.save, session).await
+    let own = OwnRows { update: options.update.as_deref(), with_values: options.save.dry_run };
+    let rows = own.rows(&node, drafts).await?;
+    if rows.iter().any(|row| row.id.is_some()) {
+        session.output.note(
+            "the draft of a row that you have deleted, hidden or struck out stays until you withdraw it. So does that of a row which \
+             counts as new, because you have corrected its name, its reference, or without one its date of birth",
+        );
+    }
+    saving::save(&node, rows, MissingRows::default(), options.save, session).await
 }

@@ -9,6 +9,7 @@ use comity_core::reason::Reason;
 use super::columns::{COLUMNS, Column};
 use super::fields::Fields;
 use super::report::{Row, RowResult};
+use super::selection;
 
 /// The columns whose values belong to one subject.
 const PERSONAL: [&str; 5] = ["name", "statement_of_case", "aliases", "birth_dates", "identifiers"];
@@ -22,6 +23,11 @@ type Values = (Option<String>, Option<String>);
 /// Refuses the rows whose values have moved. `rows` are in the order of the file.
 pub(super) fn refuse_moved(rows: &mut [Row], drafts: &BTreeMap<RecordId, &Draft>) {
     let fields: Vec<_> = rows.iter().map(|row| Some(Fields::of(&drafts.get(&row.id?)?.proposal))).collect();
+    // The rows may have been sorted after a cell was deleted.
+    let mut exported: Vec<Draft> = drafts.values().copied().cloned().collect();
+    selection::sort(&mut exported);
+    let places: BTreeMap<_, _> = rows.iter().map(|row| row.id).zip(0_usize..).collect();
+    let exported: Vec<usize> = exported.iter().filter_map(|draft| places.get(&Some(draft.id)).copied()).collect();
     let mut found = BTreeMap::new();
     for column in COLUMNS {
         let values = |(row, fields): (&Row, &Option<Fields>)| {
@@ -31,7 +37,9 @@ pub(super) fn refuse_moved(rows: &mut [Row], drafts: &BTreeMap<RecordId, &Draft>
             (before, after)
         };
         let cells: Vec<Values> = rows.iter().zip(&fields).map(values).collect();
-        found.extend(shifted(&cells).into_iter().map(|at| (at, column.name)));
+        let as_exported: Vec<Values> = exported.iter().filter_map(|at| cells.get(*at).cloned()).collect();
+        let before_sorting = shifted(&as_exported).into_iter().filter_map(|at| exported.get(at).copied());
+        found.extend(shifted(&cells).into_iter().chain(before_sorting).map(|at| (at, column.name)));
     }
     refuse_personal(rows, drafts);
     for (at, row) in rows.iter_mut().enumerate().filter(|(_, row)| row.result != RowResult::Refused) {

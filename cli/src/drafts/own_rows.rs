@@ -5,18 +5,16 @@ use std::collections::BTreeMap;
 use comity_client::Node;
 use comity_client::answer::{Draft, DraftWrite, DraftWritten};
 use comity_core::RecordId;
-use comity_core::proposal::Proposal;
 use comity_import::spreadsheet::{Field, NewDraft, corrected};
 
 use super::columns::{COLUMNS, MARKING};
+use super::moved::refuse_moved;
 use super::report::{Change, Row, RowResult};
 use super::selection::refused;
 use crate::failure::Failure;
 
 /// How the rows of one file are applied.
 pub(super) struct OwnRows<'a> {
-    /// Those that the sheet has.
-    pub(super) fields: &'a [Field],
     /// The [`names`] of the fields whose differences are stored. Empty for all.
     pub(super) update: Option<&'a [String]>,
     pub(super) with_values: bool,
@@ -28,10 +26,11 @@ impl OwnRows<'_> {
         let writes: Vec<DraftWrite> = new.iter().map(create).collect();
         let checked = DraftWrite::check_all(node, &Vec::from_iter(&writes)).await.map_err(refused)?;
         let existing = |result: &DraftWritten| if let DraftWritten::Existing(id) = result { Some(*id) } else { None };
-        let drafts = self.drafts(node, checked.iter().filter_map(existing).collect()).await?;
+        let drafts =
+            drafts(node, checked.iter().filter_map(existing).collect(), new.iter().any(needs_whole_draft)).await?;
         let row = |((new, write), result): ((NewDraft, DraftWrite), &DraftWritten)| {
             let row = match existing(result).and_then(|id| drafts.get(&id)) {
-                Some(draft) => self.compare(draft, &new.proposal),
+                Some(draft) => self.compare(draft, &new),
                 None => Row {
                     name: new.proposal.subject.primary_name().to_owned(),
                     result: RowResult::Created,
@@ -42,29 +41,18 @@ impl OwnRows<'_> {
             };
             Row { row: Some(new.row), ..row }
         };
-        Ok(new.into_iter().zip(writes).zip(&checked).map(row).collect())
+        let (mut rows, created): (Vec<Row>, Vec<Row>) =
+            new.into_iter().zip(writes).zip(&checked).map(row).partition(|row| row.id.is_some());
+        refuse_moved(&mut rows, &drafts.iter().map(|(id, draft)| (*id, draft)).collect());
+        rows.extend(created);
+        rows.sort_by_key(|row| row.row);
+        Ok(rows)
     }
 
-    /// Assessments and sources are read only if the sheet has them.
-    fn needs_whole_drafts(&self) -> bool {
-        self.fields.iter().any(|field| matches!(field, Field::Assessment | Field::Sources))
-    }
-
-    async fn drafts(&self, node: &Node, ids: Vec<RecordId>) -> Result<BTreeMap<RecordId, Draft>, Failure> {
-        let mut drafts = Vec::new();
-        if self.needs_whole_drafts() {
-            for id in ids {
-                drafts.push(Draft::whole(node, id).await.map_err(refused)?);
-            }
-        } else if !ids.is_empty() {
-            drafts = Draft::list(node, &ids).await.map_err(refused)?;
-        }
-        Ok(drafts.into_iter().map(|draft| (draft.id, draft)).collect())
-    }
-
-    pub(super) fn compare(&self, draft: &Draft, new: &Proposal) -> Row {
+    pub(super) fn compare(&self, draft: &Draft, row: &NewDraft) -> Row {
+        let (new, is_whole) = (&row.proposal, needs_whole_draft(row));
         let is_chosen = |name| self.update.is_none_or(|names| names.is_empty() || names.iter().any(|it| it == name));
-        let fields: Vec<Field> = self.fields.iter().copied().filter(|field| is_chosen(name(*field))).collect();
+        let fields: Vec<Field> = row.fields.iter().copied().filter(|field| is_chosen(name(*field))).collect();
         let mut proposal = corrected(&draft.proposal, new, &fields);
         // INVARIANT: a marking is never lowered, and no value of the file is stored under a lower one than the file has.
         if !proposal.marking.is_at_least(&new.marking) && (is_chosen(MARKING) || proposal != draft.proposal) {
@@ -79,12 +67,29 @@ impl OwnRows<'_> {
             };
         }
         let mut row = Row::of(draft, Ok(proposal.clone()));
-        if self.needs_whole_drafts() {
+        if is_whole {
             row.write =
                 row.write.and(Some(DraftWrite::ReplaceWhole { id: draft.id, version: draft.version, proposal }));
         }
         row
     }
+}
+
+/// Assessments and sources are read only if the sheet has them.
+fn needs_whole_draft(row: &NewDraft) -> bool {
+    row.fields.iter().any(|field| matches!(field, Field::Assessment | Field::Sources))
+}
+
+async fn drafts(node: &Node, ids: Vec<RecordId>, is_whole: bool) -> Result<BTreeMap<RecordId, Draft>, Failure> {
+    let mut drafts = Vec::new();
+    if is_whole {
+        for id in ids {
+            drafts.push(Draft::whole(node, id).await.map_err(refused)?);
+        }
+    } else if !ids.is_empty() {
+        drafts = Draft::list(node, &ids).await.map_err(refused)?;
+    }
+    Ok(drafts.into_iter().map(|draft| (draft.id, draft)).collect())
 }
 
 /// The fields that a row can correct, as differences name them.

@@ -2,7 +2,7 @@ use comity_client::answer::{Draft, DraftWrite, RecordState};
 use comity_core::proposal::{Involvement, Proposal};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
-use comity_import::spreadsheet::Field;
+use comity_import::spreadsheet::{Field, NewDraft};
 use comity_import::{Grid, Hints};
 use serde_json::json;
 
@@ -192,14 +192,15 @@ fn a_dash_is_nothing_and_a_name_like_a_date_is_guarded() {
 }
 
 #[test]
-fn a_deleted_cell_refuses_the_rows_below_it() {
+fn a_deleted_cell_refuses_the_rows_below_it_even_if_they_were_sorted_since() {
     let mut drafts = [1, 2, 3, 4].map(draft);
     drafts
         .iter_mut()
         .zip(["A", "B", "C", "D"])
         .for_each(|(it, post)| it.proposal.subject.positions = vec![post.into()]);
-    let rows =
-        Sheet::of(&drafts).with(2, "positions", "C").with(3, "positions", "D").with(4, "positions", "").import(&drafts);
+    let mut sheet = Sheet::of(&drafts).with(2, "positions", "C").with(3, "positions", "D").with(4, "positions", "");
+    sheet.0.swap(2, 3);
+    let rows = sheet.import(&drafts);
     assert_eq!(rows[0].result, RowResult::Unchanged);
     assert!(rows[1..].iter().all(|row| row.problem.as_ref().unwrap().starts_with("positions: has moved")), "{rows:?}");
 }
@@ -210,10 +211,11 @@ fn a_corrected_row_keeps_what_its_sheet_cannot_say_and_lowers_no_marking() {
     stored.proposal = completed(&stored.proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
     row.subject.identifiers[0].country = None;
     row.subject.names[2].quality = row.subject.names[1].quality;
-    let fields =
-        [Field::Name, Field::Aliases, Field::Passports, Field::Positions, Field::StatementOfCase, Field::Involvement];
-    let compare =
-        |row: &Proposal, update| OwnRows { fields: &fields, update, with_values: false }.compare(&stored, row);
+    let fields = [Field::Name, Field::Aliases, Field::Passports, Field::Positions, Field::StatementOfCase];
+    let compare = |row: &Proposal, update| {
+        OwnRows { update, with_values: false }
+            .compare(&stored, &NewDraft { row: 2, key: String::new(), proposal: row.clone(), fields: fields.into() })
+    };
     assert_eq!(compare(&row, None).differences, []);
 
     (row.statement_of_case, row.subject.positions) = ("He signed.".to_owned(), Vec::new());

@@ -27,7 +27,7 @@ pub(super) fn apply(path: &Path, part: &mut Part, areas: Areas) -> Result<(), Im
     areas.merged.iter().try_for_each(|area| merge(path, part, area))
 }
 
-/// Gives each row the value of the first cell, and removes what that covers. A header does not continue into the rows below it.
+/// Gives each row the value of the first cell, and removes what that covers. A header is that of all its columns, and of no row below it.
 fn merge(path: &Path, part: &mut Part, area: &Area) -> Result<(), ImportError> {
     let (rows, top, left) = (rows_in(&part.rows, area), *area.rows.start(), *area.columns.start());
     let first = part.rows.get(rows.start).filter(|row| row.number == top);
@@ -39,7 +39,12 @@ fn merge(path: &Path, part: &mut Part, area: &Area) -> Result<(), ImportError> {
             row.details.remove(&column);
             row.cells.get_mut(column).into_iter().for_each(String::clear);
         }
-        if let Some((text, details)) = value.clone().filter(|_| row.number != top && at <= last) {
+        if let Some((text, _)) = value.as_ref().filter(|_| at == part.header_at) {
+            row.cells.resize(row.cells.len().max(columns_in(area).end), String::new());
+            row.cells.get_mut(columns_in(area)).unwrap_or_default().fill(text.clone());
+            let details = value.as_ref().and_then(|(_, details)| details.clone());
+            row.details.extend(columns_in(area).filter_map(|column| Some((column, details.clone()?))));
+        } else if let Some((text, details)) = value.clone().filter(|_| row.number != top && at <= last) {
             row.cells.resize(row.cells.len().max(left + 1), String::new());
             row.cells.splice(left..=left, [text]);
             row.details.insert(left, Details { is_merged: true, ..details.unwrap_or_default() });

@@ -101,10 +101,11 @@ impl GridRow {
         known.or(is_formula_error(text).then_some(Unclear::FormulaError)).filter(|_| !text.is_empty())
     }
 
-    /// How likely it is the header: the number of known cells, then that of all.
+    /// How likely it is the header: the number of known cells, then that of all. A hidden row counts only if no other is known.
     pub(super) fn score(&self, is_known: &dyn Fn(&str) -> bool) -> (usize, usize) {
         let cells = || self.cells.iter().filter(|cell| !cell.is_empty());
-        (cells().filter(|cell| is_known(cell)).count(), cells().count())
+        let known = cells().filter(|cell| is_known(cell)).count();
+        if self.is_hidden { (known.min(1), 0) } else { (known, cells().count()) }
     }
 }
 

@@ -40,8 +40,17 @@ impl<'a> Cells<'a> {
         let problem = |ReadColumn { column, field, .. }: &ReadColumn<'a>| {
             let allows_dates =
                 matches!(field, Field::BirthDates | Field::Reference | Field::Assessment | Field::Sources);
+            if matches!(field, Field::Name | Field::FamilyName) && row.is_struck(column.at) {
+                return Some((
+                    Some(*column),
+                    "is struck out, and another name is not: strike out all, or delete this one".to_owned(),
+                ));
+            }
+            // A number or an address can have the form `12/03/45`.
+            let text = row.unstruck(column.at);
+            let has_numbers = matches!(field, Field::NationalIds | Field::RegistrationNumbers | Field::Address);
             let is_date =
-                (NAMES.contains(field) || *field == Field::Aliases) && looks_like_date(row.unstruck(column.at));
+                !allows_dates && looks_like_date(text) && (!has_numbers || text.contains(char::is_alphabetic));
             let unclear = row.unclear(column.at, allows_dates).or(is_date.then_some(Unclear::Date))?;
             // A reference is not stored.
             (*field != Field::Reference || unclear == Unclear::FormulaError)
@@ -68,6 +77,17 @@ impl<'a> Cells<'a> {
         is_gone(Field::Name) || is_gone(Field::FamilyName)
     }
 
+    /// The fields whose columns are all shown. An empty cell says nothing in a field that is completed later, unless it was struck out.
+    pub(super) fn stated_fields(&self) -> Vec<Field> {
+        let is_stated = |field: &Field| {
+            let places = || self.columns.iter().filter(|it| it.field == *field).map(|it| it.column.at);
+            let is_completed_later = matches!(field, Field::StatementOfCase | Field::Involvement | Field::Measures);
+            places().all(|at| self.grid.shows(at))
+                && places().any(|at| !is_completed_later || self.row.cells.get(at).and_then(|it| known(it)).is_some())
+        };
+        Field::ALL.into_iter().filter(is_stated).collect()
+    }
+
     /// Whether its whole name is that of the row above, in merged cells.
     pub(super) fn has_merged_name(&self) -> bool {
         NAMES.into_iter().flat_map(|field| self.filled(field)).all(|(read, _)| self.row.is_merged(read.column.at))
@@ -85,23 +105,25 @@ impl<'a> Cells<'a> {
         Some(texts.join(separator)).filter(|text| !text.is_empty())
     }
 
-    /// The cells of a field in one line, once for each language: `Nom` repeats `Name`, but `Name 2` and `Middle name` continue it.
+    /// The cells of a field in one line, once for each language: `Nom` repeats `Name`, but a second `Name`, `Name 2` and `Middle name` continue it.
     pub(super) fn versions(&self, field: Field, separator: &str) -> Vec<String> {
         let is_whole = |header: &str| {
             Field::of_header(header) == Some(field)
                 && !header.ends_with(|c: char| c.is_ascii_digit())
                 && !word(header).starts_with("middle")
         };
-        let (mut versions, mut has_whole) = (Vec::<String>::new(), false);
+        let (mut versions, mut whole) = (Vec::<String>::new(), None);
         for (read, text) in self.filled(field) {
             let (text, is_whole) = (clean(text, false), is_whole(&read.column.header));
             match versions.last_mut() {
                 // One word can be in a name twice.
                 Some(last) if *last == text && text.contains(' ') => {}
-                Some(last) if !(is_whole && has_whole) => last.extend([separator, &text]),
+                Some(last) if !is_whole || whole.is_none_or(|header| header == &read.column.header) => {
+                    last.extend([separator, &text])
+                }
                 _ => versions.push(text),
             }
-            has_whole |= is_whole;
+            whole = is_whole.then_some(&read.column.header).or(whole);
         }
         versions
     }

@@ -2,7 +2,7 @@
 
 use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::proposal::Proposal;
-use comity_core::subject::{Identifier, Name, NameKind};
+use comity_core::subject::{Address, Identifier, Name, NameKind};
 
 use super::field::Field;
 use super::row::IDENTIFIERS;
@@ -36,20 +36,7 @@ pub fn corrected(draft: &Proposal, row: &Proposal, fields: &[Field]) -> Proposal
                 replace(&mut subject.identifiers, &new.identifiers, is_of_field, |it| it.value.clone());
             }
             Field::Address | Field::City | Field::Country => {
-                let [street, city, country] =
-                    [Field::Address, Field::City, Field::Country].map(|it| fields.contains(&it));
-                replace(
-                    &mut subject.addresses,
-                    &new.addresses,
-                    |_| true,
-                    |it| {
-                        (
-                            it.street.clone().filter(|_| street),
-                            it.city.clone().filter(|_| city),
-                            it.country.filter(|_| country),
-                        )
-                    },
-                );
+                correct_addresses(&mut subject.addresses, &new.addresses, fields)
             }
             Field::StatementOfCase => {
                 let (old, new) = (&draft.statement_of_case, &row.statement_of_case);
@@ -59,7 +46,6 @@ pub fn corrected(draft: &Proposal, row: &Proposal, fields: &[Field]) -> Proposal
                         if common.is_empty() { new.clone() } else { with_statement(new, &common) };
                 }
             }
-            Field::Involvement if row.involvement.is_empty() => {}
             Field::Involvement => proposal.involvement.clone_from(&row.involvement),
             Field::Measures => replace(&mut proposal.measures, &row.measures, |_| true, |it| it.kind.clone()),
             Field::Assessment => proposal.assessment.clone_from(&row.assessment),
@@ -67,6 +53,21 @@ pub fn corrected(draft: &Proposal, row: &Proposal, fields: &[Field]) -> Proposal
         }
     }
     proposal
+}
+
+/// The parts of an address that have no column stay.
+fn correct_addresses(addresses: &mut Vec<Address>, new: &[Address], fields: &[Field]) {
+    let with_parts_of = |address: &Address, other: &Address| {
+        let of = |field| if fields.contains(&field) { other } else { address };
+        let (street, city) = (of(Field::Address).street.clone(), of(Field::City).city.clone());
+        Address { street, city, country: of(Field::Country).country, ..address.clone() }
+    };
+    let none = Address::default();
+    match (addresses.as_mut_slice(), new) {
+        ([only], [] | [_]) => *only = with_parts_of(only, new.first().unwrap_or(&none)),
+        _ => replace(addresses, new, |_| true, |address| with_parts_of(&none, address)),
+    }
+    addresses.retain(|address| *address != none);
 }
 
 /// Replaces the items that `is_meant` accepts. One whose key is still there stays as it is, and new ones take the place of a removed one.

@@ -130,8 +130,12 @@ fn addresses(cells: &mut Cells<'_>) -> Vec<Address> {
     let street = Some(street.collect::<Vec<_>>().join(", ")).filter(|street| !street.is_empty());
     let mut countries = cells.countries(Field::Country);
     let country = if countries.len() == 1 { countries.pop() } else { None };
-    let first =
-        Address { street, city: cells.versions(Field::City, ", ").into_iter().next(), country, ..Address::default() };
+    let first = Address {
+        street,
+        city: Some(cells.prose(Field::City).join(", ").replace('\n', " ")).filter(|city| !city.is_empty()),
+        country,
+        ..Address::default()
+    };
     let others = countries.into_iter().map(|country| Address { country: Some(country), ..Address::default() });
     [first].into_iter().filter(|first| *first != Address::default()).chain(others).collect()
 }

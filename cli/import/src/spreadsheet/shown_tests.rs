@@ -107,9 +107,35 @@ fn columns_in_two_languages_give_each_name_once() {
         ("Name;Nom\nResearch Center;Centre de recherche", "Research Center|Centre de recherche"),
         ("Nom;Prénom;Name\nOrlo;Anna;Anna Orlo", "Anna Orlo"),
         ("First name;Prénom;Surname;Nom de famille\nAnna;Anne;Orlo;Orlo", "Anna Orlo|Anne Orlo"),
+        ("First name;Surname;Surname\nJuan;Garcia;Lopez", "Juan Garcia Lopez"),
         ("Name 1;Name 2;Name 3\nAli;Ali;Nour", "Ali Ali Nour"),
         ("First name;Middle name;Surname\nAli;Ali;Nour", "Ali Ali Nour"),
     ] {
         assert_eq!(values(&import(file, None).1.unwrap()[0]), expected);
     }
+}
+
+#[test]
+fn the_header_is_the_one_that_is_shown_over_all_its_columns() {
+    let cell = |text: &str| format!("<c t=\"inlineStr\"><is><t>{text}</t></is></c>");
+    let rows =
+        [("1", ["Name", "Alias", "Reasons"]), ("0", ["Name", "", "Notes"]), ("0", ["Anna", "Orlo", "Informant"])];
+    let rows =
+        rows.map(|(hidden, cells)| format!("<row hidden=\"{hidden}\">{}</row>", cells.map(cell).concat())).concat();
+    let sheet = format!(
+        r#"<worksheet><sheetData>{rows}</sheetData><mergeCells><mergeCell ref="A2:B2"/></mergeCells></worksheet>"#
+    );
+    assert_eq!(
+        Vec::from_iter(import(workbook(&sheet, "<sst/>", ""), None).1.unwrap().iter().map(values)),
+        ["Anna Orlo"]
+    );
+}
+
+#[test]
+fn a_correction_keeps_what_has_no_column_or_is_completed_later() {
+    let row = |text: &str| import(text, None).1.unwrap().remove(0);
+    let whole =
+        |city| row(&format!("Name;Street;City;Reasons;Involvement\nAnna Orlo;1 Main St;{city};She did.;uses")).proposal;
+    let new = row("Name;City;Reasons;Involvement\nAnna Orlo;Hama;;");
+    assert_eq!(corrected(&whole("Homs"), &new.proposal, &new.fields), whole("Hama"));
 }

@@ -88,7 +88,9 @@ impl Shows {
         } else if !has("0#?@") {
             Self::Unclear(Unclear::Invisible)
         } else if has(",.@") && !has("/") && tokens.iter().all(is_plain) {
-            Self::Value
+            let whole = tokens.iter().take_while(|token| **token != Token::Code('.'));
+            let zeros: Vec<Token> = whole.copied().filter(|token| *token == Token::Code('0')).collect();
+            if zeros.len() > 1 { Self::Pattern(zeros) } else { Self::Value }
         } else if has(",.") {
             Self::Unclear(Unclear::Format)
         } else {
@@ -108,10 +110,12 @@ fn tokens(code: &str) -> Vec<Token> {
             '\\' => tokens.extend(rest.next().map(Token::Literal)),
             // Space as wide as the next character, or a line of it.
             '_' | '*' => drop(rest.next()),
-            // Colours and languages change nothing.
+            // Colours and languages change nothing. `[$N-409]` shows an N.
             '[' => {
                 let within: String = rest.by_ref().take_while(|c| *c != ']').collect();
                 tokens.extend(within.starts_with(['<', '>', '=', 'h']).then_some(Token::Code('[')));
+                let sign = within.strip_prefix('$').unwrap_or_default().chars().take_while(|c| *c != '-');
+                tokens.extend(sign.take(CODE_MAX_CHARS).map(Token::Literal));
             }
             'g' if rest.as_str().get(..GENERAL.len()).is_some_and(|word| word.eq_ignore_ascii_case(GENERAL)) => {
                 rest.nth(GENERAL.len() - 1);
@@ -163,6 +167,8 @@ mod tests {
             ("\\D0", "478882", Ok("D478882")),
             ("\"IMO \"General", "9187629", Ok("IMO 9187629")),
             ("000\\-00\\-0000", "78051120", Ok("078-05-1120")),
+            ("000,000,000", "478882", Ok("000478882")),
+            ("[$N-409]000000", "478882", Ok("N478882")),
             ("000/00", "4217", Ok("042/17")),
             ("[$-40C]d\\ mmmm\\ yyyy;@", "22344", Ok("1961-03-04")),
             ("mmm\\-yy", "22341", Ok("1961-03")),

@@ -52,6 +52,7 @@ fn number(value: &str, shown: &str) -> Cell {
     const SEPARATORS: [char; 5] = [',', '.', ' ', '\'', '’'];
     let (cell, shown) = (Cell::of_number(value), plain_digits(shown.trim()));
     let decimals = shown.replace(SEPARATORS, "").strip_prefix(&cell.text().replace('.', "")).map(str::to_owned);
+    let decimals = decimals.filter(|it| it.is_empty() || shown.contains(SEPARATORS));
     let digits = shown.replace(|c: char| !c.is_ascii_digit(), "");
     if cell.unclear.is_some() || shown.is_empty() || decimals.is_some_and(|it| it.bytes().all(|byte| byte == b'0')) {
         cell
