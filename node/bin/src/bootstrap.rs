@@ -60,7 +60,7 @@ impl Bootstrap {
         verified.map(|verified| self.adopt(verified, Ok)).transpose()
     }
 
-    /// Verifies the file, unless its list is in use.
+    /// Verifies the file, unless its list is in use. Then it may be gone: it has texts that an annulment erases everywhere else.
     pub(crate) fn read_if_changed(
         &self,
         path: &Path,
@@ -69,7 +69,14 @@ impl Bootstrap {
     ) -> Result<Option<Verified>, StartError> {
         let unreadable =
             |e: io::Error| StartError::Joining { setting: "bootstrap", path: path.to_owned(), problem: e.to_string() };
-        let file = File::open(path).map_err(unreadable)?;
+        let file = match File::open(path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound && self.known().in_use.is_some() => return Ok(None),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {
+                let advice = "this node needs the list: another member writes it with `comity list export --commands`";
+                return Err(unreadable(io::Error::other(format!("{error}; {advice}"))));
+            }
+            file => file.map_err(unreadable)?,
+        };
         let stamp = stamp(&file).map_err(unreadable)?;
         if self.known().in_use.as_ref() == Some(&stamp) {
             return Ok(None);
@@ -202,6 +209,9 @@ mod tests {
         assert!(start(None, all).unwrap(), "without a kept roster");
         fs::remove_file(&log).unwrap();
         assert_eq!([0, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
+        fs::remove_file(&path).unwrap();
+        assert!(!start(Some(0), all).unwrap());
+        assert!(matches!(start(None, all), Err(StartError::Joining { .. })));
         fs::write(&path, &export[1..]).unwrap();
         assert!(matches!(start(Some(0), all), Err(StartError::Bootstrap { .. })));
     }

@@ -1,6 +1,7 @@
 //! `comity-node doctor`: checks a node and its surroundings, whether it runs or not, and says what fixes each problem. It repairs nothing.
 
 mod backup;
+mod bootstrap;
 mod console;
 mod credentials;
 mod database;
@@ -107,6 +108,7 @@ fn examine(
     let (materials, of_files) = credentials::check(installation, has_access);
     findings.extend(of_files);
     findings.extend(lists.zip(materials.as_ref()).map(|(lists, materials)| lists.check(installation, materials)));
+    findings.extend(materials.as_ref().and_then(|materials| bootstrap::check(installation, materials)));
     findings.extend(console::check(installation));
     findings.extend(permissions::stray_keys(installation));
     findings.extend(disk::check(installation));
