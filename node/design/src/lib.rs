@@ -1,11 +1,13 @@
-//! The design that the console and the public site share: one stylesheet, and the emblem in their header.
+//! The design that the console and the public site share: one stylesheet, the emblem in their header, and the picture of an entry's links.
 //!
 //! Each of them appends the rules that only it needs. This crate's `README.md` describes the classes.
 
 mod emblem;
+mod picture;
 mod svg;
 
 pub use crate::emblem::{DEFAULT_EMBLEM_ELEMENT, Emblem, EmblemError};
+pub use crate::picture::{Branch, Picture};
 
 /// Colours, type scale, header, buttons, messages, tags, forms and tables: light and dark, on paper, and in both directions of writing.
 ///
