@@ -12,12 +12,13 @@ mod shown_items;
 mod status;
 mod strike;
 mod summary;
+mod warnings;
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest, ListedAlready};
 use comity_client::signing::{self, ToSign};
-use comity_core::approval::{ApprovalId, ApprovalWarning};
+use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
@@ -29,10 +30,11 @@ use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::set_signing::deferred_set;
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::links;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{member_codes, tabled_page, typed, when, wire};
+use crate::{tabled_page, typed, when, wire};
 
 /// The most pending approvals that are fetched. A node keeps fewer.
 const WAITING_MAX: usize = 100_000;
@@ -131,7 +133,7 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
             }
             let refused = DelistingRequest::refused_by(&node, &approval).await;
             let refused = refused.map_err(|error| about(&approval.id).refused(error))?;
-            show(session, &node, approval, refused.as_ref())
+            show(session, &node, approval, refused.as_ref()).await
         }
         ApproveCommand::Yes { id, strike, yes } => approve(session, id, &strike, yes).await,
         ApproveCommand::Sign { id, yes } => sign(session, id, yes).await,
@@ -194,7 +196,7 @@ pub(crate) async fn deferred(
     approval: Approval,
     is_asked: impl Fn(&Command) -> bool,
 ) -> Result<(), Failure> {
-    warn(session, &approval);
+    warnings::warn(session, &approval);
     let approval = match node.signing_key() {
         Some(key) if let Some(waiting) = approval.to_sign(node)? => {
             if !is_asked(&waiting.command) {
@@ -214,24 +216,7 @@ pub(crate) async fn deferred(
     status::report_pending(session, &approval, &approval)
 }
 
-/// Prints the node's warnings about a waiting action.
-fn warn(session: &mut Session<'_>, approval: &Approval) {
-    for warning in &approval.warnings {
-        session.output.note(&match warning {
-            ApprovalWarning::UseNotNamed => {
-                "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
-                 tells the receiver so"
-                    .to_owned()
-            }
-            ApprovalWarning::ShareShortened(parties) => format!(
-                "warning: this replaces a longer share with {}: the record is withdrawn when the new share expires",
-                member_codes::joined(parties, ", ")
-            ),
-        });
-    }
-}
-
-fn show(
+async fn show(
     session: &mut Session<'_>,
     node: &Node,
     view: Approval,
@@ -282,7 +267,8 @@ fn show(
         }
         page.finish()
     })?;
-    warn(session, &view);
+    links::show_ends(session, node, &view).await?;
+    warnings::warn(session, &view);
     if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));
     } else if let Some(next) = outcome::next_step(&view) {
@@ -397,7 +383,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
     seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
-    warn(session, &approval);
+    warnings::warn(session, &approval);
     if approval.set.is_some() {
         let node = session.node_for_long().await?;
         return set_decision::approve(session, &node, &approval, strike, yes).await;

@@ -175,7 +175,7 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
             let node = session.node().await?;
             let mut ballot = find(&node, &ballot).await?;
             names::from_proposals(&node, session.output.format(), std::slice::from_mut(&mut ballot)).await;
-            show(session, &node, &ballot)
+            show(session, &node, &ballot).await
         }
         BallotCommand::Vote { ballot, choice, many, reason, correct, yes } => {
             let (ballots, choice) = ballots_and_choice(ballot.into_iter().chain(choice).collect())?;
@@ -261,9 +261,10 @@ async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
 }
 
 /// Shows a ballot, after checking its motion and text against its id.
-fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
+async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
     let tabled = ballot.tabled(node)?;
-    session.output.show(ballot, |style| show::page(style, ballot, &tabled))
+    session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
+    crate::links::show_ends(session, node, &ballot.public_part).await
 }
 
 async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Failure> {
@@ -284,7 +285,7 @@ async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Fail
         ));
         answer = Ballot::acknowledge_signed(&node, ballot.id, signing::command_id()?, &key).await;
     }
-    show(session, &node, &answer.map_err(|error| asked(&ballot).refused(error))?)
+    show(session, &node, &answer.map_err(|error| asked(&ballot).refused(error))?).await
 }
 
 /// The status of a ballot.

@@ -204,7 +204,7 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
         _ => "founded",
     };
     let link = |link: &Link| {
-        let record = link.record.as_ref().map(|r| format!(" ({r})")).unwrap_or_default();
+        let record = link.record.as_ref().filter(|_| link.has_name()).map(|r| format!(" ({r})")).unwrap_or_default();
         format!("{}: {}{record}", link.relation.as_str().replace('_', " "), link.name)
     };
     let craft = subject.craft.as_ref();

@@ -27,6 +27,7 @@ mod hints;
 mod id_file;
 mod importing;
 mod known_voters;
+mod links;
 mod list;
 mod marking;
 mod matching;

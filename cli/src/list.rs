@@ -5,6 +5,7 @@ mod editions;
 mod entries;
 mod export;
 mod history;
+mod network;
 mod proven;
 mod publication;
 mod publish;
@@ -49,6 +50,9 @@ pub(crate) enum ListCommand {
         /// Only those with this status
         #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
         status: Option<entries::StatusFilter>,
+        /// Only entries that this member proposed, and that still name the subject of an annulled one
+        #[arg(long, conflicts_with_all = ["all", "name", "status", "limit"])]
+        to_amend: bool,
         /// Show at most this many
         #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000), value_name = "N")]
         limit: u32,
@@ -59,6 +63,13 @@ pub(crate) enum ListCommand {
         /// The entry, such as CW-2026-0001
         entry: EntryId,
     },
+    /// Show who is linked to an entry, in both directions: its fronts, agents and owners
+    ///
+    /// The result is a tree, JSON with -o json, or a graph with --dot. Only agreed entries count.
+    #[command(
+        after_long_help = "Examples:\n  comity list network CW-2026-0001 --steps 2\n  comity list network CW-2026-0001 --from list.json --genesis genesis.json --dot > network.dot"
+    )]
+    Network(network::NetworkOptions),
     /// Show how much of the list is agreed, and which members have cosigned it
     Status,
     /// Compare two versions of the list: entries added, amended, delisted or merged, and measures attached or ended
@@ -212,12 +223,13 @@ pub(crate) enum ListCommand {
 pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         ListCommand::Show { entry } => entries::show(session, &entry).await,
-        ListCommand::List { all, name, status, limit } => {
+        ListCommand::List { all, name, status, to_amend, limit } => {
             let filter =
                 EntryFilter { all, name: name.unwrap_or_default(), status: status.map(entries::StatusFilter::status) };
-            entries::list(session, &filter, limit as usize).await
+            entries::list(session, &filter, to_amend, limit as usize).await
         }
         ListCommand::History { entry } => history::run(session, &entry).await,
+        ListCommand::Network(options) => network::run(session, options).await,
         ListCommand::Status => status(session).await,
         ListCommand::Diff { a, b, genesis, exit_code } => diff::run(session, &a, &b, genesis, exit_code).await,
         ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {

@@ -178,7 +178,8 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
     let node = session.node().await?;
     let record = get(&node, id).await?;
     let status = statuses(session.output.format(), &node, std::slice::from_ref(&record)).await?.pop();
-    session.output.show(&record, |style| view::page(style, &record, status.as_ref()))
+    session.output.show(&record, |style| view::page(style, &record, status.as_ref()))?;
+    crate::links::show_ends(session, &node, &record).await
 }
 
 /// The status of each record. Empty for JSON and YAML, which have only the record's own state.

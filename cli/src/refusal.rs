@@ -100,6 +100,9 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::OwnRights => "repeat this with the context of another approver",
         Reason::NoSuchEntry => "comity list list --all",
         Reason::SegmentsMissing => "comity node status, and repeat this once no segment is missing",
+        Reason::NodeKeyNeeded => {
+            "comity node status, and repeat this once the list is agreed. For a stolen key: comity member revoke-keys --help"
+        }
         Reason::NothingAgreed => "comity list status",
         Reason::RecipientHoldsNoList => "comity list verify FILE, with a member's export",
         Reason::RulesTooOld => "comity member raise-version --help",

@@ -24,6 +24,7 @@ mod search;
 mod since;
 mod single;
 mod sorted;
+mod ties;
 mod words;
 mod workbook;
 

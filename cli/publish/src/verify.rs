@@ -295,7 +295,7 @@ mod tests {
             hashes,
             [
                 "83f3101d82c3938187cec66c58d54e6f136875aad4d192f59d9a2e4118ab1c0c",
-                "c9c43fbe5f8b2656e8acc2985dc1dea45708d64613baffbd59c4287e31566b7b"
+                "a75a9d7f1c78fe0427db5ae53e4995b26cdbc634234e9a7c852e3fa9f1601af9"
             ]
         );
     }

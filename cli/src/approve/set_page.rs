@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::calls::about;
 use super::{change, item_page, seen, status};
 use crate::failure::Failure;
+use crate::links;
 use crate::member_codes::joined;
 use crate::output::Format;
 use crate::page::{Page, Style, one_line, table};
@@ -82,6 +83,10 @@ pub(super) async fn show(
         let summary = if number == 1 { summary(style, approval, &all) + "\n" } else { String::new() };
         summary + &page.finish()
     })?;
+    links::show_ends(session, node, shown).await?;
+    if number == 1 {
+        super::warnings::warn(session, approval);
+    }
     if !is_all && number < last {
         let next = number + 1;
         session

@@ -36,6 +36,7 @@ pub(crate) async fn deferred_set(
         }
         return Err(Failure::new(Exit::Conflict, "everything was left out, so no approval was requested"));
     };
+    super::warnings::warn(session, &approval);
     let approval = sign_requested(session, node, approval, is_asked).await?;
     requested.approval = Some(approval.clone());
     status::report_pending(session, &approval, &requested)?;

@@ -14,7 +14,7 @@ use crate::member_codes::{in_cell, joined};
 use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{documents, when};
+use crate::{documents, links, when};
 
 /// For a status or a ground of a newer node.
 const UNKNOWN: &str = "unknown to this version";
@@ -29,6 +29,15 @@ pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), 
     let node = session.node().await?;
     let view = get(&node, id).await?;
     session.output.show(&view, |style| page(style, &view))?;
+    if view.ties.is_empty() {
+        links::show_ends(session, &node, &view.public_part).await?;
+    }
+    for annulled in &view.names_annulled {
+        session.output.note(&format!(
+            "warning: its text still names the subject of the annulled entry {annulled}: {} should amend it, or review it if somebody else is meant",
+            view.proposer
+        ));
+    }
     if !view.agreed {
         session.output.note(
             "this entry is adopted and not yet agreed: too few members have cosigned a position that includes it",
@@ -81,6 +90,10 @@ fn page(style: &Style, view: &Entry) -> String {
         Some(part) => documents::public_part(&mut page, &part),
         None => documents::unknown(&mut page, "Public part", view.public_part.as_ref()),
     }
+    if !view.ties.is_empty() {
+        page.heading("Network (a link by itself lists nobody)");
+        view.ties.iter().for_each(|tie| page.prose(&links::tie(tie)));
+    }
     page.finish()
 }
 
@@ -132,10 +145,20 @@ impl StatusFilter {
     }
 }
 
-pub(super) async fn list(session: &mut Session<'_>, filter: &EntryFilter, limit: usize) -> Result<(), Failure> {
+pub(super) async fn list(
+    session: &mut Session<'_>,
+    filter: &EntryFilter,
+    to_amend: bool,
+    limit: usize,
+) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("entries", "comity list status");
-    let (entries, more) = Entry::list(&node, filter, limit).await.map_err(|error| asked.refused(error))?;
+    let found = if to_amend {
+        Entry::to_amend(&node).await.map(|all| (all, false))
+    } else {
+        Entry::list(&node, filter, limit).await
+    };
+    let (entries, more) = found.map_err(|error| asked.refused(error))?;
     let view = EntriesView { entries };
     session.output.show(&view, |style| {
         let rows = view.entries.iter().map(|e| {

@@ -8,6 +8,7 @@ use comity_client::read_genesis;
 use comity_core::counted;
 use comity_core::export::{KnownSigners, ListDigest, PublicEntry, PublishedStatus, StateUse, VerifiedList};
 use comity_core::genesis::Genesis;
+use comity_core::network::Network;
 use comity_core::{MemberId, canonical};
 use comity_publish::{Index, VerifiedFolder};
 use serde::Serialize;
@@ -22,7 +23,7 @@ use crate::measure::lines::in_one_line;
 use crate::member_codes::codes_in_cell;
 use crate::page::{Page, Style, clean, table};
 use crate::session::Session;
-use crate::{documents, when};
+use crate::{documents, links, when};
 
 /// How many are shown without `--all`: about one screen.
 const SHOWN_MAX: usize = 20;
@@ -162,6 +163,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
         ));
         return text;
     }
+    let network = Network::of(&verified.list);
     for (entry, proved) in entries() {
         let mut page = Page::new(style);
         page.heading(&entry.id);
@@ -172,6 +174,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
         if let Some(part) = &proved.public_part {
             documents::subject(&mut page, &part.subject);
         }
+        page.fields("network", network.ties(&proved.id).iter().filter(|tie| tie.end.entry.is_some()).map(links::tie));
         text.push_str("\n\n");
         text.push_str(page.finish().trim_end());
     }

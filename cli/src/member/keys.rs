@@ -8,6 +8,7 @@ use comity_client::{Node, signing};
 use comity_core::Role;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
+use comity_core::reason::Reason;
 use comity_core::roster::PersonName;
 use comity_identity::SigningKeyFile;
 use serde::Serialize;
@@ -99,7 +100,15 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
         endpoint: options.endpoint,
     });
     let new_keys: Vec<_> = decision.iter().chain(&node_key).map(|(key, _)| key).collect();
-    change(session, &node, &command, &new_keys).await?;
+    let changed = change(session, &node, &command, &new_keys).await;
+    if changed.as_ref().is_err_and(|failure| failure.reason() == Some(Reason::NodeKeyNeeded)) {
+        for (_, path) in decision.iter().chain(&node_key) {
+            if std::fs::remove_file(path).is_ok() {
+                session.output.note(&format!("{}: deleted, because it is not used", path.display()));
+            }
+        }
+    }
+    changed?;
     for (name, file) in [("decision", decision), ("node", node_key)] {
         if let Some((_, path)) = file {
             session.output.note(&format!(

@@ -124,7 +124,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Show { id, document: false } => super::show(session, KIND, id).await,
         ProposalCommand::List(options) => super::list(session, KIND, None, &options).await,
         ProposalCommand::Share(options) => super::share(session, KIND, options).await,
-        ProposalCommand::Table(options) => tabling::table(session, options).await,
+        ProposalCommand::Table(options) => Box::pin(tabling::table(session, options)).await,
         ProposalCommand::Drafts(command) => drafts::run(command, session).await,
         ProposalCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }

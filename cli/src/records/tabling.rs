@@ -92,7 +92,7 @@ async fn table_one(session: &mut Session<'_>, id: RecordId, amends: Option<Entry
     };
     let approval = Record::table(&node, id, record.etag, amends.as_ref()).await.map_err(|e| asked(id).refused(e))?;
     let text = record.own_proposal().map(|proposal| proposal.public_part());
-    let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables(command, &motion, text));
+    let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables_proposal(command, &motion, text));
     approve::deferred(session, &node, approval.clone(), is_asked).await
 }
 

@@ -6,6 +6,7 @@ mod by_name;
 mod digests;
 pub(crate) mod export;
 mod names;
+mod network;
 pub(crate) mod publications;
 mod reading;
 mod recipients_roster;
@@ -17,6 +18,7 @@ use comity_consensus::cosign::{Agreed, Cosigner};
 use comity_core::canonical::Hex32;
 use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId};
+use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::{KnownSync, MemberId, Timestamp};
 
@@ -26,6 +28,7 @@ use crate::members::Members;
 use crate::room::room;
 use crate::watchers::Readers;
 use names::SubjectNames;
+use network::KeptNetwork;
 use recipients_roster::RecipientsRoster;
 
 /// A leader is shown as such only if a majority answered it within this time.
@@ -43,6 +46,7 @@ pub struct Fields {
     cosigner: KnownSync<Cosigner>,
     readers: Readers,
     names: SubjectNames,
+    network: KeptNetwork,
     /// The last version that was computed.
     recipients_roster: tokio::sync::Mutex<Option<std::sync::Arc<RecipientsRoster>>>,
     /// Held while this node attests time.
@@ -126,6 +130,7 @@ impl AgreedList {
             cosigner,
             readers,
             names,
+            network: KeptNetwork::default(),
             recipients_roster,
             attesting,
             wave_unanswered,
@@ -175,6 +180,15 @@ impl AgreedList {
     /// How many entries are on the list.
     pub fn listed_count(&self) -> u64 {
         self.consensus.read(|list| list.entries_after(None).filter(|entry| entry.is_listed()).count() as u64)
+    }
+
+    /// The links between all entries, agreed or only adopted.
+    ///
+    /// # Errors
+    /// The list's storage cannot be read.
+    #[boxed]
+    pub async fn network(&self) -> Result<std::sync::Arc<Network>, AppError> {
+        Ok(self.network.get(&self.consensus).await?)
     }
 
     /// One entry.

@@ -1,7 +1,10 @@
 //! The two-person rule: one person requests an action, and it is carried out only if another approves it.
 
 mod act;
+mod after_annulment;
+mod annulled;
 pub(crate) mod details;
+mod node_key;
 mod repeated;
 mod set_decision;
 pub(crate) mod set_items;
@@ -39,6 +42,7 @@ use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
 use crate::room::room;
+use crate::upkeep::Upkeep;
 
 /// How long something waits for approval, in seconds: two weeks.
 const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
@@ -64,6 +68,7 @@ pub struct Fields {
 /// The rooms that carry out approved actions.
 pub struct Rooms {
     pub(crate) members: Members,
+    pub(crate) upkeep: Upkeep,
     pub(crate) confirmation: Confirmation,
     pub(crate) policies: Policies,
     pub(crate) agreed_list: AgreedList,
@@ -101,6 +106,7 @@ impl Approvals {
         if let Action::Command(command) = &action {
             self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
         }
+        self.ensure_node_key_is_free(&action).await?;
         let about = action.about();
         let now = fresh::now();
         let expires = now.as_micros().saturating_add(APPROVAL_SECONDS * 1_000_000);
@@ -119,8 +125,12 @@ impl Approvals {
         self.view(approval, true).await
     }
 
-    async fn view(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
+    async fn view(&self, mut approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
         let action = read_action(&approval)?;
+        // The stored one is replaced a moment after an annulment.
+        let without_name =
+            self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
+        approval.summary = without_name.unwrap_or(approval.summary);
         let signing = self.signing(&approval, &action, whole).await?;
         let (act, mut banner) = self.act(&action).await?;
         if whole && matches!(action, Action::Set(_)) {
@@ -324,6 +334,10 @@ impl Approvals {
         {
             self.policies.ensure_not_own_rights(approver, document)?;
         }
+        // One with an outcome was submitted before, and may have taken effect.
+        if waiting.approval.state == ApprovalState::Pending && waiting.approval.outcome.is_none() {
+            self.ensure_node_key_is_free(&waiting.action).await?;
+        }
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending
             && let Some(seen) = seen
@@ -485,6 +499,8 @@ impl From<ApprovalError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod link_tests;
 #[cfg(test)]
 mod set_tests;
 #[cfg(test)]

@@ -13,6 +13,7 @@ mod keys;
 mod left_out;
 pub(crate) mod listed_already;
 mod measures;
+mod mentions;
 mod motions;
 mod named;
 mod order;

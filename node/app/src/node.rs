@@ -131,7 +131,7 @@ impl Node {
         let policies = Policies::new(members.clone(), store.clone(), in_force, parts.equivalences, parts.policy_dir);
         let cosigner = KnownSync::new(parts.cosigner);
         let agreed_list = AgreedList::new(members.clone(), consensus.clone(), cosigner, readers);
-        let records = Records::new(members.clone(), store.clone(), consensus.clone(), policies.clone());
+        let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
         let ballots = Ballots::new(
             members.clone(),
             store.clone(),
@@ -150,10 +150,12 @@ impl Node {
             recalls.clone(),
             ExchangeSettings { receipt_timeout: parts.receipt_timeout, answer_tick: parts.answer_tick },
         );
+        let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
         let approvals = Approvals::new(
             store.clone(),
             Rooms {
                 members: members.clone(),
+                upkeep: upkeep.clone(),
                 confirmation: confirmation.clone(),
                 policies: policies.clone(),
                 agreed_list: agreed_list.clone(),
@@ -171,7 +173,6 @@ impl Node {
             ballots.clone(),
             approvals.clone(),
         );
-        let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
         let reminders = Reminders::new(
             store.clone(),
             reminders::Rooms {

@@ -9,6 +9,7 @@ pub(crate) mod custody;
 pub(crate) mod delistings;
 mod draft_pages;
 pub(crate) mod draft_writes;
+mod links;
 pub(crate) mod notes;
 pub(crate) mod onward;
 mod opinions;
@@ -31,6 +32,7 @@ use comity_store::records::{NewRecord, RecordError, RecordState, Revision, Store
 use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::action::Asked;
+use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::cursor::Tokens;
 use crate::error::{AppError, InternalError};
@@ -55,6 +57,7 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     consensus: Consensus,
+    agreed_list: AgreedList,
     policies: Policies,
 }
 
@@ -67,12 +70,13 @@ pub enum Withdrawal {
 }
 
 impl Records {
-    pub(crate) fn new(members: Members, store: NationalStore, consensus: Consensus, policies: Policies) -> Self {
+    pub(crate) fn new(members: Members, store: NationalStore, agreed_list: AgreedList, policies: Policies) -> Self {
         Self(KnownSync::new(Fields {
             tokens: Tokens::new(members.keys().node.as_bytes()),
             members,
             store,
-            consensus,
+            consensus: agreed_list.consensus().clone(),
+            agreed_list,
             policies,
         }))
     }
@@ -171,7 +175,8 @@ impl Records {
     }
 
     async fn check_document(&self, author: &SpiffeId, kind: RecordKind, document: &[u8]) -> Result<Document, AppError> {
-        let document = Document::from_json(kind, document)?;
+        let mut document = Document::from_json(kind, document)?;
+        self.number_links(&mut document).await?;
         let mut violations = Violations::default();
         self.check_marking(author, document.marking(), &mut violations);
         if let Some(about) = document.about() {

@@ -42,8 +42,13 @@ impl Deref for TestNode {
 
 impl TestNode {
     pub(crate) async fn new() -> Self {
+        Self::with_rules(1).await
+    }
+
+    pub(crate) async fn with_rules(version: u32) -> Self {
         let fr = member("FR");
         let federation = Federation::with(3, |document| {
+            document.rules_version = version;
             for row in &mut document.members {
                 row.voting = row.member == fr;
             }

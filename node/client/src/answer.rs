@@ -13,6 +13,7 @@ mod consequences;
 mod delisting;
 mod display_names;
 mod entry;
+mod entry_ends;
 mod gap_drafts;
 mod gaps;
 mod list_import;

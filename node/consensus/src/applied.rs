@@ -11,6 +11,7 @@ use comity_core::list::{Accepted, Checked, CommandId, ListState, Refusal, UsedId
 use comity_core::roster::{KeptRoster, Roster, member_of_node};
 use tokio::sync::{Notify, oneshot, watch};
 
+use crate::annulled::Annulled;
 use crate::log_store::Leaves;
 use crate::types::{Command, Keys, LogId, NodeId, Outcome};
 
@@ -47,6 +48,7 @@ struct Shared {
     waiting: Mutex<BTreeMap<Hex32, Waiters>>,
     /// Notified when a command without its text is applied, or a snapshot is installed.
     texts_due: Arc<Notify>,
+    annulled: Annulled,
     /// Nodes without a vote that are needed until the membership leaves them out.
     needed: RwLock<BTreeSet<NodeId>>,
     /// A newer list than the applied one. Its roster is used until this node has caught up with it.
@@ -67,8 +69,12 @@ impl Applied {
         let (position, _) = watch::channel(Position::of(&list, applied));
         let (genesis, list, ahead) = (Arc::clone(list.genesis()), RwLock::new(list), RwLock::new(bootstrap));
         let (waiting, texts_due, needed) = (Mutex::default(), Arc::default(), RwLock::default());
-        let kept = RwLock::default();
-        Self(Arc::new(Shared { genesis, list, leaves, position, waiting, texts_due, needed, ahead, kept }))
+        let (kept, annulled) = Default::default();
+        Self(Arc::new(Shared { genesis, list, leaves, position, waiting, texts_due, annulled, needed, ahead, kept }))
+    }
+
+    pub(crate) fn annulled(&self) -> &Annulled {
+        &self.0.annulled
     }
 
     pub(crate) fn genesis(&self) -> &Arc<Genesis> {

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::genesis::Genesis;
-use comity_core::list::{ListState, PublicText};
+use comity_core::list::{EntryId, ListState, PublicText};
 use comity_core::roster::{Roster, member_of_node};
 use comity_core::{KnownSync, MemberId};
 use tokio::sync::{Semaphore, watch};
@@ -144,6 +144,12 @@ impl Consensus {
     /// How far this node has applied the log. The receiver is notified of changes.
     pub fn subscribe(&self) -> watch::Receiver<Position> {
         self.applied.position()
+    }
+
+    /// Waits for annulments, and returns each entry once, with the texts that this node had and erases. For one caller.
+    #[boxed]
+    pub async fn take_annulled(&self) -> Vec<(EntryId, Vec<PublicText>)> {
+        self.applied.annulled().take().await
     }
 
     /// The text with this digest. `None` if it was erased or never tabled.

@@ -7,6 +7,7 @@
 //! accepts signed commands and shows the list that follows from them.
 
 mod ahead;
+mod annulled;
 mod applied;
 mod archiver;
 mod boxed;

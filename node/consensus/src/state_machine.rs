@@ -9,6 +9,7 @@ use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
+use crate::annulled::Annulled;
 use crate::applied::Applied;
 use crate::log_store::{LogStore, Purged};
 use crate::pool::Pool;
@@ -103,8 +104,11 @@ impl StateMachine {
         if let Some(start) = start {
             self.states.store(start).await?;
         }
+        let published = self.applied.read(|list| list.public_log().size());
+        let annulled = Annulled::read(&self.log, list.annulled_since(published)).await?;
         self.log.install(snapshot, from, erased).await?;
         self.applied.replace(list, applied);
+        self.applied.annulled().add(annulled);
         self.applied.texts_due().notify_one();
         if let Some(due) = due {
             self.states.store_or_warn(due).await;
@@ -150,12 +154,18 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let keys = self.applied.keys();
             verify::all(&keys, commands.iter().filter_map(|(_, command)| command.as_ref())).await;
             self.recall_ids(&keys, &commands).await?;
+            let published = self.applied.read(|list| list.public_log().size());
             let outcomes = self.applied.apply(&commands, |list| self.states.take_if_due(list))?;
             self.last = commands.last().map(|(log_id, _)| *log_id).or(self.last);
             let known = commands.iter().zip(&outcomes);
             self.pool.decided(known.filter_map(|((_, command), outcome)| Some((command.as_ref()?, outcome))));
+            let erased = erased_by(&outcomes);
+            if !erased.is_empty() {
+                let annulled = self.applied.read(|list| list.annulled_since(published));
+                self.applied.annulled().add(Annulled::read(&self.log, annulled).await?);
+            }
             self.applied.tell(&commands, &outcomes);
-            for digest in erased_by(&outcomes) {
+            for digest in erased {
                 self.log.erase_text(digest).await?;
             }
             let lacks_text = |command: &Command| !command.has_text() && command.text_digest().is_some();

@@ -24,6 +24,8 @@ texts! { struct Words {
     grant: "Release {}: “{}”", "Communiquer {} : « {} »";
     refuse_grant: "Refuse to release {}: “{}”", "Refuser de communiquer {} : « {} »";
     custody: "Record a handover of “{}”, whose reference stays shared with {}", "Consigner une remise de la pièce « {} », dont la référence reste partagée avec {}";
+    names_in_links: "Links would publish names without a number ({}): {}. Such a name stays in the proof for ever, even if its subject is listed and then annulled. To avoid that, list the subject first, and link to its number.", "Des liens publieraient des noms sans numéro ({}) : {}. Un tel nom reste pour toujours dans la preuve, même si son inscription est ensuite annulée. Pour l’éviter, faites d’abord inscrire la personne ou l’entité, puis indiquez son numéro.";
+    still_named: "These entries also name the subject, and the annulment does not change them: {}. Their proposers will get a task to amend them.", "Ces inscriptions nomment aussi la personne ou l’entité, et l’annulation ne les modifie pas : {}. Les États qui les ont proposées seront invités à les modifier.";
     use_not_named: "The record must never be used in court, and the request does not state its intended use.", "Le document ne peut jamais être utilisé en justice, et la demande n’en précise pas l’usage prévu.";
     lose_earlier: "The new expiry date would shorten the access that these partners already have: {}.", "La nouvelle date d’expiration abrégerait l’accès dont disposent déjà ces partenaires : {}.";
     table: "Table the proposal to designate {}", "Déposer la proposition de désigner {}";
@@ -71,6 +73,12 @@ impl Language {
     pub(crate) fn warnings(self, approval: &Approval) -> Vec<String> {
         let words = Words::of(self);
         let sentence = |warning: &ApprovalWarning| match warning {
+            ApprovalWarning::NamesInLinks { count, first } => {
+                fill(words.names_in_links, &[&count.to_string(), &first.join(" – ")])
+            }
+            ApprovalWarning::StillNamed(entries) => {
+                fill(words.still_named, &[&Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")])
+            }
             ApprovalWarning::UseNotNamed => words.use_not_named.to_owned(),
             ApprovalWarning::ShareShortened(parties) => fill(words.lose_earlier, &[&party_names(self, parties)]),
         };

@@ -1,7 +1,8 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
+use comity_core::network::Relation;
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source};
-use comity_core::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind};
+use comity_core::subject::{Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind};
 use comity_core::word_runs::WordRuns;
 
 use crate::language::Language;
@@ -46,6 +47,8 @@ pub(crate) struct Case {
     /// The level of its headings.
     pub(crate) level: u8,
     pub(crate) subject: Vec<Fact>,
+    /// Those in `subject`, for `name_links`.
+    pub(crate) links: Vec<Link>,
     pub(crate) statement: Vec<Run>,
     pub(crate) reasons: Vec<Fact>,
     /// The assessment, which is not published. Empty if the reader only has the public part.
@@ -69,6 +72,7 @@ impl Case {
             words,
             level: 2,
             subject: subject_facts(language, &part.subject),
+            links: part.subject.links.clone(),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
             reasons: reasons.into_iter().flatten().collect(),
             assessment: Vec::new(),
@@ -179,9 +183,14 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
         ]
     });
     let craft = craft.filter_map(|(code, value)| Some(Fact::new(language.term("craft", code), value.as_ref()?)));
-    let link = |link: &comity_core::subject::Link| {
-        let relation = language.term("relation", link.relation.as_str());
-        let record = link.record.as_ref().map(|record| source_record(language, record)).unwrap_or_default();
+    let link = |link: &Link| {
+        let relation = language.relation(&Relation::of(link.relation.as_str()));
+        let record = link
+            .record
+            .as_ref()
+            .filter(|_| link.has_name())
+            .map(|record| source_record(language, record))
+            .unwrap_or_default();
         Cell::from(fill(words.labelled, &[&relation, &link.name])).note(record)
     };
     let address = |address: &comity_core::subject::Address| {

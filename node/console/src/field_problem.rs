@@ -36,6 +36,9 @@ texts! { struct Words {
     no_partner: "This is not a partner in the coalition: {}.", "Ce n’est pas un partenaire de la coalition : {}.";
     own_member: "This is your own state. Select another.", "Il s’agit de votre propre État. Sélectionnez-en un autre.";
     own_record: "This is one of your own state’s records. Select a partner’s record.", "Ce document émane de votre propre État. Sélectionnez celui d’un partenaire.";
+    link_to_nothing: "A link names entry {}, which does not exist. Correct the number.", "Un lien désigne l’inscription {}, qui n’existe pas. Corrigez le numéro.";
+    link_to_annulled: "A link names entry {}, which was annulled. Remove the link.", "Un lien désigne l’inscription {}, qui a été annulée. Supprimez le lien.";
+    link_to_itself: "A link leads to the subject itself. Remove the link.", "Un lien renvoie à la personne ou à l’entité elle-même. Supprimez le lien.";
     not_listed: "Entry {} is not on the list.", "L’inscription {} n’est pas sur la liste.";
 } }
 
@@ -86,6 +89,9 @@ impl Language {
             FieldProblem::NotAPartner { party } => fill(words.no_partner, &[self.member(party.as_str())]),
             FieldProblem::OwnMember { .. } => words.own_member.to_owned(),
             FieldProblem::OwnRecord => words.own_record.to_owned(),
+            FieldProblem::LinkToNothing { entry } => fill(words.link_to_nothing, &[entry]),
+            FieldProblem::LinkToAnnulled { entry } => fill(words.link_to_annulled, &[entry]),
+            FieldProblem::LinkToItself => words.link_to_itself.to_owned(),
             FieldProblem::NotListed { entry } => fill(words.not_listed, &[entry]),
         }
     }

@@ -11,7 +11,7 @@
 //! 2. `show` receives a [`Visit`](visit::Visit). `visit.node()` is the connection as this person. Use `?` after each call: errors are shown in
 //!    words. Return `PageContent::new(title, marking, &template)`. The template only has the content; `frame.rs` adds the rest.
 //! 3. Put texts into `texts!` in the same file, English and French on one line. `{{ }}` escapes everything and makes invisible characters
-//!    visible. Never use `|safe`. Texts that several pages of a subject share are in its `words.rs`.
+//!    visible. Use `|safe` only for the markup of `comity_design`. Texts that several pages of a subject share are in its `words.rs`.
 //! 4. Use the parts in `parts.rs`, which `node/design/README.md` lists with the classes. A list is `visit.listing(table)`:
 //!    `{% let listing = &approvals %}{% include "parts/listing.html" %}`.
 //! 5. A form begins with `{% include "parts/form.html" %}` and ends with `</form>`. Make its fields with `visit.field(…)` and
@@ -42,6 +42,7 @@ mod frame;
 mod guard;
 mod language;
 mod link_file;
+mod links;
 mod listings;
 mod marking;
 mod moment;

@@ -3,6 +3,8 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use comity_core::network::{Relation, VOCABULARY};
+
 use crate::language::{Language, plain};
 
 /// The words in each language, by group and code.
@@ -13,8 +15,9 @@ static TERMS: LazyLock<Terms> = LazyLock::new(|| {
         let mut cells = line.split('\t');
         Some(((cells.next()?, cells.next()?), [cells.next()?, cells.next()?]))
     };
+    let relations = VOCABULARY.iter().flatten().map(|(code, [en, fr, _])| (("relation", *code), [*en, *fr]));
     let files = [include_str!("terms.tsv"), include_str!("pages/audit/terms.tsv")];
-    files.into_iter().flat_map(str::lines).filter_map(row).collect()
+    files.into_iter().flat_map(str::lines).filter_map(row).chain(relations).collect()
 });
 
 impl Language {
@@ -27,6 +30,10 @@ impl Language {
     pub(crate) fn known_term(self, group: &str, code: &str) -> Option<&'static str> {
         let terms: &HashMap<(&str, &str), [&'static str; 2]> = &TERMS;
         terms.get(&(group, code)).and_then(|words| words.get(self as usize)).copied()
+    }
+
+    pub(crate) fn relation(self, relation: &Relation) -> String {
+        relation.words().into_iter().nth(self as usize).unwrap_or_default()
     }
 
     /// The code of a group for its words in any language.

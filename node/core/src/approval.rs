@@ -53,6 +53,11 @@ pub enum ApprovalWarning {
     UseNotNamed,
     /// The present shares of these parties would expire earlier than they do now.
     ShareShortened(Vec<MemberId>),
+    /// Links would publish so many names without a number. `first` are some of them.
+    #[allow(missing_docs, reason = "the variant explains its fields")]
+    NamesInLinks { count: usize, first: Vec<String> },
+    /// These entries name the subject of an annulment, in a link or in prose.
+    StillNamed(Vec<crate::list::EntryId>),
 }
 
 #[cfg(test)]

@@ -37,6 +37,7 @@ pub mod list;
 pub mod marking;
 pub mod member;
 pub mod merkle;
+pub mod network;
 pub mod news;
 pub mod obstacle;
 pub mod outcome;

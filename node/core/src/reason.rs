@@ -69,6 +69,7 @@ reasons! {
     MethodUnknown = "METHOD_UNKNOWN",
     NeverInProceedings = "NEVER_IN_PROCEEDINGS",
     NodeNotReady = "NODE_NOT_READY",
+    NodeKeyNeeded = "NODE_KEY_NEEDED",
     NothingAgreed = "NOTHING_AGREED",
     NothingLost = "NOTHING_LOST",
     NothingToRecall = "NOTHING_TO_RECALL",

@@ -15,6 +15,7 @@ mod groups;
 mod index;
 mod indexed_names;
 mod join;
+mod mention;
 mod name;
 mod name_search;
 mod profile;
@@ -25,6 +26,7 @@ pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
 pub use self::indexed_names::IndexedNames;
+pub use self::mention::Mention;
 pub use self::name_search::NameSearch;
 pub use self::profile::Profile;
 

@@ -225,6 +225,25 @@ impl Approvals {
             .await
     }
 
+    /// Replaces a summary, to remove a name from it.
+    #[boxed]
+    pub async fn replace_summary(&self, id: &str, summary: String) -> Result<(), StoreError> {
+        let (id, sealer) = (id.to_owned(), self.sealer.clone());
+        self.database
+            .write(move |connection| {
+                Box::pin(async move {
+                    let sealed = key_of(connection, &sealer, &id).await?.seal(SUMMARY, summary.as_bytes())?;
+                    query("UPDATE approval SET summary = $2 WHERE id = $1")
+                        .bind(id)
+                        .bind(sealed)
+                        .execute(connection)
+                        .await?;
+                    Ok(())
+                })
+            })
+            .await
+    }
+
     /// Refuses an action. The author may withdraw the request, even if it has expired.
     ///
     /// # Errors

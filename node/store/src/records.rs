@@ -422,7 +422,7 @@ async fn revise(
     let marking = rows::intern(connection, &revision.document).await?;
     rows::set_version(connection, id, &revision, marking).await?;
     queue::enqueue_record(connection, id).await?;
-    // INVARIANT: a party gets only versions that two people decided to share.
+    // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.
     if found.shares.keys().any(|party| kept.contains(party)) {
         for party in found.shares.keys().filter(|party| !kept.contains(party)) {
             rows::delete_share(connection, id, *party).await?;

@@ -192,6 +192,14 @@ pub struct ApprovalWarnings {
     /// The parties whose present share of a record would end earlier than it does now.
     #[prost(string, repeated, tag = "2")]
     pub lose_earlier: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// How many names the links of its texts would publish without a number, and the first 50 of them.
+    #[prost(uint32, tag = "3")]
+    pub names_in_links_count: u32,
+    #[prost(string, repeated, tag = "4")]
+    pub names_in_links: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For an annulment: the entries that name its subject, in a link or in prose.
+    #[prost(string, repeated, tag = "5")]
+    pub still_named_in: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// An entry or an open ballot that seems to be about the subject of a proposal.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5341,6 +5349,31 @@ pub struct Entry {
     pub silent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "20")]
     pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Its own links and those of listed entries to it, by relation. At most 5,000. Not in lists.
+    #[prost(message, repeated, tag = "21")]
+    pub ties: ::prost::alloc::vec::Vec<Tie>,
+    /// The annulled entries whose subjects its text still names. In lists only with `to_amend`.
+    #[prost(string, repeated, tag = "22")]
+    pub names_annulled: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A link, as one of its ends sees it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Tie {
+    /// What this entry is to the other end, such as front_for or has_front.
+    #[prost(string, tag = "1")]
+    pub relation: ::prost::alloc::string::String,
+    /// The other end has this relation to the entry. Only for a relation whose inverse is unknown.
+    #[prost(bool, tag = "2")]
+    pub is_reversed: bool,
+    /// The other end, after merges. Empty if the link leads to no entry.
+    #[prost(string, tag = "3")]
+    pub entry: ::prost::alloc::string::String,
+    /// Its present name. The number, if it was annulled.
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// listed, delisted, annulled or name_only.
+    #[prost(string, tag = "5")]
+    pub status: ::prost::alloc::string::String,
 }
 /// A member's own national sanction on an entry.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -5394,6 +5427,9 @@ pub struct ListEntriesRequest {
     /// Only these entries, at most 1,000. Empty for all. Released nodes ignore it.
     #[prost(string, repeated, tag = "7")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only entries that this member proposed, and that still name the subject of an annulled one. Released nodes ignore it.
+    #[prost(bool, tag = "8")]
+    pub to_amend: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListEntriesResponse {

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Stdio;
 
-use comity_core::Role::{Admin, Operator};
+use comity_core::Role::{Admin, Approver, Operator};
 use comity_testkit::{Need, need, wait_until};
 use serde_json::{Value, json};
 use tonic::transport::Endpoint;
@@ -75,10 +75,19 @@ async fn an_annulled_name_leaves_the_site_and_a_lost_member_comes_back() {
     let _watching = Running(watch.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap());
     wait_until("the first publication", async || files_with(Path::new(&watched), "orlante") > 10).await;
 
+    let keys = setup.federation.host("FR").unwrap().folder.display().to_string();
+    let rotate = ["member", "rotate-keys", "--node", "--dir", &keys];
+    let asked_before = setup.ok("FR", Admin, &rotate).await;
+
     for member in ["AU", "JP"] {
         setup.federation.kill(setup.host_of(member));
     }
     assert_statuses_warn(&setup).await;
+    for (role, command) in [(Admin, &rotate[..]), (Approver, &["approve", "yes", asked_before["id"].as_str().unwrap()])]
+    {
+        let refused = setup.run("FR", role, command).await;
+        assert!(refused.err.contains("NODE_KEY_NEEDED") && refused.err.contains("revoke-keys"), "{}", refused.err);
+    }
     setup.listed("FR", &UP, "DRAVENNE, Oskar").await;
     let delist = ["list", "delist", &mistaken, "--ground", "mistaken_identity", "--statement", "A namesake."];
     let ballot = setup.moved("DE", &delist).await;

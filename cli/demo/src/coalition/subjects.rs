@@ -47,6 +47,12 @@ impl Attack {
     }
 }
 
+/// A subject's record in an invented official list. Links lead to its entry by this, whichever is listed first.
+fn record(name: &str) -> Value {
+    let row = SUBJECTS.lines().position(|line| line.split('\t').next() == Some(name));
+    json!({ "list": "invented-list", "id": row.unwrap_or_default().to_string() })
+}
+
 /// The proposals that a member tables, which all members adopt.
 pub(super) fn proposals_of(member: &str) -> Vec<Value> {
     let rows = SUBJECTS.lines().filter(|line| !line.starts_with('#')).filter_map(|line| {
@@ -56,7 +62,8 @@ pub(super) fn proposals_of(member: &str) -> Vec<Value> {
             "kind": kind,
             "names": [{ "full": name, "kind": "primary" }],
             "links": links.split(';').filter_map(|link| link.split_once(':'))
-                .map(|(relation, name)| json!({ "relation": relation, "name": name })).collect::<Vec<_>>(),
+                .map(|(relation, name)| json!({ "relation": relation, "name": name, "record": record(name) })).collect::<Vec<_>>(),
+            "source_records": [record(name)],
         });
         let details = match kind {
             "person" => json!({ "birth_dates": [born], "positions": [position], "nationalities": [country] }),

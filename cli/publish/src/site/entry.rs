@@ -14,6 +14,7 @@ use super::incidents;
 use super::measures::{StateMeasures, by_state, last_change_day};
 use super::paths::country_path;
 use super::sorted::Site;
+use super::ties::Ties;
 use super::words::Language;
 use crate::agreement::not_objecting;
 use crate::proven::Standing;
@@ -34,6 +35,7 @@ pub(crate) struct EntryPage<'a> {
     has_state_in_force: bool,
     names: Vec<NameRow<'a>>,
     who: Vec<Fact<'a>>,
+    ties: Option<Ties<'a>>,
     statement: &'a str,
     why: Vec<Fact<'a>>,
     incidents: Vec<Link>,
@@ -135,6 +137,7 @@ impl<'a> EntryPage<'a> {
             states,
             names: subject.names.iter().map(|name| NameRow::new(name, language)).collect(),
             who: who(subject, language),
+            ties: Ties::new(&frame, &entry.id, &primary.full, site.network.ties(&entry.id)),
             statement: &part.statement_of_case,
             why: why.0,
             incidents: part.incidents.iter().map(|mention| incident(mention, language)).collect(),
@@ -205,7 +208,7 @@ fn gender(written: &str, language: Language) -> Value<'_> {
     Value::own(language.term("gender", code))
 }
 
-/// All facts about the subject except its names.
+/// All facts about the subject except its names and links.
 fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
     let words = language.words();
     let mut facts = Facts::default();
@@ -241,9 +244,6 @@ fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
         for (part, text) in parts {
             facts.add(language.term("craft", part), text.iter().map(|text| Value::record(text.as_str())));
         }
-    }
-    for link in &subject.links {
-        facts.add(language.term("relation", link.relation.as_str()), [Value::record(link.name.as_str())]);
     }
     let programmes = subject
         .programmes

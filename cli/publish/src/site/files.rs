@@ -16,7 +16,7 @@ use super::letter_page::LetterPage;
 use super::paths::{country_folder, entry_path, state_folder};
 use super::sorted::Site;
 use super::words::Language;
-use super::{feed, lists, search, single, workbook};
+use super::{feed, lists, search, single, ties, workbook};
 use crate::pieces::Pieces;
 
 /// The site's start page, outside the folders of the languages.
@@ -56,6 +56,8 @@ pub(crate) enum Page<'s> {
     Incidents,
     Incident(&'s Incident<'s>, &'s LetterPage<'s>),
     Entry(&'s PublicEntry),
+    /// From 0.
+    Ties(&'s PublicEntry, usize),
     Changes,
     ChangesFrom(u64),
     Position,
@@ -133,6 +135,10 @@ impl Site<'_> {
             );
         }
         pages.extend(self.proven.list().list.entries().map(|entry| (entry_path(&entry.id), Page::Entry(entry))));
+        for entry in self.proven.list().list.entries() {
+            let paths = ties::paths(&entry.id, self.network.ties(&entry.id));
+            pages.extend(paths.enumerate().map(|(page, path)| (path, Page::Ties(entry, page))));
+        }
         let changes = (0..self.proven.list().size).step_by(single::CHANGES_ON_A_PAGE);
         pages.extend((1..).zip(changes).map(|(number, from)| (single::changes_path(number), Page::ChangesFrom(from))));
         pages
@@ -187,6 +193,9 @@ impl Site<'_> {
             Page::Incidents => lists::incidents(self, frame(words.incidents)).render(),
             Page::Incident(incident, letter_page) => {
                 lists::incident(self, frame(&incident.place), incident, letter_page).render()
+            }
+            Page::Ties(entry, page) => {
+                ties::TiesPage::new(frame(words.network), &self.network, &entry.id, page).render()
             }
             Page::Entry(entry) => self.entry(frame(&entry.id.to_string()), entry),
         }

@@ -1,4 +1,4 @@
-//! Finds the pages that cannot have changed since an earlier position. Changes are tracked by entry, name, country, state and incident. In
+//! Finds the pages that cannot have changed since an earlier position. Changes are tracked by entry, link, name, country, state and incident. In
 //! doubt, a page counts as changed.
 
 use std::collections::BTreeSet;
@@ -6,6 +6,7 @@ use std::ops::Bound;
 
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
@@ -25,6 +26,8 @@ pub(crate) struct Since {
     /// Whether the log has not grown. Then nothing has changed.
     is_same_position: bool,
     entries: BTreeSet<EntryId>,
+    /// The entries whose ties have changed, at either end.
+    tied: BTreeSet<EntryId>,
     /// The letters under which the changed entries are or were found.
     letters: BTreeSet<String>,
     countries: BTreeSet<CountryCode>,
@@ -64,6 +67,7 @@ impl Since {
         let mut since = Self {
             size,
             is_same_position: size == proven.list().size,
+            tied: with_other_ties(proven, size, &entries),
             letters: BTreeSet::new(),
             countries: BTreeSet::new(),
             states: BTreeSet::new(),
@@ -109,7 +113,9 @@ impl Since {
         }
         let Content::Page(_, path, page) = &file.content else { return matches!(file.content, Content::Fixed(_)) };
         match page {
-            Page::Entry(entry) => !self.entries.contains(&entry.id),
+            Page::Entry(entry) | Page::Ties(entry, _) => {
+                !self.entries.contains(&entry.id) && !self.tied.contains(&entry.id)
+            }
             Page::ChangesFrom(from) => {
                 from + CHANGES_ON_A_PAGE as u64 <= self.size && !self.changes_page_starts.contains(from)
             }
@@ -131,6 +137,24 @@ impl Since {
             self.letters.range::<str, _>((Bound::Included(letter_page.prefix.as_str()), Bound::Unbounded)).next();
         next.is_some_and(|letters| letters.starts_with(&letter_page.prefix))
     }
+}
+
+/// Compares the network with that at this size of the log. Only the entries in `changed` can have been different then.
+fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> BTreeSet<EntryId> {
+    let list = &proven.list().list;
+    let now: Vec<_> = list.entries().map(|entry| Network::part_of(list, entry)).collect();
+    let existed =
+        list.entries().zip(&now).filter(|(entry, _)| entry.history.first().is_some_and(|(leaf, _)| *leaf < size));
+    // An entry that had left the list has kept its text and its status since.
+    let then =
+        Network::new(existed.map(
+            |(entry, same)| match changed.get(&entry.id).and_then(|id| proven.standing(id, size)) {
+                Some(listed) => (entry.id.clone(), Standing::Listed, LinkedText::of(&listed.part.subject)),
+                None => same.clone(),
+            },
+        ));
+    let now = Network::new(now);
+    list.entries().map(|entry| &entry.id).filter(|id| then.ties(id) != now.ties(id)).cloned().collect()
 }
 
 fn first_on_page(leaf: u64) -> u64 {

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::export::PublicEntry;
 use comity_core::list::{Authority, EntryId, PublishedEvent};
+use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
@@ -20,6 +21,7 @@ pub(crate) struct Site<'a> {
     /// List time. The status of each measure is that at this time.
     pub(super) now: Timestamp,
     pub(super) counts: Counts,
+    pub(super) network: Network,
     pub(super) names: Vec<LetterPage<'a>>,
     pub(super) countries: BTreeMap<CountryCode, Vec<LetterPage<'a>>>,
     pub(super) states: BTreeMap<MemberId, Vec<LetterPage<'a>>>,
@@ -72,6 +74,7 @@ impl<'a> Site<'a> {
             proven,
             now,
             counts: Counts::of(proven),
+            network: Network::of(&proven.list().list),
             // Annulled entries count, too: counting needs no text.
             names: divide_by_letters(names, proven.list().list.entries().len()),
             countries: countries.into_iter().map(|(country, entries)| (country, all(entries))).collect(),

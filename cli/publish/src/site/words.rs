@@ -10,6 +10,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use comity_core::MemberId;
+use comity_core::network::Relation;
 use comity_core::subject::CountryCode;
 
 pub(crate) use self::texts::Words;
@@ -72,6 +73,10 @@ impl Language {
     pub(crate) fn known_term(self, group: &str, code: &str) -> Option<&'static str> {
         let (_, terms) = self.words().terms.iter().find(|(known, _)| *known == group)?;
         terms.iter().find(|(known, _)| *known == code).map(|(_, word)| *word)
+    }
+
+    pub(crate) fn relation(self, relation: &Relation) -> String {
+        relation.words().into_iter().nth(self as usize).unwrap_or_default()
     }
 
     pub(crate) fn country(self, country: CountryCode) -> &'static str {

@@ -9,6 +9,7 @@ mod forged;
 mod full_disk;
 mod hostile;
 mod independent;
+mod network;
 mod released;
 mod replay;
 mod served;

@@ -13,7 +13,7 @@ use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed};
 
@@ -162,11 +162,18 @@ impl World {
     }
 }
 
-/// A person who shares a country and an attack with some others.
+/// A person who shares a country and an attack with some others, and may be linked to some.
 fn somebody(number: usize) -> Value {
     let mut part = person(&format!("{} Ada {number}", ["Ada", "Борис", "سلمى"][number % 3]));
     part["subject"]["addresses"][0]["country"] = ["SY", "LB", "RU"][number / 2 % 3].into();
     part["incidents"][0]["place"] = ["Khan Shaykhun", "KHAN SHAYKHUN", "Douma"][number / 3 % 3].into();
+    let record = |id: usize| json!({ "list": "us-ofac-sdn", "id": (id % 5).to_string() });
+    part["subject"]["source_records"] = json!([record(number)]);
+    let links = [
+        json!({ "relation": "front_for", "name": "Another", "record": record(number / 2) }),
+        json!({ "relation": "feeds", "name": format!("CW-2026-000{}", 1 + number % 4) }),
+    ];
+    part["subject"]["links"] = links[..number % 3].into();
     part
 }
 

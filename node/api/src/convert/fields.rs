@@ -120,6 +120,9 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         warnings: Some(v1::ApprovalWarnings {
             use_not_named: view.warnings.use_not_named,
             lose_earlier: view.warnings.lose_earlier.iter().map(ToString::to_string).collect(),
+            names_in_links_count: item_count(view.warnings.names_in_links.len()),
+            names_in_links: view.warnings.names_in_links.into_iter().take(50).collect(),
+            still_named_in: view.warnings.still_named_in.iter().map(ToString::to_string).collect(),
         }),
     }
 }

@@ -48,6 +48,8 @@ pub(crate) fn entry(view: EntryView, whole: bool) -> v1::Entry {
         review_due_time: time(e.review_due),
         measures: e.measures.iter().map(measure).collect(),
         history: if whole { e.history } else { Vec::new() },
+        ties: Vec::new(),
+        names_annulled: Vec::new(),
     }
 }
 

@@ -1,8 +1,11 @@
 //! `ListService`.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use comity_app::{EntriesAmong, EntryView, ListWatch};
 use comity_core::access::Touched;
 use comity_core::list::EntryId;
+use comity_core::network::Tie;
 use comity_core::same_subject::NameSearch;
 use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
@@ -20,6 +23,8 @@ use crate::status;
 
 /// The most entries that one request names.
 const IDS_MAX: usize = 1_000;
+
+const TIES_MAX: usize = 5_000;
 
 service!(Lists);
 
@@ -39,6 +44,21 @@ fn entry_id(field: &str, text: &str, scope: &AccessScope) -> Result<EntryId, Sta
     Ok(id)
 }
 
+fn tie(Tie { relation, end }: &Tie) -> v1::Tie {
+    v1::Tie {
+        relation: relation.code.clone(),
+        is_reversed: relation.is_reversed,
+        entry: end.entry.as_ref().map(ToString::to_string).unwrap_or_default(),
+        name: end.name.clone(),
+        status: end.status.as_str().to_owned(),
+    }
+}
+
+fn with_annulled(view: EntryView, whole: bool, naming: &BTreeMap<EntryId, BTreeSet<EntryId>>) -> v1::Entry {
+    let names_annulled = naming.get(&view.entry.id).into_iter().flatten().map(ToString::to_string).collect();
+    v1::Entry { names_annulled, ..convert::entry(view, whole) }
+}
+
 fn now() -> Timestamp {
     Timestamp::from_jiff(jiff::Timestamp::now())
 }
@@ -49,7 +69,10 @@ impl v1::list_service_server::ListService for Lists {
         let (_, scope) = context(&request)?;
         let id = entry_id("id", &request.into_inner().id, &scope)?;
         let entry = self.node.agreed_list.entry(&id).await.map_err(status::of)?;
-        Ok(Response::new(convert::entry(entry, true)))
+        let network = self.node.agreed_list.network().await.map_err(status::of)?;
+        let naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
+        let ties = network.ties(&id).iter().take(TIES_MAX).map(tie).collect();
+        Ok(Response::new(v1::Entry { ties, ..with_annulled(entry, true, &naming) }))
     }
 
     async fn list_entries(
@@ -77,10 +100,23 @@ impl v1::list_service_server::ListService for Lists {
         if request.ids.len() > IDS_MAX {
             return Err(status::field("ids", FieldProblem::TooMany { max: IDS_MAX }));
         }
+        let mut ids: BTreeSet<EntryId> =
+            request.ids.iter().map(|id| convert::parse("ids", id)).collect::<Result<_, _>>()?;
+        let mut naming = BTreeMap::new();
+        if request.to_amend {
+            naming = self.node.ballots.naming_annulled(true).await.map_err(status::of)?;
+            ids = naming.keys().filter(|id| ids.is_empty() || ids.contains(id)).cloned().collect();
+            if ids.is_empty() {
+                return Ok(Response::new(v1::ListEntriesResponse {
+                    status: Some(self.status()),
+                    ..Default::default()
+                }));
+            }
+        }
         let among = &EntriesAmong {
             listed: matches!(request.status.as_str(), "" | "listed"),
             unlisted: all,
-            ids: request.ids.iter().map(|id| convert::parse::<EntryId>("ids", id)).collect::<Result<_, _>>()?,
+            ids,
             with_own_measure: request.with_own_measure,
         };
         let is_narrow = among.with_own_measure || !among.ids.is_empty() || !among.listed;
@@ -95,7 +131,7 @@ impl v1::list_service_server::ListService for Lists {
         };
         let (found, next) =
             wanted(size, after, read, |view| view.entry.id.clone(), is_wanted).await.map_err(status::of)?;
-        let entries: Vec<v1::Entry> = found.into_iter().map(|view| convert::entry(view, false)).collect();
+        let entries: Vec<v1::Entry> = found.into_iter().map(|view| with_annulled(view, false, &naming)).collect();
         scope.touch_all(entries.iter().map(|entry| Touched::resource(&entry.id)));
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();
         Ok(Response::new(v1::ListEntriesResponse { entries, next_page_token, status: Some(self.status()) }))

@@ -8,6 +8,7 @@ use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 
 use crate::approvals::Approvals;
+use crate::approvals::annulled::is_about_annulled;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
@@ -43,6 +44,9 @@ impl Approvals {
             if let Document::Request(request) = &row.document {
                 act.intended_use = Purpose::from_text(&request.purpose).intended_use;
             }
+        }
+        if list.read(|list| is_about_annulled(list, action)) {
+            (act.subject, act.title) = (String::new(), None);
         }
         Ok((act, banner))
     }

@@ -8,6 +8,7 @@ use comity_core::MemberId;
 use comity_core::action::{Act, Action};
 use comity_core::approval::SetCounts;
 use comity_core::dsse::EnvelopeSignature;
+use comity_core::list::EntryId;
 use comity_store::approvals::Approval;
 
 use crate::ballots::Tabled;
@@ -55,6 +56,10 @@ pub struct ApprovalWarnings {
     pub use_not_named: bool,
     /// The parties whose present share of a record would end earlier than it does now.
     pub lose_earlier: BTreeSet<MemberId>,
+    /// The names that links would publish. For a vote, only those of subjects that have a number.
+    pub names_in_links: BTreeSet<String>,
+    /// For an annulment, the entries that name its subject.
+    pub still_named_in: Vec<EntryId>,
 }
 
 /// How an approver decided.

@@ -2,13 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, RecordAction};
+use comity_core::action::{Action, CommandAction, RecordAction};
 use comity_core::document::{Document, GrantDecision, Purpose};
+use comity_core::list::{Choice, Motion};
 use comity_core::marking::Handling;
+use comity_core::proposal::PublicPart;
+use comity_core::subject::Link;
 use comity_core::{Marking, MemberId, RecordKind};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
+use crate::ballots::set_items::ROWS_PER_STEP;
+use crate::ballots::tabling::proposal_of;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
@@ -18,6 +23,14 @@ impl Approvals {
             Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
                 (std::slice::from_ref(&grant.to), grant.until, lacks_use(&grant.marking, &grant.purpose))
             }
+            Action::Command(CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. })
+                if ground.annuls() =>
+            {
+                let still_named_in = self.ballots.entries_that_name(entry).await?;
+                return Ok(ApprovalWarnings { still_named_in, ..ApprovalWarnings::default() });
+            }
+            Action::Command(command) => return self.warnings_of_links(std::slice::from_ref(command)).await,
+            Action::Set(set) => return self.warnings_of_links(set.items()).await,
             _ => return Ok(ApprovalWarnings::default()),
         };
         let mut lose_earlier = BTreeSet::new();
@@ -32,7 +45,38 @@ impl Approvals {
             };
             lose_earlier.extend(parties.iter().filter(lasts_longer));
         }
-        Ok(ApprovalWarnings { use_not_named, lose_earlier })
+        Ok(ApprovalWarnings { use_not_named, lose_earlier, ..ApprovalWarnings::default() })
+    }
+
+    /// One warning for all items. A voter gets it for a proposal whose node did not number its links.
+    async fn warnings_of_links(&self, items: &[CommandAction]) -> Result<ApprovalWarnings, AppError> {
+        let (list, mut links) = (self.agreed_list.consensus(), Vec::new());
+        for step in items.chunks(ROWS_PER_STEP) {
+            let (mut proposals, mut texts) = (Vec::new(), Vec::new());
+            for item in step {
+                match item {
+                    CommandAction::Table { proposal, .. } => proposals.push(*proposal),
+                    CommandAction::Vote { ballot, choice: Choice::Yes, .. } => {
+                        texts.extend(list.read(|list| Some(list.ballot(ballot)?.public_part)));
+                    }
+                    _ => {}
+                }
+            }
+            if !proposals.is_empty() {
+                for row in self.store.records().get_many(&proposals).await.map_err(InternalError::Store)? {
+                    links.extend(proposal_of(&row)?.subject.links.clone());
+                }
+            }
+            let texts = list.public_texts(&texts).await.map_err(InternalError::List)?;
+            let parts = texts.values().filter_map(|text| PublicPart::from_json(&text.bytes).ok());
+            let tabled: Vec<Link> = parts.flat_map(|part| part.subject.links).filter(Link::has_name).collect();
+            if !tabled.is_empty() {
+                let network = self.agreed_list.network().await?;
+                links.extend(tabled.into_iter().filter(|link| network.end_of(link).entry.is_some()));
+            }
+        }
+        let names_in_links = links.into_iter().filter(Link::has_name).map(|link| link.name).collect();
+        Ok(ApprovalWarnings { names_in_links, ..ApprovalWarnings::default() })
     }
 }
 

@@ -18,7 +18,7 @@ use crate::ballots::tabling::proposal_of;
 use crate::error::{AppError, InternalError};
 
 /// How many records or texts are read in one step.
-pub(super) const ROWS_PER_STEP: usize = 200;
+pub(crate) const ROWS_PER_STEP: usize = 200;
 
 pub(crate) struct SetItem {
     pub(crate) number: usize,

@@ -95,11 +95,14 @@ impl Ballots {
                     continue;
                 };
                 let amends = self.entry_to_amend(id, amends).await?;
-                let checked = self.tabling_item(row, views.remove(&id), expected, amends.clone()).and_then(|item| {
-                    self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), items.len()))?;
-                    amends.map_or(Ok(()), |entry| ensure_first_amendment(&mut amended, &entry))?;
-                    Ok(item)
-                });
+                let checked = self
+                    .tabling_item(author, row, views.remove(&id), expected, amends.clone())
+                    .await
+                    .and_then(|item| {
+                        self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), items.len()))?;
+                        amends.map_or(Ok(()), |entry| ensure_first_amendment(&mut amended, &entry))?;
+                        Ok(item)
+                    });
                 match checked {
                     Ok(item) => items.push(item),
                     Err(error) => {
@@ -112,17 +115,21 @@ impl Ballots {
         self.asked_set(author, items, left)
     }
 
-    fn tabling_item(
+    async fn tabling_item(
         &self,
+        author: &SpiffeId,
         row: &StoredRecord,
-        views: Option<Views>,
+        mut views: Option<Views>,
         expected: Option<VersionId>,
         amends: Option<EntryId>,
     ) -> Result<CommandAction, AppError> {
         if expected.is_some_and(|expected| expected != row.version) {
             return Err(changed(row.id));
         }
-        self.check_tabling(row, amends.clone())?;
+        let (seen, row) = (row.version, &self.ready_to_table(author, row.clone(), amends.clone()).await?);
+        if row.version != seen {
+            views = self.store.outbox().views(&[row.id]).await.map_err(InternalError::Store)?.remove(&row.id);
+        }
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         self.ensure_form(&self.prepare_tabling(row, views, row.version, amends.clone(), (command_id, salt))?)?;
         Ok(CommandAction::Table { proposal: row.id, version: row.version, amends, command_id, salt })

@@ -14,6 +14,9 @@ use crate::error::AppError;
 use crate::fresh;
 use crate::records::ensure_not_taken_back;
 
+/// In a summary, this comes before the names of other entries and ballots.
+pub(crate) const LISTED_ALREADY: &str = ". The subject seems to be listed or tabled already: see ";
+
 impl Ballots {
     /// Asks that a proposal's public part be tabled, to list its subject or to amend an entry. Without `amends`, a draft of an
     /// amendment is tabled as that.
@@ -31,7 +34,7 @@ impl Ballots {
     ) -> Result<Asked, AppError> {
         let row = self.records.current(author, id, expected).await?;
         let amends = self.entry_to_amend(id, amends).await?;
-        self.check_tabling(&row, amends.clone())?;
+        let row = self.ready_to_table(author, row, amends.clone()).await?;
         let proposal = proposal_of(&row)?;
         let name = proposal.subject.primary_name();
         let aim = amends.as_ref().map_or("list it".to_owned(), |entry| format!("amend {entry}"));
@@ -40,7 +43,7 @@ impl Ballots {
             let already = self.listed_already(id, &proposal.public_part()).await?;
             if !already.is_empty() {
                 summary = format!(
-                    "{summary}. The subject seems to be listed or tabled already: see {}. To give an entry this text instead, table it as an amendment",
+                    "{summary}{LISTED_ALREADY}{}. To give an entry this text instead, table it as an amendment",
                     already.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
                 );
             }
@@ -57,6 +60,24 @@ impl Ballots {
         named: Option<EntryId>,
     ) -> Result<Option<EntryId>, AppError> {
         if named.is_some() { Ok(named) } else { self.records.amended(id).await }
+    }
+
+    /// Checks a proposal and its links, and returns it with the numbers of their entries.
+    ///
+    /// INVARIANT: the draft changes before the request is stored, and never after: people approve and sign its exact text.
+    pub(super) async fn ready_to_table(
+        &self,
+        author: &SpiffeId,
+        row: StoredRecord,
+        amends: Option<EntryId>,
+    ) -> Result<StoredRecord, AppError> {
+        self.check_tabling(&row, amends.clone())?;
+        let subject = &proposal_of(&row)?.subject;
+        if subject.links.is_empty() {
+            return Ok(row);
+        }
+        self.agreed_list.network().await?.check(subject, amends.as_ref())?;
+        self.records.with_numbered_links(author, row).await
     }
 
     /// Checks that a proposal can be tabled now.

@@ -31,7 +31,7 @@ impl OfficialLists {
         let mut violations = Violations::default();
         self.records.check_marking(author, marking, &mut violations);
         violations.within("document").into_result()?;
-        let left_out = details_left_out(surveyed, gaps);
+        let (left_out, network) = (details_left_out(surveyed, gaps), self.agreed_list.network().await?);
         let (mut records, mut notes, mut amendments, mut joined) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for (gap, ids) in by_proposal(gaps) {
             if records.len() >= max {
@@ -42,7 +42,8 @@ impl OfficialLists {
                 None => draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone()),
                 Some(entry) => self.amendment(surveyed, entry, &left_out, marking).await?,
             };
-            let Some(proposal) = proposal else { continue };
+            let Some(mut proposal) = proposal else { continue };
+            network.number(&mut proposal.subject.links);
             let Ok(document) = Document::from_json(RecordKind::Proposal, &canonical::to_vec(&proposal)) else {
                 // For example, it is too large. It stays a gap, and does not stop the others.
                 tracing::warn!(gap = %gap.id, "the draft for a gap is invalid, and is not stored");

@@ -90,7 +90,11 @@ impl Rooms {
         let delistings = self.records.delistings_to_answer(person).await?;
         let delistings = delistings.into_iter().map(|(id, due)| Waiting::new("delisting", id, Some(due)));
         let records = asked.into_iter().chain(recalls).map(|record| Waiting::new("record", record, None));
-        Ok(ballots.chain(delistings).chain(records).collect())
+        let to_amend = self.ballots.naming_annulled(true).await?;
+        let to_amend = to_amend.iter().flat_map(|(id, annulled)| {
+            annulled.iter().map(move |it| Waiting::new("amend", format!("{id}/{it}"), None))
+        });
+        Ok(ballots.chain(delistings).chain(records).chain(to_amend).collect())
     }
 }
 

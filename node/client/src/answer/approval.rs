@@ -10,7 +10,9 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
 use comity_core::document::Title;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
+use comity_core::network::are_numbered;
 use comity_core::outcome::Outcome;
+use comity_core::proposal::PublicPart;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -160,6 +162,17 @@ impl Approval {
         matches!(command, Command::Table(table) if table.motion == *motion && Some(table.public_part) == digest)
     }
 
+    /// Like [`Self::tables`], for a proposal as it was before the request, in which its links may have got the numbers of their entries.
+    pub fn tables_proposal(&self, command: &Command, motion: &Motion, text: &PublicPart) -> bool {
+        let tabled = self.tabled.as_ref().and_then(|tabled| PublicPart::from_json(&tabled.text.as_ref()?.text).ok());
+        let mut text = text.clone();
+        if let Some(links) = tabled.map(|it| it.subject.links).filter(|links| are_numbered(&text.subject.links, links))
+        {
+            text.subject.links = links;
+        }
+        self.tables(command, motion, &text)
+    }
+
     /// Whether a command withdraws the ballot on this proposal. The node chooses the ballot, so its tabling command is checked.
     pub fn withdraws(&self, node: &Node, command: &Command, proposal: RecordId) -> bool {
         let Command::Withdraw(withdraw) = command else { return false };
@@ -269,7 +282,15 @@ fn with_title(act: Act, details: Option<&Details>) -> Act {
 fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>, CallError> {
     let parties = parse_all("warnings.lose_earlier", &warnings.lose_earlier)?;
     let shortened = (!parties.is_empty()).then_some(ApprovalWarning::ShareShortened(parties));
-    Ok(warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed).into_iter().chain(shortened).collect())
+    let (count, entries) =
+        (warnings.names_in_links_count as usize, parse_all("warnings.still_named_in", &warnings.still_named_in)?);
+    let all = [
+        warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed),
+        shortened,
+        (count > 0).then(|| ApprovalWarning::NamesInLinks { count, first: warnings.names_in_links.clone() }),
+        (!entries.is_empty()).then_some(ApprovalWarning::StillNamed(entries)),
+    ];
+    Ok(all.into_iter().flatten().collect())
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! A subject on the agreed list.
 
 use comity_core::list::{BallotId, EntryId, Ground};
+use comity_core::network::{End, EndStatus, Relation, Tie};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
 use comity_core::{MemberId, RecordId, Violations, canonical};
@@ -66,6 +67,12 @@ pub struct Entry {
     /// The leaves about it in the public log. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub history: Vec<u64>,
+    /// Its links in both directions. Not in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub ties: Vec<Tie>,
+    /// The annulled entries whose subjects its text still names.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub names_annulled: Vec<EntryId>,
     #[serde(skip)]
     bytes: Vec<u8>,
 }
@@ -126,6 +133,14 @@ impl Entry {
         Ok(entries)
     }
 
+    /// The entries that this member proposed, and that still name the subject of an annulled one.
+    pub async fn to_amend(node: &Node) -> Result<Vec<Self>, CallError> {
+        let mut entries = all_of(node, v1::ListEntriesRequest { to_amend: true, ..Default::default() }).await?;
+        // A released node sends all entries.
+        entries.retain(|entry| !entry.names_annulled.is_empty());
+        Ok(entries)
+    }
+
     /// The measures of a member that it can still end.
     pub fn measures_of(&self, member: MemberId) -> impl Iterator<Item = &Measure> {
         self.measures.iter().filter(move |it| it.member == member && it.ended.is_none() && !it.status.is_over())
@@ -175,9 +190,17 @@ impl Entry {
             public_part: embedded(&entry.public_part),
             public_leaf: entry.public_leaf,
             history: entry.history,
+            ties: entry.ties.into_iter().map(tie).collect::<Result<_, _>>()?,
+            names_annulled: parse_all("names_annulled", &entry.names_annulled)?,
             bytes: entry.public_part,
         })
     }
+}
+
+fn tie(tie: v1::Tie) -> Result<Tie, CallError> {
+    let status = serde_json::from_value(Value::String(tie.status)).unwrap_or(EndStatus::NameOnly);
+    let end = End { status, name: tie.name, entry: parse_optional("ties.entry", &tie.entry)? };
+    Ok(Tie { relation: Relation { code: tie.relation, is_reversed: tie.is_reversed }, end })
 }
 
 async fn all_of(node: &Node, request: v1::ListEntriesRequest) -> Result<Vec<Entry>, CallError> {

@@ -8,6 +8,8 @@ mod history;
 mod measures;
 mod own;
 pub(super) mod show;
+mod ties;
+mod to_amend;
 mod to_end;
 mod words;
 
@@ -22,7 +24,7 @@ pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
 pub(super) use self::to_end::measures_to_end;
 use self::words::Words;
-use super::subject::Subject;
+use super::subject::{Subject, Task};
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -31,7 +33,7 @@ use crate::problem::Problem;
 use crate::texts::fill;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(to_end::waiting(visit)) };
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
 
 /// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.
 const PART: usize = 1_000;
@@ -86,6 +88,11 @@ const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(delist::send(visit))),
     },
 ];
+
+async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
+    let (to_end, to_amend) = futures::try_join!(to_end::waiting(visit), to_amend::waiting(visit))?;
+    Ok(to_end.into_iter().chain(to_amend).collect())
+}
 
 #[derive(Template)]
 #[template(path = "list/list.html")]

@@ -30,7 +30,7 @@ enum Field<'a> {
     Reasons,
     Remark,
     Position,
-    /// The other subject's name, with the relation.
+    /// The relation of a link. The text is empty: a name in a statement would stay if its own entry were annulled.
     Link(&'a str),
     /// The record has none of these. The text is the act that it cites, or empty.
     Nothing,
@@ -67,7 +67,7 @@ fn texts(designation: &Designation) -> Vec<(Field<'_>, Cow<'_, str>)> {
         let mut positions: Vec<&str> = subject.positions.iter().map(|text| text.trim()).collect();
         positions.sort_by_key(|text| std::cmp::Reverse(text.len()));
         texts.extend(positions.into_iter().map(|text| (Field::Position, text)));
-        texts.extend(subject.links.iter().map(|link| (Field::Link(link.relation.as_str()), link.name.trim())));
+        texts.extend(subject.links.iter().map(|link| (Field::Link(link.relation.as_str()), "")));
     }
     if texts.is_empty() {
         return vec![(Field::Nothing, designation.legal_act().unwrap_or_default().into())];
@@ -97,7 +97,7 @@ impl Passage<'_> {
             Field::Reasons => format!("\n\n{records}: “{text}”"),
             Field::Remark => format!("\n\n{records}, remark: “{text}”"),
             Field::Position => format!("\n\n{records}, position: “{text}”"),
-            Field::Link(relation) => format!("\n\n{records}, {}: “{text}”", relation.replace('_', " ")),
+            Field::Link(relation) => format!("\n\n{records}, {}: see the links.", relation.replace('_', " ")),
             Field::Nothing if text.is_empty() => format!("\n\n{records}: {NO_REASONS}."),
             Field::Nothing => format!("\n\n{records}: {NO_REASONS}, which refers to {text}"),
         }

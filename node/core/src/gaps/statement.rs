@@ -146,7 +146,7 @@ mod tests {
             "ca:1: no reasons in the list, which refers to Regulation 36/2012",
             "uk:1, remark: “Builds barrel bombs.”",
             "us:1, position: “Director”",
-            "us:1, linked to: “SSRC”",
+            "us:1, linked to: see the links.",
         ];
         let first = with_statement(&drafted(&all), "We\n\nagre.");
         assert_eq!(with_statement(&first, "We agree.\n"), paragraphs.join("\n\n"));

@@ -27,13 +27,13 @@ const MAX_WORDS: usize = 12;
 
 /// Parts of Arabic names that can be missing: articles in all their forms, and "son of", "daughter of", "servant of".
 #[rustfmt::skip]
-const PARTICLES: &[&str] = &[
+pub(super) const PARTICLES: &[&str] = &[
     "al", "el", "ul", "il", "ad", "ar", "as", "ash", "at", "az", "bin", "ibn", "ben", "bint", "abd", "abdul", "abdel", "abdal",
 ];
 
 /// Words in names of organisations that can be missing.
 #[rustfmt::skip]
-const COMMON_WORDS: &[&str] = &[
+pub(super) const COMMON_WORDS: &[&str] = &[
     "the", "of", "and", "for", "in", "de", "des", "du", "la", "le", "et", "en", "und", "fur", "company", "co", "corporation", "corp",
     "limited", "ltd", "llc", "inc", "plc", "gmbh", "ag", "sa", "sarl", "srl", "jsc", "ojsc", "pjsc", "cjsc", "ooo", "oao", "zao", "pao",
 ];
@@ -139,7 +139,7 @@ impl Word {
 }
 
 /// The name in lower-case ASCII. Arabic words lose their article, but keep the place of a vowel at their beginning.
-fn transliterated(name: &str) -> String {
+pub(super) fn transliterated(name: &str) -> String {
     let mut ascii = String::with_capacity(name.len());
     for word in name.split_whitespace() {
         let bare = word.strip_prefix("ال").filter(|rest| rest.chars().count() > 1).unwrap_or(word);

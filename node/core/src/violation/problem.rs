@@ -78,6 +78,12 @@ crate::code::codes! {
         OwnRecord = "OWN_RECORD",
         #[error("{entry} is not on the agreed list")]
         NotListed = "NOT_LISTED" { entry: String },
+        #[error("links to {entry}, which does not exist: correct the number")]
+        LinkToNothing = "LINK_TO_NOTHING" { entry: String },
+        #[error("links to {entry}, which was annulled: remove the link")]
+        LinkToAnnulled = "LINK_TO_ANNULLED" { entry: String },
+        #[error("links the subject to itself: remove the link")]
+        LinkToItself = "LINK_TO_ITSELF",
     }
 }
 

@@ -69,6 +69,8 @@ fn part(n: usize) -> Vec<u8> {
             "identifiers": [{"kind": "passport", "value": format!("N{n:07}"), "country": "SY"}],
             "addresses": [{"street": format!("Street {n}"), "city": "Damascus", "country": "SY"}],
             "source_records": [{"list": "us-ofac-sdn", "id": n.to_string()}],
+            // Every 272nd entry is a hub.
+            "links": [{"relation": "acts_for", "name": "DOE, Ada", "record": {"list": "us-ofac-sdn", "id": (n - n % 272).to_string()}}],
         },
         "statement_of_case": "Directed the work on agents that were used against civilians, as the fact-finding mission reported. ".repeat(4),
         "incidents": [{"date": "2017-04-04", "place": "Khan Shaykhun", "country": "SY", "agent": "sarin"}],

@@ -9,7 +9,7 @@ use crate::console::visitor::Visitor;
 use crate::support::Setup;
 
 /// The page, once it has these words.
-async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
+pub(super) async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
     wait_until(words, async || {
         let text = visitor.get(page).text;
         if text.contains(words) { Ok(text) } else { Err(text) }
@@ -18,12 +18,12 @@ async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
 }
 
 #[track_caller]
-fn assert_shows(visitor: &Visitor, page: &str, words: &str) {
+pub(super) fn assert_shows(visitor: &Visitor, page: &str, words: &str) {
     let text = visitor.get(page).text;
     assert!(text.contains(words), "`{words}` on {page}: {text}");
 }
 
-async fn approve(setup: &Setup, member: &str) {
+pub(super) async fn approve(setup: &Setup, member: &str) {
     let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
     assert_eq!(setup.ok(member, Approver, &["approve", "yes", id]).await["state"], "done");

@@ -90,6 +90,14 @@ pub(super) const WORDS: Words = Words {
     other_lists: "في قوائم أخرى",
     remarks: "ملاحظات",
 
+    network: "شبكة الصلات",
+    network_note: "الصلة وحدها لا تعني إدراج أحد: لا يُعدّ مدرجاً في هذه القائمة إلا من له قيد خاص به.",
+    picture: "رسم للصلات المذكورة أدناه",
+    all_links: "عرض الكل",
+    other_links: "صلات أخرى",
+    in_all: "في المجموع",
+    name_only: "غير مرتبط بأي قيد",
+    page: "الصفحة",
     why: "الأسباب",
     involvement: "الدور في مجال الأسلحة الكيميائية",
     asked_of_members: "ما طُلب من الأعضاء فرضه",
@@ -313,7 +321,6 @@ pub(super) const WORDS: Words = Words {
             ("fr-tresor", "السجل الوطني لتجميد الأصول في فرنسا"),
             ("ch-seco", "قائمة سويسرا"),
         ]),
-        ("relation", &[("linked_to", "مرتبط بـ"), ("owned_by", "مملوك لـ"), ("acts_for", "يعمل لحساب")]),
     ],
 };
 

@@ -90,6 +90,14 @@ pub(super) const WORDS: Words = Words {
     other_lists: "On other lists",
     remarks: "Remarks",
 
+    network: "Network",
+    network_note: "A link by itself lists nobody: only a subject with an entry of its own is on this list.",
+    picture: "Picture of the links that are listed below",
+    all_links: "See all",
+    other_links: "Other links",
+    in_all: "in all",
+    name_only: "No entry is linked",
+    page: "Page",
     why: "Why",
     involvement: "Involvement in chemical weapons",
     asked_of_members: "What the members were asked to impose",
@@ -310,7 +318,6 @@ pub(super) const WORDS: Words = Words {
             ("fr-tresor", "France’s register of asset freezes"),
             ("ch-seco", "Switzerland’s list (SECO)"),
         ]),
-        ("relation", &[("linked_to", "Linked to"), ("owned_by", "Owned by"), ("acts_for", "Acts for")]),
     ],
 };
 

@@ -90,6 +90,14 @@ pub(super) const WORDS: Words = Words {
     other_lists: "Sur d’autres listes",
     remarks: "Remarques",
 
+    network: "Réseau",
+    network_note: "Un lien ne vaut pas inscription : seule une personne ou entité ayant sa propre inscription figure sur cette liste.",
+    picture: "Schéma des liens énumérés ci-dessous",
+    all_links: "Voir tous les liens",
+    other_links: "Autres liens",
+    in_all: "au total",
+    name_only: "Aucune inscription n’est liée",
+    page: "Page",
     why: "Pourquoi",
     involvement: "Implication en matière d’armes chimiques",
     asked_of_members: "Mesures demandées aux membres",
@@ -310,7 +318,6 @@ pub(super) const WORDS: Words = Words {
             ("fr-tresor", "registre national des gels (France)"),
             ("ch-seco", "liste de la Suisse (SECO)"),
         ]),
-        ("relation", &[("linked_to", "Lié à"), ("owned_by", "Appartient à"), ("acts_for", "Agit pour")]),
     ],
 };
 

@@ -9,6 +9,7 @@ use comity_core::approval::ApprovalId;
 
 use super::attention;
 use super::content::{Content, Source};
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Form, NextPage};
@@ -122,7 +123,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     // A form that could not be accepted is shown again with its ticks.
     let is_repeated = !visit.typed.is_empty();
     let struck = if is_repeated { typed(visit, "strike") } else { visit.review(id, |review| review.struck.clone()) };
-    let texts = items.iter().map(|item| text(visit, &approval, item, &struck)).collect::<Result<_, _>>()?;
+    let mut texts: Vec<ItemText> =
+        items.iter().map(|item| text(visit, &approval, item, &struck)).collect::<Result<_, _>>()?;
+    name_links(visit, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
     visit.review(id, |review| {
         items.iter().for_each(|item| review.open(item.number, item.digest_to_sign(), item.is_prevented()))
     });

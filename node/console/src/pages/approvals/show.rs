@@ -8,6 +8,7 @@ use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::{policies, set};
 use crate::consequences;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::requests;
@@ -64,7 +65,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         let name = Fact::new(Words::of(language).refuses, Cell::link(name, format!("/requests/{}", request.id)));
         [name].into_iter().chain(requests::facts(visit, &request))
     });
-    let page = One {
+    let mut page = One {
         words: Words::of(language),
         about: about(visit, &approval).into_iter().chain(groups).chain(refused).collect(),
         effect: consequences::in_words(language, &approval.consequences),
@@ -76,5 +77,6 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         content: Content::new(visit, &source, 2)?,
         decision: Decision::new(visit, &approval, &title, offer),
     };
+    name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
     PageContent::new(title, marking, &page)
 }

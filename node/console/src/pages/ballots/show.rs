@@ -11,6 +11,7 @@ use super::read::read;
 use super::{names, next, position};
 use crate::case::Case;
 use crate::language::Language;
+use crate::links::name_links;
 use crate::page::PageContent;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
@@ -78,11 +79,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (mut ballot, tabled) = read(visit).await?;
     let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
-    let (case, statement) = match tabled.text() {
+    let (mut case, statement) = match tabled.text() {
         TabledText::Subject(part) => (Some(Case::new(language, part)), String::new()),
         TabledText::Statement(statement) => (None, statement.statement.clone()),
         TabledText::Missing => (None, String::new()),
     };
+    name_links(visit, Vec::from_iter(&mut case)).await?;
     let changes = match (tabled.motion(), tabled.text()) {
         (Motion::Amend { entry, .. }, TabledText::Subject(part)) if ballot.is_open() => {
             let now = text_of(visit, entry).await?;

@@ -5,8 +5,10 @@ use comity_client::answer::Entry;
 use comity_core::{MemberId, Role};
 
 use super::entry::{is_annulled, name, status};
-use super::{history, measures};
+use super::ties::Ties;
+use super::{history, measures, to_amend};
 use crate::case::Case;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Change, Fact, Listing};
@@ -42,6 +44,8 @@ texts! { struct Words {
 #[template(path = "list/show.html")]
 struct One {
     words: &'static Words,
+    warning: Option<String>,
+    ties: Option<Box<Ties>>,
     about: Vec<Fact>,
     measures: Listing,
     /// Links to forms for this person.
@@ -64,11 +68,14 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
     if with_text {
         let (history, changes) = history::read(visit, &entry.id).await?;
         let why_not = if is_annulled(entry) { words.no_text } else { words.unreadable };
-        let case = entry.text().map(|part| Case::new(language, &part)).map_err(|_| why_not);
+        let mut case = entry.text().map(|part| Case::new(language, &part)).map_err(|_| why_not);
+        name_links(visit, case.iter_mut().collect()).await?;
         published = Some(Box::new(Published { case, history: visit.named_listing("history", history), changes }));
     }
     let page = One {
         words,
+        warning: to_amend::warning(language, entry),
+        ties: Ties::of(visit, entry),
         about: about(visit, entry),
         measures: visit.named_listing("measures", measures::table(language, entry)),
         own: actions(visit, entry),

@@ -9,6 +9,7 @@ use comity_core::proposal::Proposal;
 
 use super::record::own_proposal;
 use crate::case::Case;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::editor::step::Draft as _;
@@ -90,13 +91,14 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let reader = visit.asked("as");
     let sees = reached.iter().find(|it| it.party.as_str() == reader).map_or(AccessLevel::Nothing, |it| it.sees);
     let common = common_words(&proposal);
-    let case = match sees {
+    let mut case = match sees {
         AccessLevel::Read => Some(Case::released(language, proposal.read_body())),
         AccessLevel::ReadSources => Some(with_sources(visit, &proposal)),
         AccessLevel::Nothing | AccessLevel::Discover | AccessLevel::Unknown => {
             (reader == PUBLIC).then(|| Case::new(language, &proposal.public_part()))
         }
     };
+    name_links(visit, Vec::from_iter(&mut case)).await?;
     let name = if reader == PUBLIC { words.public.to_lowercase() } else { language.the(reader) };
     let sees_something = case.is_some() || sees == AccessLevel::Discover;
     let page = Preview {

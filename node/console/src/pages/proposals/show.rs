@@ -12,6 +12,7 @@ use super::record::{shares, terms};
 use super::status::status_cell;
 use crate::case::Case;
 use crate::language::Language;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::record_actions;
@@ -72,7 +73,7 @@ pub(in crate::pages) async fn section(
     let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(conversation.banners.iter().map(String::as_str));
     let marking = HighestMarking::of(banners);
-    let (common, case, note) = match &proposal {
+    let (common, mut case, note) = match &proposal {
         Some(proposal) => {
             let common = common_words(proposal);
             let case = Case::whole(language, proposal).mark(&common);
@@ -84,6 +85,7 @@ pub(in crate::pages) async fn section(
             (Vec::new(), case, fill(text, &[&language.the(record.originator.as_str())]))
         }
     };
+    name_links(visit, Vec::from_iter(&mut case)).await?;
     let page = One {
         words,
         next: next(visit, record, status).into_iter().chain(record_actions::links(visit, record)).collect(),

@@ -9,6 +9,7 @@ use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};
 use crate::case::Case;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
@@ -91,6 +92,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Some(Case::change(language, fill(words.change, &[&entry.id.to_string(), &entry.subject]), &now, &part))
     };
     let common = common_words(&proposal);
+    let mut case = Case::new(language, &part).mark(&common);
+    name_links(visit, vec![&mut case]).await?;
     let new = Choice::new(NEW, words.list);
     let new = if entries.is_empty() { new.chosen() } else { new };
     let amend = entries.iter().map(|it| {
@@ -106,7 +109,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         closed,
         is_unchanged,
         address: address.clone(),
-        case: Case::new(language, &part).mark(&common),
+        case,
         common: in_public(&proposal, &common),
         changes: entries.iter().filter_map(change).collect(),
         search: visit.search(words.search, words.search_hint),
@@ -160,5 +163,5 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         Some(entry) => Motion::Amend { entry, proposal: record.id },
     };
     let (to, text) = (format!("/proposals/{}", record.id), proposal.public_part());
-    signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
+    signatures::deferred(visit, to, approval.clone(), |command| approval.tables_proposal(command, &motion, &text)).await
 }

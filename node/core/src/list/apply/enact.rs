@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::calendar::months_after;
+use crate::canonical::Hex32;
 use crate::genesis::RosterMember;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, Procedure};
@@ -128,6 +129,17 @@ impl ListState {
         }
     }
 
+    /// The entries that were annulled from this leaf of the public log on, each with the digests of its texts.
+    pub fn annulled_since(&self, leaf: u64) -> Vec<(EntryId, Vec<Hex32>)> {
+        let annulled = |leaf| match Publication::from_bytes(self.publication(leaf)?).ok()?.event {
+            PublishedEvent::Delisted { entry, ground } if ground.annuls() => {
+                Some((entry.clone(), Vec::from_iter(self.texts_of(&entry))))
+            }
+            _ => None,
+        };
+        (leaf..self.public_log().size()).filter_map(annulled).collect()
+    }
+
     /// An entry and all entries that were merged into it: they are one subject.
     pub(super) fn merged_into<'a>(&'a self, id: &'a EntryId) -> Vec<&'a EntryId> {
         let mut redirects: BTreeMap<&EntryId, Vec<&EntryId>> = BTreeMap::new();
@@ -164,7 +176,7 @@ impl ListState {
     }
 
     /// The digests of every text about an entry's subject: those of the entries merged into it, and the reasons for the merges, too.
-    fn texts_of(&self, id: &EntryId) -> BTreeSet<crate::canonical::Hex32> {
+    pub fn texts_of(&self, id: &EntryId) -> BTreeSet<Hex32> {
         let histories = self.merged_into(id).into_iter().filter_map(|id| self.entries.get(id));
         let publications = histories.flat_map(|entry| &entry.history).filter_map(|leaf| self.publication(*leaf));
         let read = publications.filter_map(|bytes| Publication::from_bytes(bytes).ok());

@@ -18,7 +18,7 @@ texts! { struct Words {
     identifiers_hint: "One per line: type, number and issuing country. For example, Passport: 000478882, Syria.", "Un document par ligne : type, numéro et pays de délivrance. Par exemple : Passeport : 000478882, Syrie.";
     addresses_hint: "One per line: street, city, country.", "Une adresse par ligne : rue, ville, pays.";
     contacts_hint: "One per line, starting with Telephone, E-mail or Website. For example, Website: example.org.", "Un élément par ligne, précédé de Téléphone, Courriel ou Site web. Par exemple : Site web : example.org.";
-    links_hint: "One per line, starting with Linked to, Owned by or Acts for. For example, Acts for: Meridan Center.", "Un lien par ligne, précédé de Lié à, Appartient à ou Agit pour. Par exemple : Agit pour : Meridan Center.";
+    links_hint: "One per line. Give the number if the other subject is listed, and otherwise the name. For example, Front for: CW-2026-0001. Begin with Commands, Controls, Owns, Owned by, Part of, Director of, Employed by, Member of, Front for, Procures for, Acts for or Linked to.", "Un lien par ligne. Indiquez le numéro si l’autre personne ou entité est inscrite, sinon son nom. Par exemple : Sert d’écran à : CW-2026-0001. Commencez par Commande, Contrôle, Possède, Appartient à, Fait partie de, Dirige, Travaille pour, Membre de, Sert d’écran à, Achète pour, Agit pour ou Lié à.";
     note: "Remark {}", "Remarque {}";
     new_note: "Add a remark", "Ajouter une remarque";
     note_text: "Text", "Texte";

@@ -1,0 +1,33 @@
+//! The node's warnings about a waiting action, in words.
+
+use comity_client::answer::Approval;
+use comity_core::approval::ApprovalWarning;
+use comity_core::counted;
+
+use crate::member_codes;
+use crate::page::one_line;
+use crate::session::Session;
+
+pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
+    for warning in &approval.warnings {
+        session.output.note(&match warning {
+ApprovalWarning::NamesInLinks { count, first } => format!(
+                "warning: links would publish {} without a number: {}{}. Such a name stays in the proof for ever, even if its \
+                 subject is listed and then annulled: list the subject first, and link to its number",
+counted(*count, "name"), one_line(&first.join("; ")), if *count > first.len() { "; …" } else { "" }),
+ApprovalWarning::StillNamed(entries) => format!(
+                "warning: these entries also name the subject, and the annulment does not change them: {}. Their proposers will get \
+                 a task to amend them",
+Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")),
+            ApprovalWarning::UseNotNamed => {
+                "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
+                 tells the receiver so"
+                    .to_owned()
+            }
+            ApprovalWarning::ShareShortened(parties) => format!(
+                "warning: this replaces a longer share with {}: the record is withdrawn when the new share expires",
+                member_codes::joined(parties, ", ")
+            ),
+        });
+    }
+}

@@ -1,0 +1,66 @@
+//! The other end of a link, with its present name.
+
+use comity_client::Node;
+use comity_client::answer::Entry;
+use comity_core::list::EntryId;
+use comity_core::network::{End, EndStatus, Relation, Tie};
+use comity_core::subject::Link;
+use serde::{Deserialize as _, Serialize};
+use serde_json::Value;
+
+use crate::failure::Failure;
+use crate::output::Format;
+use crate::page::Page;
+use crate::refusal::Asked;
+use crate::session::Session;
+
+pub(crate) fn relation(relation: &Relation) -> String {
+    let [english, ..] = relation.words();
+    english.to_lowercase()
+}
+
+pub(crate) fn end(End { status, name, entry }: &End) -> String {
+    match (entry, status) {
+        (None, _) | (_, EndStatus::NameOnly) => format!("{name} (no entry is linked)"),
+        (Some(id), EndStatus::Listed) => format!("{name} ({id})"),
+        (Some(id), EndStatus::Delisted) => format!("{name} ({id}, no longer listed)"),
+        (Some(id), EndStatus::Annulled) => format!("{id} (annulled)"),
+    }
+}
+
+pub(crate) fn tie(tie: &Tie) -> String {
+    format!("{}: {}", relation(&tie.relation), end(&tie.end))
+}
+
+/// Says below a page who the entries are that its texts link to. The texts themselves are shown as they are stored and signed.
+pub(crate) async fn show_ends(
+    session: &mut Session<'_>,
+    node: &Node,
+    shown: &(impl Serialize + Sync),
+) -> Result<(), Failure> {
+    if session.output.format() != Format::Table {
+        return Ok(());
+    }
+    let numbers = numbers_in(&serde_json::to_value(shown).unwrap_or_default());
+    let ends = Entry::ends(node, numbers)
+        .await
+        .map_err(|error| Asked::about("entries", "comity list status").refused(error))?;
+    if ends.is_empty() {
+        return Ok(());
+    }
+    let mut page = Page::new(&session.output.style());
+    page.heading("The entries in the links");
+    ends.iter().for_each(|(number, found)| page.field(&number.to_string(), end(found)));
+    session.output.line(&format!("\n{}", page.finish()))
+}
+
+fn numbers_in(value: &Value) -> Vec<EntryId> {
+    match value {
+        Value::Object(fields) if fields.contains_key("relation") => {
+            Link::deserialize(value).iter().filter_map(Link::number).collect()
+        }
+        Value::Object(fields) => fields.values().flat_map(numbers_in).collect(),
+        Value::Array(items) => items.iter().flat_map(numbers_in).collect(),
+        _ => Vec::new(),
+    }
+}

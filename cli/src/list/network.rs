@@ -1,0 +1,72 @@
+//! `comity list network`: who is linked to an entry, and to those.
+
+mod walk;
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use clap::Args;
+use comity_client::{list_file, read_genesis};
+use comity_core::export::Known;
+use comity_core::list::EntryId;
+use comity_core::network::Network;
+
+use self::walk::Walk;
+use super::export;
+use super::proven::{proven, proven_file};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::known_voters::ComparedOption;
+use crate::output::Format;
+use crate::session::Session;
+
+#[derive(Debug, Clone, Args)]
+pub(crate) struct NetworkOptions {
+    /// The entry, such as CW-2026-0001
+    entry: EntryId,
+    /// How many links to follow from it
+    #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=20), value_name = "N")]
+    steps: u8,
+    /// Write a graph for Graphviz
+    #[arg(long)]
+    dot: bool,
+    /// An exported list or a published folder, which is verified first [default: the node's agreed list]
+    #[arg(long, value_name = "PATH")]
+    from: Option<PathBuf>,
+    /// The genesis that the list is verified against [default: that of the context]
+    #[arg(long, value_name = "FILE")]
+    genesis: Option<PathBuf>,
+    #[command(flatten)]
+    compared: ComparedOption,
+}
+
+pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> Result<(), Failure> {
+    let NetworkOptions { entry, steps, dot, from, genesis, compared } = options;
+    if dot && session.output.format() != Format::Table {
+        return Err(Failure::usage("--dot is a format of its own: leave out -o"));
+    }
+    let genesis = match genesis {
+        Some(path) => path,
+        None => {
+            session.context().map_err(|f| f.next("comity list network ENTRY --from FILE --genesis FILE"))?.1.genesis
+        }
+    };
+    let genesis = Arc::new(read_genesis(&genesis)?);
+    session.output.working("verifying the list");
+    let verified = match from.map(|path| if path.is_dir() { path.join("proof.json") } else { path }) {
+        Some(file) => proven_file(&file, &genesis, &compared.known(session, &genesis))?,
+        None => {
+            let export = export::collect(session).await?.map_err(|failure| *failure)?;
+            let verified = list_file::verify(&mut export.as_slice(), &genesis, &Known::OwnNode);
+            proven(Path::new("the node's list"), &genesis, verified)?
+        }
+    };
+    let network = Network::of(&verified.list);
+    let walk = Walk::new(&network, &entry, steps).ok_or_else(|| {
+        Failure::new(Exit::NotFound, format!("entry {entry}: it is not in the agreed list"))
+            .next("comity list list --all")
+    })?;
+    session.output.show(&walk, |_| if dot { walk.dot() } else { walk.tree() })?;
+    session.output.note("a link by itself lists nobody");
+    Ok(())
+}

@@ -1,0 +1,129 @@
+//! The links within some steps of an entry, as a tree or a graph.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use comity_core::list::EntryId;
+use comity_core::network::{End, EndStatus, Network, Tie};
+use serde::Serialize;
+
+use crate::links;
+use crate::page::one_line;
+
+#[derive(Debug, Serialize)]
+pub(super) struct Walk<'a> {
+    #[serde(flatten)]
+    start: End,
+    /// Each once, the nearest first.
+    links: Vec<Step<'a>>,
+}
+
+#[derive(Debug, Serialize)]
+struct Step<'a> {
+    /// 1 for the links of the first entry.
+    step: u8,
+    from: EntryId,
+    #[serde(flatten)]
+    tie: &'a Tie,
+    /// Whether no earlier link leads to its end.
+    #[serde(skip)]
+    is_first: bool,
+}
+
+impl<'a> Walk<'a> {
+    /// `None` if there is no such entry.
+    pub(super) fn new(network: &'a Network, entry: &EntryId, steps: u8) -> Option<Self> {
+        let start = network.end(entry)?;
+        let mut next = VecDeque::from([(start.entry.clone()?, 1)]);
+        let (mut reached, mut done, mut links) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
+        while let Some((from, step)) = next.pop_front() {
+            // The ties of an entry that is done were taken from its side.
+            for tie in
+                network.ties(&from).iter().filter(|tie| tie.end.entry.as_ref().is_none_or(|it| !done.contains(it)))
+            {
+                let is_first = tie.end.entry.as_ref().is_none_or(|end| reached.insert(end));
+                let goes_on = is_first && step < steps && tie.end.status == EndStatus::Listed;
+                next.extend(tie.end.entry.clone().filter(|_| goes_on).map(|end| (end, step + 1)));
+                links.push(Step { step, from: from.clone(), tie, is_first });
+            }
+            done.insert(from);
+        }
+        Some(Self { start, links })
+    }
+
+    pub(super) fn tree(&self) -> String {
+        let below: BTreeMap<_, _> =
+            self.links.chunk_by(|a, b| a.from == b.from).map(|it| (it.first().map(|it| &it.from), it)).collect();
+        let of = |end: &End| below.get(&end.entry.as_ref()).copied().unwrap_or_default().iter().rev();
+        let (mut lines, mut open) = (vec![one_line(&links::end(&self.start))], Vec::from_iter(of(&self.start)));
+        lines.extend(open.is_empty().then(|| "  no links".to_owned()));
+        while let Some(Step { step, tie, is_first, .. }) = open.pop() {
+            let again = if *is_first { "" } else { ", also reached another way" };
+            lines.push(format!("{}{}{again}", "  ".repeat(usize::from(*step)), one_line(&links::tie(tie))));
+            open.extend(of(&tie.end).filter(|_| *is_first));
+        }
+        lines.join("\n")
+    }
+
+    pub(super) fn dot(&self) -> String {
+        let quoted = |text: &str| {
+            format!("\"{}\"", one_line(text).replace('\\', "\\\\").replace('"', "\\\"").replace('&', "&amp;"))
+        };
+        // Two equal names without an entry may be two subjects.
+        let id = |end: &End, at: usize| {
+            quoted(&end.entry.as_ref().map_or_else(|| format!("name {at}"), ToString::to_string))
+        };
+        let node = |end: &End, at| {
+            let style = if end.status == EndStatus::Listed { "solid" } else { "dashed" };
+            format!("  {} [label={}, style={style}];", id(end, at), quoted(&links::end(end)))
+        };
+        let mut lines = vec!["digraph network {\n  rankdir=LR;\n  node [shape=box];".to_owned(), node(&self.start, 0)];
+        for (at, Step { from, tie: Tie { relation, end }, is_first, .. }) in self.links.iter().enumerate() {
+            lines.extend(is_first.then(|| node(end, at)));
+            let (relation, direction) =
+                if relation.is_reversed { (relation.inverse(), ", dir=back") } else { (relation.clone(), "") };
+            lines.push(format!(
+                "  \"{from}\" -> {} [label={}{direction}];",
+                id(end, at),
+                quoted(&links::relation(&relation))
+            ));
+        }
+        lines.join("\n") + "\n}"
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::network::{LinkedText, Standing};
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn each_link_of_a_cycle_is_shown_once_and_names_stay_text() {
+        let id = |number: usize| format!("CW-2026-000{number}");
+        let network =
+            Network::new((1..).zip([("A", 2), ("B", 3), ("C\"];\\", 1), ("D", 3)]).map(|(number, (name, to))| {
+                let links = json!([{ "relation": "owns", "name": id(to) }]);
+                let subject =
+                    json!({ "kind": "person", "names": [{ "full": name, "kind": "primary" }], "links": links });
+                (
+                    id(number).parse().unwrap(),
+                    Standing::Listed,
+                    LinkedText::of(&serde_json::from_value(subject).unwrap()),
+                )
+            }));
+        let walk = |steps| Walk::new(&network, &id(1).parse().unwrap(), steps).unwrap();
+        let tree = [
+            "A (CW-2026-0001)",
+            "  owned by: C\"];\\ (CW-2026-0003)",
+            "    owned by: B (CW-2026-0002), also reached another way",
+            "    owned by: D (CW-2026-0004)",
+            "  owns: B (CW-2026-0002)",
+        ];
+        assert_eq!((walk(20).tree(), walk(1).links.len()), (tree.join("\n"), 2));
+        assert!(walk(1).dot().contains(r#""CW-2026-0003" [label="C\"];\\ (CW-2026-0003)", style=solid];"#));
+        let link =
+            json!({ "step": 1, "from": id(1), "relation": "owns", "entry": id(2), "name": "B", "status": "listed" });
+        assert_eq!(json!(walk(1))["links"][1], link);
+    }
+}

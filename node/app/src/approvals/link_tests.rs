@@ -1,0 +1,106 @@
+//! Links to entries, and what an annulment leaves.
+
+use comity_core::action::Action;
+use comity_core::list::{Choice, EntryId};
+use comity_core::{RecordId, RecordKind};
+use serde_json::{Value, json};
+
+use crate::action::Asked;
+use crate::ballots::set_requests::ProposalToTable;
+use crate::ballots::tabling::proposal_of;
+use crate::test_node::{TestNode, operator, proposal};
+
+async fn draft(node: &TestNode, name: &str, statement: &str, links: Value) -> RecordId {
+    let mut json: Value =
+        serde_json::from_str(&proposal(name).replace("DOE, Ada", name).replace("The case.", statement)).unwrap();
+    json["subject"]["links"] = links;
+    json["subject"]["source_records"] = json!([{ "list": "us", "id": name.len().to_string() }]);
+    node.records
+        .create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None)
+        .await
+        .unwrap()
+        .row
+        .id
+}
+
+fn to_orlo() -> Value {
+    json!([{ "relation": "acts_for", "name": "ORLO, A.", "record": { "list": "us", "id": "9" } }])
+}
+
+/// Approves a tabling, and votes for its ballot.
+async fn adopt(node: &TestNode, asked: Asked) {
+    node.approve(asked).await;
+    let open = node.agreed_list.consensus().read(|list| list.open_ballots().next().map(|it| it.id.to_string()));
+    if let Some(ballot) = open {
+        node.approve(node.ballots.ask_vote(&operator(), &ballot, Choice::Yes, None, false).await.unwrap()).await;
+    }
+}
+
+/// Returns the newest entry.
+async fn table(node: &TestNode, id: RecordId, amends: Option<EntryId>) -> EntryId {
+    adopt(node, node.ballots.ask_table(&operator(), id, None, amends).await.unwrap()).await;
+    node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone())
+}
+
+#[tokio::test]
+async fn a_link_gets_its_number_when_it_is_saved_or_tabled_and_a_set_warns_once_of_the_others() {
+    let (node, author) = (TestNode::new().await, operator());
+    let early = draft(&node, "Milo Vek", "The case.", to_orlo()).await;
+    node.approve(
+        node.records.ask_share(&author, vec![(early, None)], vec!["DE".parse().unwrap()], None).await.unwrap(),
+    )
+    .await;
+    let orlo = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;
+    let name_in = async |id| proposal_of(&node.stored(id).await).unwrap().subject.links[0].name.clone();
+    assert_eq!(name_in(draft(&node, "Rim", "The case.", to_orlo()).await).await, orlo.to_string());
+    assert_eq!(name_in(early).await, "ORLO, A.");
+
+    let mut ids = vec![early];
+    for (name, other) in [("A", "Nobody Yet"), ("Bb", "Nobody Yet"), ("Cccc", "CW-2001-0099")] {
+        ids.push(draft(&node, name, "The case.", json!([{ "relation": "owns", "name": other }])).await);
+    }
+    let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
+    let set = node.ballots.ask_table_all(&author, proposals).await.unwrap();
+    assert!(format!("{:?}", set.left_out).contains("CW-2001-0099, which does not exist"));
+    let view = node.approvals.ask(set.asked.unwrap()).await.unwrap();
+    assert!(matches!(&view.action, Action::Set(set) if set.items().len() == 3));
+    assert_eq!(Vec::from_iter(view.warnings.names_in_links), ["Nobody Yet"]);
+    assert_eq!((name_in(early).await, node.stored(early).await.shares.len()), (orlo.to_string(), 1));
+}
+
+#[tokio::test]
+async fn entries_that_name_an_annulled_subject_wait_until_they_are_amended_or_reviewed() {
+    let (node, author) = (TestNode::with_rules(2).await, operator());
+    let by_link = table(&node, draft(&node, "Milo Vek", "The case.", to_orlo()).await, None).await;
+    let in_prose = table(&node, draft(&node, "Rim", "Deputy of Anna Orlo.", json!([])).await, None).await;
+    let orlo = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;
+    table(&node, draft(&node, "Tarek", "The case.", to_orlo()).await, None).await;
+
+    let motion = json!({ "delist": { "entry": orlo, "ground": "mistaken_identity" } }).to_string();
+    let asked = node.ballots.ask_motion(&author, motion.as_bytes(), "Somebody else.".into()).await.unwrap();
+    let warned = node.approvals.warnings(&asked.action).await.unwrap();
+    assert_eq!(warned.still_named_in, [by_link.clone(), in_prose.clone()]);
+    adopt(&node, asked).await;
+    assert!(node.agreed_list.consensus().read(|list| list.is_annulled(&orlo)));
+    let shown = node.approvals.approvals(&author, true, None, "", 100).await.unwrap().0;
+    assert!(!format!("{shown:?}").contains("Orlo") && format!("{shown:?}").contains("Milo Vek"));
+    node.approvals.after_annulments(&mut node.agreed_list.consensus().take_annulled().await).await.unwrap();
+    assert!(
+        node.approvals
+            .store
+            .approvals()
+            .list(None, None, 100)
+            .await
+            .unwrap()
+            .iter()
+            .all(|it| !it.summary.contains("Orlo"))
+    );
+
+    let waiting = async || node.ballots.naming_annulled(true).await.unwrap().len();
+    table(&node, draft(&node, "Milo Vek", "More.", to_orlo()).await, Some(by_link.clone())).await;
+    assert_eq!(waiting().await, 2);
+    table(&node, draft(&node, "Milo Vek", "More.", json!([])).await, Some(by_link)).await;
+    assert_eq!(waiting().await, 1);
+    node.approve(node.ballots.ask_review(&author, in_prose).await.unwrap()).await;
+    assert_eq!(waiting().await, 0);
+}

@@ -1,0 +1,106 @@
+//! The entries that name the subject of an annulment. The name is erased afterwards, so the node notes where it was.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::canonical::Hex32;
+use comity_core::list::{EntryId, PublicText, Publication, PublishedEvent};
+use comity_core::proposal::PublicPart;
+use comity_core::same_subject::Mention;
+use comity_core::{Role, SpiffeId, sha256};
+use serde::{Deserialize, Serialize};
+
+use crate::ballots::Ballots;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::notes::Note;
+
+const TEXTS_PER_STEP: usize = 200;
+const NOTES_MAX: usize = 10_000;
+
+/// All have their kind as their key.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct StillNamed {
+    annulled: EntryId,
+    /// The size of the public log at the annulment.
+    since: u64,
+    /// For each entry, the digests of the passages with the name. Those passages stay in the proof anyway.
+    passages: BTreeMap<EntryId, BTreeSet<Hex32>>,
+}
+
+impl Note for StillNamed {
+    const KIND: &'static str = "still_named";
+}
+
+impl Ballots {
+    /// The listed entries that name the subject of this one, in a link or in prose.
+    pub(crate) async fn entries_that_name(&self, entry: &EntryId) -> Result<Vec<EntryId>, AppError> {
+        let digests = self.consensus.read(|list| Vec::from_iter(list.texts_of(entry)));
+        let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
+        Ok(self.mentions(entry, &Vec::from_iter(texts.into_values())).await?.into_keys().collect())
+    }
+
+    /// `texts` are those that the annulment has erased.
+    pub(crate) async fn note_mentions(&self, annulled: &EntryId, texts: &[PublicText]) -> Result<(), AppError> {
+        let since = self.consensus.read(|list| list.entry(annulled)?.history.last().copied()).unwrap_or_default();
+        let note = StillNamed { annulled: annulled.clone(), since, passages: self.mentions(annulled, texts).await? };
+        let author = SpiffeId::new(self.members.trust_domain().clone(), Role::Node, "node");
+        let author = author.map_err(|error| InternalError::Corrupt { what: "own id", problem: error.to_string() })?;
+        let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND, note)));
+        self.records.add_notes(&author, notes).await
+    }
+
+    /// The listed entries that still name the subjects of annulled ones, each with those. That ends when the passages are amended, or
+    /// when the entry is reviewed and kept, because somebody else was meant. `only_own` is for those that this member proposed.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn naming_annulled(&self, only_own: bool) -> Result<BTreeMap<EntryId, BTreeSet<EntryId>>, AppError> {
+        let mut found: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+        for StillNamed { annulled, since, passages } in self.records.notes(StillNamed::KIND, NOTES_MAX).await? {
+            for (id, passages) in passages {
+                let text = self.consensus.read(|list| {
+                    let entry = list
+                        .entry(&id)
+                        .filter(|it| it.is_listed() && (!only_own || it.proposer == self.members.member()))?;
+                    let later =
+                        entry.history.iter().filter(|leaf| **leaf > since).filter_map(|leaf| list.publication(*leaf));
+                    let mut events = later.filter_map(|bytes| Publication::from_bytes(bytes).ok());
+                    (!events.any(|it| matches!(it.event, PublishedEvent::Reviewed { .. }))).then_some(entry.public_part)
+                });
+                let Some(text) = text else { continue };
+                let part = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
+                if part.iter().flat_map(Mention::passages).any(|passage| passages.contains(&digest(passage))) {
+                    found.entry(id).or_default().insert(annulled.clone());
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    async fn mentions(
+        &self,
+        of: &EntryId,
+        texts: &[PublicText],
+    ) -> Result<BTreeMap<EntryId, BTreeSet<Hex32>>, AppError> {
+        let subjects =
+            Vec::from_iter(texts.iter().filter_map(|text| Some(PublicPart::from_json(&text.bytes).ok()?.subject)));
+        let (mention, mut found, mut after) = (Mention::of(of, &subjects), BTreeMap::new(), None);
+        loop {
+            let views = self.agreed_list.entries(after, false, TEXTS_PER_STEP).await?;
+            for view in views.iter().filter(|view| view.entry.id != *of) {
+                let passages =
+                    BTreeSet::from_iter(view.public_part.iter().flat_map(|it| mention.in_text(it)).map(digest));
+                found.extend((!passages.is_empty()).then(|| (view.entry.id.clone(), passages)));
+                tokio::task::yield_now().await;
+            }
+            let Some(last) = views.last() else { return Ok(found) };
+            after = Some(last.entry.id.clone());
+        }
+    }
+}
+
+fn digest(passage: &str) -> Hex32 {
+    Hex32(sha256(passage.as_bytes()))
+}

@@ -1,0 +1,269 @@
+//! The links between the entries of the list: which entry a link means, and each entry's ties in both directions.
+//!
+//! None of this is a rule of the log. An adopted text is applied as it is, whatever its links say.
+
+mod relation;
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+pub use self::relation::{Relation, VOCABULARY};
+use crate::export::{PublicEntry, PublicList, PublishedStatus};
+use crate::list::EntryId;
+use crate::subject::{Link, SourceRecord, Subject};
+use crate::violation::{FieldProblem, Violations};
+
+/// All entries, with their links resolved.
+#[derive(Debug, Default)]
+pub struct Network {
+    entries: BTreeMap<EntryId, (Standing, Arc<LinkedText>)>,
+    /// The entries that have each official record, after merges.
+    holders: HashMap<SourceRecord, BTreeSet<EntryId>>,
+    ties: BTreeMap<EntryId, Vec<Tie>>,
+}
+
+/// What has become of an entry.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub enum Standing {
+    Listed,
+    Delisted,
+    Annulled,
+    MergedInto(EntryId),
+}
+
+/// The part of an entry's text that links need. The default is for a text that is missing.
+#[derive(Debug, Default)]
+pub struct LinkedText {
+    name: String,
+    records: Vec<SourceRecord>,
+    links: Vec<Link>,
+}
+
+/// A link as one of its ends sees it: this entry, the relation, the other end.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct Tie {
+    #[serde(flatten)]
+    pub relation: Relation,
+    #[serde(flatten)]
+    pub end: End,
+}
+
+/// Somebody at the end of a link.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct End {
+    pub status: EndStatus,
+    /// The present name. INVARIANT: for an annulled entry it is the number.
+    pub name: String,
+    /// After merges.
+    pub entry: Option<EntryId>,
+}
+
+/// Whether the end of a link is on the list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub enum EndStatus {
+    Listed,
+    /// The link leads to no entry. The subject may have one all the same.
+    NameOnly,
+    Delisted,
+    Annulled,
+}
+
+impl End {
+    /// Whether its entry has left the list. A picture has no room to say so, and leaves it out.
+    pub fn is_former(&self) -> bool {
+        matches!(self.status, EndStatus::Delisted | EndStatus::Annulled)
+    }
+}
+
+impl EndStatus {
+    /// As JSON has it.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Listed => "listed",
+            Self::NameOnly => "name_only",
+            Self::Delisted => "delisted",
+            Self::Annulled => "annulled",
+        }
+    }
+}
+
+impl LinkedText {
+    /// Copies what is needed.
+    pub fn of(subject: &Subject) -> Arc<Self> {
+        let name = subject.primary_name().to_owned();
+        Arc::new(Self { name, records: subject.source_records.clone(), links: subject.links.clone() })
+    }
+}
+
+impl Link {
+    /// The number that it gives as its name, or else as its record. There may be no such entry.
+    pub fn number(&self) -> Option<EntryId> {
+        let of_record = self.record.as_ref().map(SourceRecord::entry);
+        // An official list can have a ship with such a name.
+        let typed = self.name.trim().to_ascii_uppercase().parse().ok().filter(|_| of_record != Some(None));
+        typed.or(of_record.flatten())
+    }
+
+    /// Whether it has a name, and not only a number.
+    pub fn has_name(&self) -> bool {
+        self.number().is_none_or(|number| !self.name.trim().eq_ignore_ascii_case(&number.to_string()))
+    }
+}
+
+impl Network {
+    /// Only the links of listed entries make ties.
+    pub fn new(entries: impl IntoIterator<Item = (EntryId, Standing, Arc<LinkedText>)>) -> Self {
+        let entry = |(id, standing, text)| {
+            let text = if standing == Standing::Annulled { Arc::default() } else { text };
+            (id, (standing, text))
+        };
+        let mut network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
+        let mut holders: HashMap<_, BTreeSet<_>> = HashMap::new();
+        for (id, (_, text)) in &network.entries {
+            for record in &text.records {
+                holders.entry(record.clone()).or_default().extend(network.after_merges(id).cloned());
+            }
+        }
+        network.holders = holders;
+        let mut ties: BTreeMap<EntryId, BTreeSet<Tie>> = BTreeMap::new();
+        for (id, (_, text)) in network.entries.iter().filter(|(id, _)| network.is_listed(id)) {
+            for link in &text.links {
+                let (relation, end) = (Relation::of(link.relation.as_str()), network.end_of(link));
+                match &end.entry {
+                    Some(other) if other == id => continue,
+                    Some(other) if end.status == EndStatus::Listed => {
+                        let back = network.end(id).map(|end| Tie { relation: relation.inverse(), end });
+                        ties.entry(other.clone()).or_default().extend(back);
+                    }
+                    _ => {}
+                }
+                ties.entry(id.clone()).or_default().insert(Tie { relation, end });
+            }
+        }
+        Self { ties: ties.into_iter().map(|(id, ties)| (id, Vec::from_iter(ties))).collect(), ..network }
+    }
+
+    /// The network of a proven list.
+    pub fn of(list: &PublicList) -> Self {
+        Self::new(list.entries().map(|entry| Self::part_of(list, entry)))
+    }
+
+    /// An entry of a proven list, for [`Self::new`].
+    pub fn part_of(list: &PublicList, entry: &PublicEntry) -> (EntryId, Standing, Arc<LinkedText>) {
+        let standing = match &entry.status {
+            _ if list.is_annulled(&entry.id) => Standing::Annulled,
+            PublishedStatus::Listed => Standing::Listed,
+            PublishedStatus::Merged(into) => Standing::MergedInto(into.clone()),
+            _ => Standing::Delisted,
+        };
+        let text = entry.public_part.as_ref().map(|part| LinkedText::of(&part.subject));
+        (entry.id.clone(), standing, text.unwrap_or_default())
+    }
+
+    /// Sorted by relation, status and name. An entry that is not listed has none.
+    pub fn ties(&self, entry: &EntryId) -> &[Tie] {
+        self.ties.get(entry).map_or(&[], Vec::as_slice)
+    }
+
+    /// The ties of each relation.
+    pub fn by_relation(ties: &[Tie]) -> impl Iterator<Item = (&Relation, &[Tie])> {
+        ties.chunk_by(|a, b| a.relation == b.relation).filter_map(|ties| Some((&ties.first()?.relation, ties)))
+    }
+
+    /// The entry that stands for this number now. `None` if there is no such number.
+    pub fn end(&self, entry: &EntryId) -> Option<End> {
+        let id = self.after_merges(entry)?;
+        let (standing, text) = self.entries.get(id)?;
+        let status = match standing {
+            Standing::Listed => EndStatus::Listed,
+            Standing::Annulled => EndStatus::Annulled,
+            Standing::Delisted | Standing::MergedInto(_) => EndStatus::Delisted,
+        };
+        let name = if text.name.is_empty() { id.to_string() } else { text.name.clone() };
+        Some(End { status, name, entry: Some(id.clone()) })
+    }
+
+    /// Where a link leads: by its number, or by an official record that only one entry has. Listed entries count before former ones.
+    pub fn end_of(&self, link: &Link) -> End {
+        let by_record = || {
+            let holders = self.holders.get(link.record.as_ref()?)?;
+            let mut listed = holders.iter().filter(|id| self.is_listed(id));
+            match (listed.next(), listed.next()) {
+                (Some(only), None) => Some(only.clone()),
+                _ => holders.first().filter(|_| holders.len() == 1).cloned(),
+            }
+        };
+        let found = link.number().or_else(by_record).and_then(|entry| self.end(&entry));
+        found.unwrap_or_else(|| End { status: EndStatus::NameOnly, name: link.name.clone(), entry: None })
+    }
+
+    /// Gives each link that leads to an entry its number in place of its name and record. Returns whether any has changed.
+    pub fn number(&self, links: &mut Vec<Link>) -> bool {
+        let before = std::mem::take(links);
+        for link in &before {
+            let Some(entry) = self.end_of(link).entry.map(|found| link.number().unwrap_or(found)) else {
+                links.push(link.clone());
+                continue;
+            };
+            let record = Some(SourceRecord::of_entry(&entry));
+            let numbered = Link { relation: link.relation.clone(), name: entry.to_string(), record };
+            links.extend(Some(numbered).filter(|numbered| !links.contains(numbered)));
+        }
+        *links != before
+    }
+
+    /// Checks the links of a text that is to be tabled.
+    ///
+    /// # Errors
+    /// The links to a number that does not exist, to an annulled entry, or to the subject itself.
+    pub fn check(&self, subject: &Subject, amends: Option<&EntryId>) -> Result<(), Violations> {
+        let mut violations = Violations::default();
+        for (at, link) in subject.links.iter().enumerate() {
+            let End { status, entry, .. } = self.end_of(link);
+            let of_list = link.record.as_ref().filter(|record| record.list.as_str() == SourceRecord::AGREED);
+            let number = link.number().map(|it| it.to_string()).or_else(|| of_list.map(|it| it.id.clone()));
+            let is_own = link.record.as_ref().is_some_and(|record| subject.source_records.contains(record));
+            let problem = match (status, number) {
+                (EndStatus::NameOnly, Some(entry)) => FieldProblem::LinkToNothing { entry },
+                (EndStatus::Annulled, Some(entry)) => FieldProblem::LinkToAnnulled { entry },
+                _ if is_own || (entry.is_some() && entry.as_ref() == amends) => FieldProblem::LinkToItself,
+                _ => continue,
+            };
+            violations.push(format!("subject.links[{at}]"), problem);
+        }
+        violations.into_result()
+    }
+
+    fn is_listed(&self, id: &EntryId) -> bool {
+        matches!(self.entries.get(id), Some((Standing::Listed, _)))
+    }
+
+    fn after_merges<'a>(&'a self, mut id: &'a EntryId) -> Option<&'a EntryId> {
+        // This ends: an entry is never merged into one that was merged into it.
+        while let (Standing::MergedInto(into), _) = self.entries.get(id)? {
+            id = into;
+        }
+        Some(id)
+    }
+}
+
+/// Whether [`Network::number`] can have made `after` of `before`, in some network.
+pub fn are_numbered(before: &[Link], after: &[Link]) -> bool {
+    let becomes = |old: &Link, new: &Link| {
+        let can_lead_there = old.number().map_or(old.record.is_some(), |number| Some(number) == new.number());
+        old == new || (old.relation == new.relation && !new.has_name() && can_lead_there)
+    };
+    after.len() <= before.len()
+        && before.iter().all(|old| after.iter().any(|new| becomes(old, new)))
+        && after.iter().all(|new| before.iter().any(|old| becomes(old, new)))
+}
+
+#[cfg(test)]
+mod tests;

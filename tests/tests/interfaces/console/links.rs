@@ -1,0 +1,117 @@
+//! Links between entries, in the console and the commands, before and after an annulment.
+
+use std::path::Path;
+
+use comity_core::Role::{Approver, Operator};
+use comity_testkit::{Need, need, wait_until};
+use comity_tests::browser::Browser;
+use serde_json::json;
+
+use crate::console::browser::{act_as, axe, look};
+use crate::console::states::{approve, assert_shows, shown};
+use crate::console::visitor::Visitor;
+use crate::support::Setup;
+
+const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
+
+async fn adopt(setup: &Setup, ballot: &str, voters: &[&str]) -> String {
+    for voter in voters {
+        setup.vote(voter, ballot).await;
+    }
+    setup.ballot("FR", ballot, |ballot| ballot["state"] == "adopted").await["entry"].as_str().unwrap().to_owned()
+}
+
+/// The files below a path that contain a text.
+fn files_with(path: &Path, text: &str) -> Vec<String> {
+    match std::fs::read_dir(path) {
+        Ok(files) => files.flatten().flat_map(|file| files_with(&file.path(), text)).collect(),
+        Err(_) => {
+            let has = String::from_utf8_lossy(&std::fs::read(path).unwrap_or_default()).contains(text);
+            Vec::from_iter(has.then(|| path.display().to_string()))
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
+    let Some(_) = need(Need::Slow) else { return };
+    let mut setup = Setup::start(&MEMBERS, "quorum(1/2)").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let wrong = setup.listed("DE", &["FR", "DE"], "ORLANTE, Mira").await;
+    setup.agreed("FR").await;
+    let links = json!([
+        { "relation": "front_for", "name": "ORLANTE, Mira", "record": { "list": "agreed", "id": wrong } },
+        { "relation": "owns", "name": "Selda Star" },
+    ]);
+    let draft = json!({
+        "title": "Istel", "marking": { "tier": "official" }, "statement_of_case": "The case.", "involvement": ["produces"],
+        "subject": { "kind": "organization", "names": [{ "full": "ISTEL", "kind": "primary" }], "links": links },
+    });
+    let draft =
+        setup.ok("FR", Operator, &["proposal", "draft", "-f", &setup.file("front.json", &draft.to_string())]).await;
+    let draft = draft["id"].as_str().unwrap();
+    assert_shows(&visitor, &format!("/proposals/{draft}"), "Front for: ORLANTE, Mira");
+    let asked = setup.ok("FR", Operator, &["proposal", "table", draft]).await;
+    let asked = asked["id"].as_str().unwrap();
+    assert_shows(&visitor, &format!("/approvals/{asked}"), "without a number (1): Selda Star.");
+    assert!(
+        setup.read("FR", Approver, &["approve", "show", asked]).await.contains(&format!("ORLANTE, Mira ({wrong})"))
+    );
+    approve(&setup, "FR").await;
+    let ballot = setup.ok("FR", Operator, &["proposal", "show", draft]).await["ballot"].clone();
+    let front = adopt(&setup, ballot.as_str().unwrap(), &["FR", "DE"]).await;
+    // The other spelling tells what this text keeps from what the link would.
+    let in_prose = setup.table("CA", &setup.draft_of("CA", "HALDEN, Ivo", "Deputy of Mira Orlante.").await).await;
+    let in_prose = adopt(&setup, &in_prose, &["FR", "CA"]).await;
+    setup.agreed("FR").await;
+    assert_shows(&visitor, &format!("/list/{wrong}"), "Uses as a front");
+    let tree = setup.read("FR", Operator, &["list", "network", &wrong, "--steps", "2"]).await;
+    assert!(tree.contains(&format!("\n  uses as a front: ISTEL ({front})\n    owns: Selda Star")), "{tree}");
+    if let Some(axe) = axe() {
+        let (mut browser, other) = (Browser::start().unwrap(), Visitor::at(&setup).await);
+        browser.open(&other.link).unwrap();
+        browser.arrive_at("/people").unwrap();
+        act_as(&mut browser, &other, "fr-operator-desk-1");
+        look(&mut browser, &axe, &other.address, &format!("/list/{front}"), "network");
+    }
+
+    // The proposer of the entry with the name is down during the whole ballot.
+    let data = MEMBERS.map(|member| setup.federation.host(member).unwrap().folder.join("data"));
+    assert!(data.iter().all(|folder| !files_with(folder, "ORLANTE").is_empty()));
+    setup.federation.kill(setup.host_of("CA"));
+    setup.runner.until("a leader", &setup.context("FR", Operator), &["list", "show", &wrong], |_| true).await;
+    let asked = setup
+        .run("FR", Operator, &["list", "delist", &wrong, "--ground", "mistaken_identity", "--statement", "A namesake."])
+        .await;
+    assert!(asked.err.contains(&format!("does not change them: {in_prose}.")), "{}", asked.err);
+    approve(&setup, "FR").await;
+    adopt(
+        &setup,
+        setup.ok("FR", Operator, &["ballot", "list"]).await["ballots"][0]["id"].as_str().unwrap(),
+        &["FR", "DE"],
+    )
+    .await;
+    setup.federation.spawn(setup.host_of("CA")).unwrap();
+    let is_due = |found: &serde_json::Value| found["entries"][0]["id"] == in_prose.as_str();
+    setup.runner.until("the task", &setup.context("CA", Operator), &["list", "list", "--to-amend"], is_due).await;
+    assert!(!visitor.get("/").text.contains("Remove an annulled name"));
+    visitor.act_as("ca-operator-desk-1");
+    shown(&visitor, "/", "Remove an annulled name from HALDEN").await;
+    assert_shows(&visitor, &format!("/list/{in_prose}"), "still names the subject of an annulled entry");
+
+    setup.agreed("FR").await;
+    let site = setup.file_at("site");
+    setup.ok("FR", Operator, &["list", "publish", site.to_str().unwrap()]).await;
+    for folder in data.iter().chain([&site]) {
+        wait_until("the name to be gone", async || {
+            Some(files_with(folder, "ORLANTE")).filter(|it| !it.is_empty()).map_or(Ok(()), |it| Err(it.join(" ")))
+        })
+        .await;
+    }
+    for member in MEMBERS {
+        assert!(!setup.ok(member, Approver, &["approve", "list", "--all"]).await.to_string().contains("ORLANTE"));
+    }
+    let walk = setup.ok("FR", Operator, &["list", "network", &front, "--from", site.to_str().unwrap()]).await;
+    assert_eq!((&walk["links"][0]["name"], &walk["links"][0]["status"]), (&json!(wrong), &json!("annulled")));
+}
