@@ -51,7 +51,6 @@ async fn decide(
     if let Some(warning) = seen::shown_items(session, id).never_shown(kept) {
         session.output.note(&warning);
     }
-    super::warnings::warn(session, approval);
     let mut signatures = Vec::new();
     if approval.needs_signature() {
         let to_sign = SetToSign::check(node, approval, &items, &struck)?;

@@ -11,14 +11,18 @@ use crate::session::Session;
 pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
     for warning in &approval.warnings {
         session.output.note(&match warning {
-ApprovalWarning::NamesInLinks { count, first } => format!(
+            ApprovalWarning::NamesInLinks { count, first } => format!(
                 "warning: links would publish {} without a number: {}{}. Such a name stays in the proof for ever, even if its \
-                 subject is listed and then annulled: list the subject first, and link to its number",
-counted(*count, "name"), one_line(&first.join("; ")), if *count > first.len() { "; …" } else { "" }),
-ApprovalWarning::StillNamed(entries) => format!(
+                 subject's entry is annulled. The proposer can avoid that by linking to the number of a listed subject",
+                counted(*count, "name"),
+                one_line(&first.join("; ")),
+                if *count > first.len() { "; …" } else { "" }
+            ),
+            ApprovalWarning::StillNamed(entries) => format!(
                 "warning: these entries also name the subject, and the annulment does not change them: {}. Their proposers will get \
                  a task to amend them",
-Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")),
+                Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")
+            ),
             ApprovalWarning::UseNotNamed => {
                 "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
                  tells the receiver so"

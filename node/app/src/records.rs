@@ -101,8 +101,11 @@ impl Records {
             )
             .into());
         }
-        let document = self.read_document(author, kind, document).await?;
-        let request = request_id.map(|text| RequestId::of_document(text, &document));
+        let (sent, document) = (document, self.read_document(author, kind, document).await?);
+        // As it was sent: on a second try, more of its links may get numbers.
+        let request =
+            request_id.map(|text| Document::from_json(kind, sent).map(|it| RequestId::of_document(text, &it)));
+        let request = request.transpose()?;
         let new = self.new_record(author, document)?;
         let create =
             |request_id| async move { Ok(self.store.records().create(NewRecord { request_id, ..new }).await?) };

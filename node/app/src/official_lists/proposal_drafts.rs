@@ -6,7 +6,9 @@ use comity_core::document::Document;
 use comity_core::gaps::{Gap, GapId, GapKind, amend, draft};
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
+use comity_core::network::{EndStatus, Network};
 use comity_core::proposal::Proposal;
+use comity_core::subject::Link;
 use comity_core::{RecordKind, SpiffeId, Violations, canonical};
 
 use crate::error::AppError;
@@ -40,7 +42,7 @@ impl OfficialLists {
             }
             let proposal = match &gap.entry {
                 None => draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone()),
-                Some(entry) => self.amendment(surveyed, entry, &left_out, marking).await?,
+                Some(entry) => self.amendment(surveyed, entry, &left_out, &network, marking).await?,
             };
             let Some(mut proposal) = proposal else { continue };
             network.number(&mut proposal.subject.links);
@@ -72,10 +74,13 @@ impl OfficialLists {
         surveyed: &SurveyResult,
         entry: &EntryId,
         left_out: &BTreeSet<GapId>,
+        network: &Network,
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
         let Some(part) = surveyed.entry(entry).and_then(|view| view.public_part.as_ref()) else { return Ok(None) };
-        let part = amend(entry, part, &self.sources_of(&surveyed.subjects, entry).await?, left_out);
+        let adopted = &part.subject.links;
+        let mut part = amend(entry, part, &self.sources_of(&surveyed.subjects, entry).await?, left_out);
+        keep_links(&mut part.subject.links, adopted, network);
         Ok(Some(Proposal {
             title: part.subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect(),
             marking: marking.clone(),
@@ -88,6 +93,15 @@ impl OfficialLists {
             sources: Vec::new(),
         }))
     }
+}
+
+/// An amendment adds no name to the links: official lists still have the names of annulled entries, which the node no longer knows.
+fn keep_links(links: &mut Vec<Link>, adopted: &[Link], network: &Network) {
+    links.retain(|link| match network.end_of(link).status {
+        EndStatus::Listed | EndStatus::Delisted => true,
+        EndStatus::NameOnly => adopted.contains(link),
+        EndStatus::Annulled => false,
+    });
 }
 
 fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<JoinedByName> {
@@ -116,4 +130,24 @@ fn details_left_out(surveyed: &SurveyResult, requested: &[&Gap]) -> BTreeSet<Gap
     let requested: BTreeSet<GapId> = requested.iter().map(|gap| gap.id).collect();
     let details = surveyed.report.gaps.iter().filter(|gap| gap.kind == GapKind::MissingDetail).map(|gap| gap.id);
     details.filter(|id| !requested.contains(id)).chain(surveyed.dismissed.iter().copied()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use comity_core::network::Standing;
+
+    use super::*;
+
+    #[test]
+    fn an_amendment_adds_only_links_to_entries_and_drops_those_to_annulled_ones() {
+        let link = |name| serde_json::from_value(serde_json::json!({ "relation": "owns", "name": name })).unwrap();
+        let entries = [("CW-2026-0001", Standing::Annulled), ("CW-2026-0002", Standing::Listed)];
+        let network = Network::new(entries.map(|(id, standing)| (id.parse().unwrap(), standing, Arc::default())));
+        let all: [Link; 4] = ["CW-2026-0001", "Adopted Ltd", "CW-2026-0002", "Annulled Ltd"].map(link);
+        let mut links = all.to_vec();
+        keep_links(&mut links, &all[..2], &network);
+        assert_eq!(links, all[1..3]);
+    }
 }
