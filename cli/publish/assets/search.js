@@ -2,8 +2,10 @@
 "use strict";
 (() => {
   const SHOWN_MAX = 50;
+  const PRINTED_MAX = 1000;
   const form = document.querySelector("form[role=search]");
-  const part = (name) => form.querySelector(`[data-${name}]`);
+  const output = document.querySelector(".search");
+  const part = (name) => output.querySelector(`[data-${name}]`);
   const input = form.querySelector("input");
   const language = ["en", "fr", "ar"].indexOf(document.documentElement.lang);
   let things = null;
@@ -104,17 +106,19 @@
     return numbers.includes(Number(word)) || (years[0] - about <= Number(word) && Number(word) <= years.at(-1) + about);
   };
 
+  const wordsOfName = (name) => [name, spoken(name)].flatMap((form) => {
+    const each = words(form);
+    return [...each, ...compounds(form), ...pairs(name, each)];
+  });
+
   const prepare = () => {
     const { entries, forged, incidents, regions } = comityIndex;
     const told = (codes) => codes.flatMap((code) => [code, ...(regions[code] ?? [])]);
-    const places = incidents.map(([, place, day]) => `${place} ${day} ${written(day)}`);
+    const places = incidents.map(([, place, day, , agents]) => [place, written(day), ...agents].join(", "));
     const wordsOfOthers = remembered(words);
-    const wordsOfName = (name) => [name, spoken(name)].flatMap((form) => {
-      const each = words(form);
-      return [...each, ...compounds(form), ...pairs(name, each)];
-    });
     const thing = (path, notes, isListed, names, numbers, others, born) => ({
-      path, isListed, born,
+      path, isListed, born, names,
+      typedNumbers: numbers,
       title: names[0],
       notes: notes.filter((note) => note),
       words: [...new Set(names.flatMap(wordsOfName))],
@@ -123,24 +127,26 @@
       others: others.flatMap(wordsOfOthers),
     });
     const standings = [form.dataset.left, "", form.dataset.merged];
-    things = entries.map(([id, standing, names, numbers, countries, states, attacks, born = []]) => {
+    things = entries.map(([id, standing, names, numbers, countries, states, attacks, born, positions]) => {
       const notes = [id, standings[standing], ...born.slice(0, 3).map(written), ...countries.slice(0, 3).map((code) => regions[code]?.[language])];
-      const others = [...told(countries), ...told(states), ...attacks.map((at) => places[at]), ...born.map(written)];
+      const others = [...told(countries), ...told(states), ...attacks.flatMap((at) => [places[at], incidents[at][2]]), ...born.map(written)];
       const entry = thing(`entry/${id}.html`, notes, standing === 1 ? 1 : 0, names, [id, ...numbers], others, born);
-      return Object.assign(entry, { forged: forged[id]?.map(joined) });
+      const details = [...positions.map((text) => [form.dataset.function, text]), ...attacks.map((at) => [form.dataset.incident, places[at]])];
+      return Object.assign(entry, { forged: forged[id]?.map(joined), positions: positions.flatMap(wordsOfOthers), details });
     });
-    for (const [page, place, day, country] of incidents) {
+    for (const [page, place, day, country, agents] of incidents) {
       const notes = [form.dataset.incident, written(day), regions[country]?.[language]];
-      things.push(thing(`incident/${page}/index.html`, notes, 1, [place], [day], [written(day), ...told(country ? [country] : [])], null));
+      things.push(thing(`incident/${page}/index.html`, notes, 1, [place, ...agents], [day], [written(day), ...told(country ? [country] : [])], null));
     }
   };
 
+  const SAME_WORD = 8;
   // Gives a function that says how well a word that is looked for fits a word of a name: 0 is not at all.
   const fitsName = (word, asSpoken, isAlone) => {
     const read = new Set([word, asSpoken].flatMap(readings));
     const hasVowels = (letters) => /[aeiou]/.test(letters);
     return remembered((known) => {
-      if (known === word) return 8;
+      if (known === word) return SAME_WORD;
       if (known === asSpoken) return 7;
       if (known.startsWith(word)) return 6;
       const both = readings(known).filter((sounds) => read.has(sounds));
@@ -157,13 +163,16 @@
     if (/^\d+$/.test(word) && thing.born?.some((dates) => isOfDate(word, dates))) return 7;
     if (thing.others.includes(word)) return 5.5;
     if (word.length > 3 && thing.numbers.some((number) => number.includes(word))) return 5;
-    return thing.others.some((known) => known.startsWith(word)) ? 3 : 0;
+    // A position can name somebody else, so a similar name comes first.
+    if (thing.positions?.includes(word)) return 4;
+    if (thing.others.some((known) => known.startsWith(word))) return 3;
+    return word.length > 3 && thing.positions?.some((known) => known.startsWith(word)) ? 1.5 : 0;
   };
 
   // A score below 1: only some of the words fit.
   const isPartial = (score) => score < 1;
 
-  // The things that fit, each with its score, the best first.
+  // The things that fit, each with its score and a function that says why, the best first.
   const find = (text) => {
     const whole = joined(text);
     const digits = whole.match(/^[a-z]+(\d{6,})$/)?.[1];
@@ -196,7 +205,28 @@
       const isPart = whole.length > 3 && [thing.numbers, thing.wholes].some((texts) => texts.some((known) => known.includes(whole)));
       return Math.max(isPart ? 5 : 0, byWords(thing));
     };
-    const found = things.map((thing) => [score(thing), thing]).filter(([fit]) => fit);
+    // Labels and texts: the number, the fewest names, and the positions and attacks that have the words.
+    const reasons = (thing) => {
+      const label = (isExact) => (isExact ? form.dataset.matched : form.dataset.approximately);
+      const parts = [whole, digits ?? "", ...looked.map(([word]) => word).filter((word) => !isYear(word))].filter((part) => part.length > 3 && /\p{N}/u.test(part));
+      const number = thing.typedNumbers.find((it) => [whole, ...parts].includes(joined(it)));
+      const same = number ?? thing.names[thing.wholes.indexOf(whole)];
+      if (same) return [[label(true), same]];
+      const names = thing.names.map((name) => [name, fits.map((fit) => Math.max(0, ...wordsOfName(name).map(fit)))]);
+      const ofNames = looked.map(([word], at) => names.some(([, each]) => each[at] > fitsOthers(thing, word)));
+      const said = [];
+      for (let open = [...looked.keys()].filter((at) => ofNames[at]); open.length > 0; ) {
+        const sum = ([, each]) => open.reduce((all, at) => all + each[at], 0);
+        const [name, each] = names.reduce((best, next) => (sum(next) > sum(best) ? next : best));
+        said.push([label(said.length === 0 && open.every((at) => each[at] === SAME_WORD)), name]);
+        open = open.filter((at) => !each[at]);
+      }
+      const rest = looked.filter((_, at) => !ofNames[at]).map(([word]) => word);
+      said.push(...(thing.details ?? []).filter(([, text]) => words(text).some((known) => rest.some((word) => known.startsWith(word)))).slice(0, 3));
+      const within = [...thing.typedNumbers, ...thing.names].find((it) => [whole, ...parts].some((part) => part.length > 3 && joined(it).includes(part)));
+      return said.length === 0 && within ? [[label(false), within]] : said;
+    };
+    const found = things.map((thing) => [score(thing), thing, reasons]).filter(([fit]) => fit);
     // Where two fit as well, they stay in the order of the index.
     return found.sort(([a, first], [b, second]) => isPartial(a) - isPartial(b) || b + second.isListed - a - first.isListed);
   };
@@ -209,7 +239,7 @@
   };
 
   const bdi = (text) => Object.assign(document.createElement("bdi"), { textContent: text });
-  const row = ([score, thing]) => {
+  const row = ([score, thing, reasons]) => {
     const link = Object.assign(document.createElement("a"), { href: thing.path });
     const title = bdi(thing.title);
     title.lang = "";
@@ -220,10 +250,13 @@
     note.append(...notes.flatMap((text) => [" · ", bdi(text)]).slice(1));
     const item = document.createElement("li");
     item.append(link, " ", note);
+    for (const [label, text] of reasons(thing)) {
+      item.appendChild(document.createElement("p")).append(label, form.dataset.colon, Object.assign(bdi(text), { lang: "" }));
+    }
     return item;
   };
 
-  const show = () => {
+  const show = (most = SHOWN_MAX) => {
     // INVARIANT: before the index is there, nothing that needs it is called.
     const isAsked = /[\p{L}\p{N}]/u.test(input.value);
     const found = isAsked && things ? find(input.value) : [];
@@ -231,8 +264,15 @@
     part("found").hidden = found.length === 0;
     part("count").textContent = found.length.toLocaleString(["en", "fr", "ar-u-nu-latn"][language]);
     part("nothing").hidden = !isAsked || things === null || found.length > 0;
-    part("more").hidden = found.length <= SHOWN_MAX;
-    part("results").replaceChildren(...found.slice(0, SHOWN_MAX).map(row));
+    part("more").hidden = found.length <= most;
+    part("results").replaceChildren(...found.slice(0, most).map(row));
+    output.classList.toggle("asked", isAsked);
+    part("query").textContent = input.value;
+    part("print").hidden = !isAsked || things === null;
+    if (things === null) return;
+    const [size, root, times] = comityIndex.position;
+    const time = `${new Date().toISOString().slice(0, 16).replace("T", " ")} UTC`;
+    for (const [name, text] of Object.entries({ size, root, time, "list-time": times[language] })) part(name).textContent = text;
   };
 
   let isReading = false;
@@ -246,9 +286,20 @@
     document.head.append(script);
   };
   input.addEventListener("focus", read);
-  input.addEventListener("input", () => { read(); show(); });
+  input.addEventListener("input", () => {
+    read();
+    show();
+    // INVARIANT: what is typed is never in the address, which a mirror would log.
+    history.replaceState({ query: input.value }, "");
+  });
+  part("print").addEventListener("click", () => print());
+  addEventListener("beforeprint", () => show(PRINTED_MAX));
+  addEventListener("afterprint", () => show());
   form.addEventListener("submit", (event) => event.preventDefault());
   form.hidden = false;
-  // A browser that goes back to the page keeps what was typed.
-  if (input.value) { read(); show(); }
+  // After the browser has restored or emptied the field itself.
+  addEventListener("pageshow", () => setTimeout(() => {
+    input.value ||= history.state?.query ?? "";
+    if (input.value) { read(); show(); }
+  }));
 })();

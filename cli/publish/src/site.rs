@@ -6,6 +6,7 @@
 //! publications. Only one page names the position, so that a change rewrites few pages. A style sheet shows the list
 //! time on all of them.
 
+mod by_state;
 mod contact;
 mod dates;
 mod entry;
@@ -14,6 +15,7 @@ mod feed;
 mod files;
 mod former;
 mod frame;
+mod front;
 mod history;
 mod incidents;
 mod letter_page;

@@ -295,7 +295,7 @@ mod tests {
             hashes,
             [
                 "83f3101d82c3938187cec66c58d54e6f136875aad4d192f59d9a2e4118ab1c0c",
-                "a75a9d7f1c78fe0427db5ae53e4995b26cdbc634234e9a7c852e3fa9f1601af9"
+                "71bb6dfea4ac9ecdf79cf831caf069863040490ec3c67e187a4faefa79b6b062"
             ]
         );
     }

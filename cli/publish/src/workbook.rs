@@ -68,6 +68,8 @@ pub(crate) enum Headings {
     Stay,
     /// Frozen at the top, each with a filter.
     Filter,
+    /// The same, turned for narrow columns. The first two columns are frozen, too.
+    Turned,
 }
 
 pub(crate) enum Cell<'a> {
@@ -76,6 +78,7 @@ pub(crate) enum Cell<'a> {
     Own(Cow<'a, str>),
     /// Days since 30 December 1899, as spreadsheets count them.
     Day(i64),
+    Count(usize),
 }
 
 impl<'a> Cell<'a> {
@@ -243,6 +246,9 @@ fn beginning(sheet: &Sheet<'_>, formatting: &Formatting) -> String {
     let direction = if formatting.is_right_to_left { " rightToLeft=\"1\"" } else { "" };
     let frozen = match sheet.headings {
         Headings::None => "",
+        Headings::Turned => {
+            "<pane xSplit=\"2\" ySplit=\"1\" topLeftCell=\"C2\" activePane=\"bottomRight\" state=\"frozen\"/>"
+        }
         _ => "<pane ySplit=\"1\" topLeftCell=\"A2\" activePane=\"bottomLeft\" state=\"frozen\"/>",
     };
     let fitted = if formatting.is_fitted { "<sheetPr><pageSetUpPr fitToPage=\"1\"/></sheetPr>" } else { "" };
@@ -255,7 +261,8 @@ fn beginning(sheet: &Sheet<'_>, formatting: &Formatting) -> String {
     text.push_str("</cols><sheetData>\n");
     if sheet.headings != Headings::None {
         let titles: Vec<Cell<'_>> = sheet.columns.iter().map(|(title, _)| Cell::text(*title)).collect();
-        row(&mut text, formatting, " s=\"1\"", 1, &titles);
+        let (style, lines) = if sheet.headings == Headings::Turned { (" s=\"5\"", 9) } else { (" s=\"1\"", 1) };
+        row(&mut text, formatting, style, lines, &titles);
     }
     text
 }
@@ -263,14 +270,20 @@ fn beginning(sheet: &Sheet<'_>, formatting: &Formatting) -> String {
 /// Appends the XML that follows the last row.
 fn end(text: &mut String, sheet: &Sheet<'_>, formatting: &Formatting, rows: usize) {
     text.push_str("</sheetData>");
-    let last = ('A'..='Z').nth(sheet.columns.len().saturating_sub(1));
-    if let Some(last) = last.filter(|_| sheet.headings == Headings::Filter) {
+    if matches!(sheet.headings, Headings::Filter | Headings::Turned) {
+        let last = column_letters(sheet.columns.len().saturating_sub(1));
         text.push_str(&format!("<autoFilter ref=\"A1:{last}{rows}\"/>"));
     }
     if formatting.is_fitted {
         text.push_str("<pageSetup paperSize=\"9\" orientation=\"landscape\" fitToHeight=\"0\"/>");
     }
     text.push_str("</worksheet>");
+}
+
+/// `A` for column 0, `AA` for 26.
+fn column_letters(at: usize) -> String {
+    let before = (at / 26).checked_sub(1).map(column_letters).unwrap_or_default();
+    before.chars().chain(('A'..='Z').nth(at % 26)).collect()
 }
 
 /// The height of a row, in lines.
@@ -296,6 +309,10 @@ fn row(text: &mut String, formatting: &Formatting, style: &str, lines: usize, ce
         let (style, cell) = match cell {
             Cell::Text(cell) => (style, cell),
             Cell::Own(cell) => (" s=\"3\"", cell),
+            Cell::Count(count) => {
+                text.push_str(&format!("<c s=\"4\"><v>{count}</v></c>"));
+                continue;
+            }
             Cell::Day(day) => {
                 text.push_str(&format!("<c s=\"2\"><v>{day}</v></c>"));
                 continue;

@@ -2,6 +2,8 @@
 //!
 //! INVARIANT: the layout uses only whole numbers and no font, so that the bytes are the same on every machine.
 
+use crate::escaped::escaped;
+
 const WIDTH: usize = 800;
 const ROW: usize = 50;
 const LINE: usize = 16;
@@ -61,7 +63,7 @@ impl Picture<'_> {
                 lines += &self.curve((RELATION[1], y), (NAME[0], top + ROW / 2));
                 let end = self.framed(class, NAME, top + ROW / 2, name, 2);
                 boxes += &match to {
-                    Some(to) => format!("<a href=\"{}\" aria-label=\"{}\">{end}</a>", escaped(to), escaped(name)),
+                    Some(to) => format!("<a href=\"{}\">{end}</a>", escaped(to)),
                     None => end,
                 };
                 top += ROW;
@@ -110,7 +112,7 @@ impl Picture<'_> {
         let (left, width, height) = (self.x(start).min(self.x(end)), end - start, lines.len().max(2) * LINE + 10);
         let (x, first) = (left + width / 2, y + 13 - lines.len() * LINE / 2);
         let line = |(at, line): (usize, &String)| {
-            format!("<text x=\"{x}\" y=\"{}\">{}</text>", first + at * LINE, escaped(line))
+            format!("<text x=\"{x}\" y=\"{}\">{}</text> ", first + at * LINE, escaped(line))
         };
         format!(
             "<g class=\"{class}\"><rect x=\"{left}\" y=\"{}\" width=\"{width}\" height=\"{height}\" rx=\"4\"/>{}</g>",
@@ -141,10 +143,6 @@ fn wrapped(text: &str, letters: usize, lines_max: usize) -> Vec<String> {
     lines
 }
 
-fn escaped(text: &str) -> String {
-    text.replace('&', "&#38;").replace('<', "&#60;").replace('>', "&#62;").replace('"', "&#34;")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -171,7 +169,7 @@ mod tests {
     #[test]
     fn a_name_stays_text_and_within_its_box() {
         let svg = svg("\"><script>&", &[1]);
-        assert!(!svg.contains("<script") && svg.contains("aria-label=\"&#34;&#62;&#60;script&#62;&#38;\""));
+        assert!(!svg.contains("<script") && svg.contains(">&#34;&#62;&#60;script&#62;&#38;<"));
         assert_eq!(wrapped("one two three four", 7, 2), ["one two", "three…"]);
         assert_eq!(wrapped("조선련봉총회사", 7, 2), ["조선련", "봉총회…"]);
     }

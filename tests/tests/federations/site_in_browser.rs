@@ -9,7 +9,7 @@ use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::{Value, json};
 
-use crate::published_lists::large::{everything, large_list};
+use crate::published_lists::large::{everything, large_list, of_forty_states};
 use crate::published_lists::person;
 use crate::served_site::serve;
 use crate::support::program;
@@ -136,6 +136,67 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     browser.open(&format!("{from_disk}/en/check.html")).unwrap();
     let violations = browser.accessibility_violations(&axe).unwrap();
     assert!(violations.iter().any(|violation| violation.starts_with("image-alt")), "{violations:?}");
+}
+
+#[test]
+fn forty_states_and_a_hub_are_accessible_and_a_search_can_be_filed() {
+    let Some(_) = need(Need::Slow) else { return };
+    let Some(axe) = need(Need::Axe).filter(|_| Browser::is_there()) else { return };
+    let (axe, folder) = (fs::read_to_string(axe).unwrap(), tempfile::tempdir().unwrap());
+    // Whoever wants to look at the sites names a folder that stays.
+    let folder = std::env::var_os("COMITY_TEST_PICTURES").map_or_else(|| folder.path().to_owned(), Into::into);
+    let [empty, full] = [0, if comity_core::testing::is_thorough() { 400 } else { 30 }].map(|entries| {
+        let dir = folder.join(format!("site-{entries}"));
+        (format!("file://{}", dir.display()), of_forty_states(entries).publish_site(&dir).index)
+    });
+    let ((base, index), browser) = (&full, &mut Browser::start().unwrap());
+    let pages = ["index", "states", "entry/CW-2026-0001", "entry/CW-2026-0002", "links/CW-2026-0001-1"];
+    let pages = pages[..2].iter().map(|page| (&empty.0, page)).chain(pages.iter().map(|page| (base, page)));
+    for (base, page) in pages {
+        for (language, width, is_dark) in [("en", DESK, false), ("ar", PHONE, true)] {
+            browser.look_like(width, 900, is_dark).unwrap();
+            assert_accessible(browser, &axe, &format!("{base}/{language}/{page}.html"));
+        }
+    }
+
+    let front = format!("{base}/en/index.html");
+    let search = |browser: &mut Browser, text: &str| {
+        browser.find(&SEARCH.replace("TEXT", &json!(text).to_string())).unwrap()["first"].to_string()
+    };
+    browser.open(&front).unwrap();
+    for (text, wanted) in [
+        ("sarin", "Matches: sarin"),
+        ("amjad sarin", "Incident: Khan Shaykhun, 4 April 2017, sarin"),
+        ("director branch", "Function: Director of Branch 450"),
+        ("n002345a", "Matches: N 002/345-a"),
+        ("Amjad Abbas", "Matches: ABBAS, Amjad"),
+        ("Enginere", "Matches only approximately: The Engineer"),
+    ] {
+        let first = search(browser, text);
+        assert!(first.contains(wanted), "{text} finds {first}");
+    }
+    assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new());
+    browser.click("[data-results] a").unwrap();
+    browser.find("history.back()").unwrap();
+    browser.arrive_at(front.trim_start_matches("file://")).unwrap();
+    let kept = SEARCH.replace("input.value = TEXT;", "").replace("input.dispatchEvent(new Event(\"input\"));", "");
+    assert!(browser.find(&kept).unwrap()["first"].to_string().contains("The Engineer"));
+    assert_eq!(browser.find("location.href").unwrap(), json!(front));
+
+    browser.call("Emulation.setEmulatedMedia", json!({ "media": "print" })).unwrap();
+    for (text, result) in [("Amjad Abbas", "CW-2026-0002"), ("Xaver Quux", "Nothing on this list matches")] {
+        search(browser, text);
+        let printed = browser.find("document.body.innerText").unwrap().to_string();
+        for wanted in [
+            &format!("Searched for: {text}"),
+            result,
+            &index.size.to_string(),
+            &index.root.to_string(),
+            "23 November 2026",
+        ] {
+            assert!(printed.contains(wanted) && !printed.contains("Latest changes"), "{wanted} in {printed}");
+        }
+    }
 }
 
 fn assert_accessible(browser: &mut Browser, axe: &str, address: &str) {

@@ -1,9 +1,9 @@
-//! The page of a listed entry: its status, the measures, the subject, the reasons, who decided, and how to report an error.
+//! The page of a listed entry: who it is, its status, the measures, the reasons, who decided, and how to report an error.
 
 use askama::Template;
 use comity_core::edtf::DateRange;
 use comity_core::export::PublicEntry;
-use comity_core::subject::{Name, Subject, SubjectKind};
+use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 use unicode_script::{Script, UnicodeScript as _};
 
 use super::contact::{Addressee, addressees};
@@ -19,15 +19,15 @@ use super::words::Language;
 use crate::agreement::not_objecting;
 use crate::proven::Standing;
 
-/// How many values of each kind are shown in the facts for comparison.
-const COMPARED_MAX: usize = 5;
-
 #[derive(Template)]
 #[template(path = "entry.html")]
 pub(crate) struct EntryPage<'a> {
     frame: Frame<'a>,
     id: String,
     name: NameRow<'a>,
+    /// The primary name, if it is not the heading.
+    primary: Option<&'a str>,
+    in_short: Vec<Value<'a>>,
     on_list: String,
     listed: String,
     since: String,
@@ -41,7 +41,7 @@ pub(crate) struct EntryPage<'a> {
     incidents: Vec<Link>,
     decided: Vec<Fact<'a>>,
     events: Vec<Event>,
-    compared: Vec<Fact<'a>>,
+    can_be_compared: bool,
     addressees: Vec<Addressee>,
 }
 
@@ -105,6 +105,7 @@ impl<'a> EntryPage<'a> {
         let part = entry.public_part.as_ref()?;
         let subject = &part.subject;
         let primary = subject.names.iter().find(|name| name.full == subject.primary_name())?;
+        let heading = arabic_name(subject).filter(|_| language == Language::Arabic).unwrap_or(primary);
         let members = |members: &[comity_core::MemberId]| -> Vec<Value<'a>> {
             members.iter().map(|member| Value::own(language.member(*member))).collect()
         };
@@ -129,7 +130,9 @@ impl<'a> EntryPage<'a> {
 
         Some(Self {
             id: entry.id.to_string(),
-            name: NameRow::new(primary, language),
+            name: NameRow::new(heading, language),
+            primary: (heading.full != primary.full).then_some(&primary.full),
+            in_short: in_short(subject, language),
             on_list: language.term("on_list", subject.kind.as_str()).into_owned(),
             listed: language.day(entry.list_time),
             since: last_change_day(standing, site.now).map(|day| language.date(day)).unwrap_or_default(),
@@ -137,15 +140,15 @@ impl<'a> EntryPage<'a> {
             states,
             names: subject.names.iter().map(|name| NameRow::new(name, language)).collect(),
             who: who(subject, language),
-            ties: Ties::new(&frame, &entry.id, &primary.full, site.network.ties(&entry.id)),
+            ties: Ties::new(&frame, &entry.id, &heading.full, site.network.ties(&entry.id)),
             statement: &part.statement_of_case,
             why: why.0,
             incidents: part.incidents.iter().map(|mention| incident(mention, language)).collect(),
             decided: decided.0,
             events: events(site, entry.history.iter(), language, Some(&entry.id)),
-            compared: compared(subject, language),
+            can_be_compared: can_be_compared(subject),
             addressees: addressees(entry, site.proven, language),
-            frame,
+            frame: Frame { title: format!("{} – {}", heading.full, entry.id), ..frame },
         })
     }
 }
@@ -155,29 +158,35 @@ fn incident(mention: &comity_core::proposal::IncidentMention, language: Language
     Link::new(mention.place.clone(), path).noted(incidents::day_and_country(&mention.date, mention.country, language))
 }
 
-/// The facts that distinguish the subject from others with the same name. The number of a forged document does not.
-fn compared(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
-    let words = language.words();
-    let mut facts = Facts::default();
-    facts.add(born(subject, language), dates(&subject.birth_dates, language).take(COMPARED_MAX));
-    facts.add(
-        words.birth_place,
-        subject.birth_places.iter().take(COMPARED_MAX).map(|place| Value::record(place.as_str())),
-    );
-    facts.add(
-        words.nationality,
-        subject.nationalities.iter().take(COMPARED_MAX).map(|c| Value::own(language.country(*c))),
-    );
-    facts.add(
-        words.identifiers,
-        subject
-            .identifiers
-            .iter()
-            .filter(|one| !one.is_forged())
-            .take(COMPARED_MAX)
-            .map(|one| Value { is_copied: false, ..identifier(one, language) }),
-    );
-    facts.0
+/// Whether anything distinguishes the subject from others with the same name. The number of a forged document does not.
+fn can_be_compared(subject: &Subject) -> bool {
+    subject.birth_dates.len() + subject.birth_places.len() + subject.nationalities.len() > 0
+        || subject.identifiers.iter().any(|one| !one.is_forged())
+}
+
+/// The name that heads an Arabic page. A weak or a former one does not, nor one in another language with that script.
+fn arabic_name(subject: &Subject) -> Option<&Name> {
+    let is_arabic = |name: &&Name| {
+        script_of(&name.full) == Some("Arab")
+            && name.language.as_ref().is_none_or(|it| matches!(it.as_str(), "ar" | "ara"))
+    };
+    let names = subject.names.iter().filter(|name| name.quality != NameQuality::Weak && name.kind != NameKind::Former);
+    names.filter(is_arabic).min_by_key(|name| name.kind != NameKind::Primary)
+}
+
+/// Who it is, in one line.
+fn in_short(subject: &Subject, language: Language) -> Vec<Value<'_>> {
+    let dates = language.listed(&Vec::from_iter(subject.birth_dates.iter().take(3).map(|date| language.range(date))));
+    let born =
+        (!dates.is_empty()).then(|| Value::own([born(subject, language), language.words().colon, &dates].concat()));
+    let countries = subject.nationalities.iter().take(3).map(|country| Value::own(language.country(*country)));
+    let position = subject.positions.first().map(|position| Value::record(position.as_str()));
+    [Value::own(language.term("kind", subject.kind.as_str()))]
+        .into_iter()
+        .chain(position)
+        .chain(born)
+        .chain(countries)
+        .collect()
 }
 
 fn born(subject: &Subject, language: Language) -> &'static str {

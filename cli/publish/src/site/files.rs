@@ -16,7 +16,7 @@ use super::letter_page::LetterPage;
 use super::paths::{country_folder, entry_path, state_folder};
 use super::sorted::Site;
 use super::words::Language;
-use super::{feed, lists, search, single, ties, workbook};
+use super::{by_state, feed, front, lists, search, single, ties, workbook};
 use crate::pieces::Pieces;
 
 /// The site's start page, outside the folders of the languages.
@@ -47,11 +47,11 @@ pub(super) enum Content<'s> {
 /// A page. It exists once in each language.
 #[derive(Clone, Copy)]
 pub(crate) enum Page<'s> {
-    Search,
+    Front,
     Names(&'s LetterPage<'s>),
     Countries,
     Country(CountryCode, &'s LetterPage<'s>),
-    States,
+    ByState(&'s [&'s PublicEntry]),
     State(MemberId, &'s LetterPage<'s>),
     Incidents,
     Incident(&'s Incident<'s>, &'s LetterPage<'s>),
@@ -104,9 +104,8 @@ impl Site<'_> {
     /// All pages, each with its path in the folder of a language.
     fn pages(&self) -> Vec<(String, Page<'_>)> {
         let single = [
-            ("index.html", Page::Search),
+            ("index.html", Page::Front),
             ("countries.html", Page::Countries),
-            ("states.html", Page::States),
             ("incidents.html", Page::Incidents),
             ("changes/index.html", Page::Changes),
             ("position.html", Page::Position),
@@ -114,6 +113,7 @@ impl Site<'_> {
             ("check.html", Page::Check),
         ];
         let mut pages: Vec<(String, Page<'_>)> = single.map(|(path, page)| (path.to_owned(), page)).into();
+        pages.extend(by_state::pages(self).map(|(path, entries)| (path, Page::ByState(entries))));
         pages.extend(self.names.iter().map(|page| (format!("names/{}", page.file()), Page::Names(page))));
         for (country, letter_page) in &self.countries {
             let folder = country_folder(*country);
@@ -177,7 +177,7 @@ impl Site<'_> {
             is_hidden: false,
         };
         match page {
-            Page::Search => single::SearchPage::new(self, frame(words.search)).render(),
+            Page::Front => front::FrontPage::new(self, frame(words.search)).render(),
             Page::Position => single::position(self, frame(words.position)).render(),
             Page::Data => single::data(self, frame(words.data)).render(),
             Page::Check => single::check(self, frame(words.check)).render(),
@@ -188,7 +188,7 @@ impl Site<'_> {
             Page::Country(country, letter_page) => {
                 lists::country(frame(language.country(country)), letter_page).render()
             }
-            Page::States => lists::states(self, frame(words.states)).render(),
+            Page::ByState(entries) => by_state::ByStatePage::new(self, frame(words.states), entries).render(),
             Page::State(member, letter_page) => lists::state(frame(&language.member(member)), letter_page).render(),
             Page::Incidents => lists::incidents(self, frame(words.incidents)).render(),
             Page::Incident(incident, letter_page) => {

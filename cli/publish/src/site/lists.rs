@@ -13,7 +13,7 @@ use super::letter_page::{LetterPage, file, has_entries};
 use super::measures::states_in_force;
 use super::paths::{country_path, entry_path, state_folder};
 use super::sorted::{Site, countries_of};
-use super::words::Language;
+use super::words::{Language, order_of};
 
 #[derive(Template)]
 #[template(path = "list.html")]
@@ -130,37 +130,24 @@ pub(crate) fn country<'a>(frame: Frame<'a>, letter_page: &LetterPage<'a>) -> Lis
     ListPage { note: words.countries_hint, ..page }
 }
 
-pub(crate) fn states<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
-    let language = frame.language;
-    let in_force = site.states.iter().filter(|(_, letter_page)| has_entries(letter_page)).map(|(member, _)| *member);
-    let mut links: Vec<Link> = in_force
-        .map(|member| Link::new(language.member(member), format!("{}index.html", state_folder(member))))
-        .collect();
-    links.sort_by_key(|link| order_of(&link.title));
-    let nobody = frame.words.none_known;
-    ListPage { links, nobody, is_judged: true, ..ListPage::new(frame) }
-}
-
 pub(crate) fn state<'a>(frame: Frame<'a>, letter_page: &LetterPage<'a>) -> ListPage<'a> {
     let (folder, words) = (folder(frame.path), frame.words);
     let page = ListPage::new(frame).letter_page(&folder, letter_page, Link::new(words.states, "states.html"));
     ListPage { note: words.state_note, is_judged: true, ..page }
 }
 
-/// The newest first.
 pub(crate) fn incidents<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
-    let language = frame.language;
-    let link = |(name, (incident, _)): (&String, &(Incident<'_>, _))| {
-        Link::new(incident.place.clone(), format!("incident/{name}/index.html")).noted(day_and_country(
-            &incident.date,
-            incident.country,
-            language,
-        ))
-    };
-    // An incident that no entry names any more has a page, but no link.
-    let links =
-        site.incidents.iter().rev().filter(|(_, (incident, _))| !incident.listed.is_empty()).map(link).collect();
-    ListPage { links, ..ListPage::new(frame) }
+    ListPage { links: attacks(site, frame.language).collect(), ..ListPage::new(frame) }
+}
+
+/// The newest first. An incident that no entry names any more has a page, but no link.
+pub(super) fn attacks(site: &Site<'_>, language: Language) -> impl Iterator<Item = Link> {
+    let (named, words) = (site.incidents.iter().rev().filter(|(_, (it, _))| !it.listed.is_empty()), language.words());
+    named.map(move |(name, (incident, _))| {
+        let (when, count) = (day_and_country(&incident.date, incident.country, language), incident.listed.len());
+        let note = format!("{when} · {}{}{count}", words.entries, words.colon);
+        Link::new(incident.place.clone(), format!("incident/{name}/index.html")).noted(note)
+    })
 }
 
 pub(crate) fn incident<'a>(
@@ -208,12 +195,4 @@ fn about<'a>(site: &Site<'a>, incident: &'a Incident<'a>, language: Language) ->
 /// The folder of a page.
 fn folder(path: &str) -> String {
     path.rsplit_once('/').map(|(folder, _)| format!("{folder}/")).unwrap_or_default()
-}
-
-/// The sort key for names of countries: `É` beside `E`; Arabic by its own letters, without the article.
-fn order_of(name: &str) -> String {
-    if name.chars().any(|c| ('\u{600}'..'\u{700}').contains(&c)) {
-        return name.strip_prefix("ال").unwrap_or(name).replace(['أ', 'إ', 'آ'], "ا");
-    }
-    any_ascii::any_ascii(name).to_lowercase()
 }

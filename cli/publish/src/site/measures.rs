@@ -7,7 +7,7 @@ use comity_core::{MemberId, Timestamp};
 
 use super::dates::{day_after, day_of, first_day, last_day};
 use super::facts::{Fact, Facts, Value};
-use super::words::Language;
+use super::words::{Language, order_of};
 use crate::proven::Standing;
 
 /// All measures of one state.
@@ -52,7 +52,7 @@ pub(crate) fn by_state(entry: &PublicEntry, now: Timestamp, language: Language) 
     };
     let mut states: Vec<_> = members.into_iter().map(state).collect();
     // States with a measure in force come first.
-    states.sort_by_key(|state| !state.is_in_force);
+    states.sort_by_cached_key(|state| (!state.is_in_force, order_of(&state.state)));
     states
 }
 

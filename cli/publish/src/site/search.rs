@@ -1,4 +1,4 @@
-//! The search index for browsers: names, numbers, countries, states and incidents, as a script that sets one variable.
+//! The search index for browsers: names, numbers, positions, countries, states and incidents, as a script that sets one variable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,11 +16,13 @@ const TYPED: std::ops::Range<char> = '\u{C0}'..'\u{780}';
 
 #[derive(Serialize)]
 struct Index<'a> {
+    /// The size and the root of the list, and its time in each language. A printed search names these, because its page may be older.
+    position: (u64, String, [String; 3]),
     entries: Vec<Row<'a>>,
     /// The numbers of forged documents, by entry.
     forged: BTreeMap<String, Vec<&'a str>>,
-    /// Page, place, day, country.
-    incidents: Vec<(&'a str, &'a str, String, &'static str)>,
+    /// Page, place, day, country, agents.
+    incidents: Vec<(&'a str, &'a str, String, &'static str, &'a BTreeSet<&'a str>)>,
     /// The names of the countries in the index, in each language.
     regions: BTreeMap<String, [&'static str; 3]>,
     /// The Latin spelling of letters of other scripts.
@@ -33,7 +35,7 @@ const LISTED: u8 = 1;
 const MERGED: u8 = 2;
 
 /// Number, status, names with the primary one first, identifiers, countries, states with a measure in force, positions
-/// in `incidents`, and dates of birth if there are any.
+/// in `incidents`, dates of birth, and the subject's positions.
 #[derive(Serialize)]
 struct Row<'a>(
     String,
@@ -43,7 +45,8 @@ struct Row<'a>(
     Vec<&'static str>,
     Vec<String>,
     Vec<usize>,
-    #[serde(skip_serializing_if = "Vec::is_empty")] Vec<String>,
+    Vec<String>,
+    &'a [String],
 );
 
 pub(crate) fn index(site: &Site<'_>) -> String {
@@ -54,19 +57,22 @@ pub(crate) fn index(site: &Site<'_>) -> String {
     let entries: Vec<Row<'_>> = found.filter_map(|entry| row(site, entry, &places)).collect();
     let incidents = named().map(|(name, (incident, _))| {
         let country = incident.country.map_or("", |country| country.as_str());
-        (name.as_str(), incident.place.as_str(), incident.date.to_string(), country)
+        (name.as_str(), incident.place.as_str(), incident.date.to_string(), country, &incident.agents)
     });
     let incidents: Vec<_> = incidents.collect();
     let codes = entries.iter().flat_map(|row| row.4.iter().copied().chain(row.5.iter().map(String::as_str)));
     let codes: BTreeSet<&str> =
-        codes.chain(incidents.iter().map(|(.., country)| *country)).filter(|code| !code.is_empty()).collect();
+        codes.chain(incidents.iter().map(|(.., country, _)| *country)).filter(|code| !code.is_empty()).collect();
     let region = |code| Language::ALL.map(|language| language.named("region", code).unwrap_or_default());
     let names = entries.iter().flat_map(|row| &row.2);
     let letters: BTreeSet<char> =
         names.flat_map(|name| name.chars()).filter(|letter| !letter.is_ascii()).chain(TYPED).collect();
     let letters = letters.into_iter().map(|letter| (letter, any_ascii::any_ascii_char(letter)));
     let regions = codes.into_iter().map(|code| (code.to_owned(), region(code))).collect();
-    let index = Index { entries, forged: forged_numbers(site), incidents, regions, letters: letters.collect() };
+    let list = site.proven.list();
+    let position = (list.size, list.root.to_string(), Language::ALL.map(|language| language.instant(site.now)));
+    let index =
+        Index { position, entries, forged: forged_numbers(site), incidents, regions, letters: letters.collect() };
     // INVARIANT: this cannot fail, because all keys are strings.
     format!("var comityIndex = {};\n", serde_json::to_string(&index).unwrap_or_default())
 }
@@ -87,7 +93,7 @@ fn row<'a>(site: &Site<'_>, entry: &'a PublicEntry, places: &BTreeMap<&str, usiz
     let id = entry.id.to_string();
     if entry.status != PublishedStatus::Listed {
         let standing = if matches!(entry.status, PublishedStatus::Merged(_)) { MERGED } else { LEFT };
-        return Some(Row(id, standing, vec![subject.primary_name()], vec![], vec![], vec![], vec![], vec![]));
+        return Some(Row(id, standing, vec![subject.primary_name()], vec![], vec![], vec![], vec![], vec![], &[]));
     }
     let others = subject.names.iter().filter(|name| name.kind != NameKind::Primary).map(|name| name.full.as_str());
     let states: BTreeSet<String> = states_in_force(entry, site.now).map(|member| member.to_string()).collect();
@@ -103,5 +109,6 @@ fn row<'a>(site: &Site<'_>, entry: &'a PublicEntry, places: &BTreeMap<&str, usiz
             .filter_map(|mention| places.get(incidents::page_name(mention).as_str()).copied())
             .collect(),
         subject.birth_dates.iter().map(ToString::to_string).collect(),
+        &subject.positions,
     ))
 }

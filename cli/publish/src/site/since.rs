@@ -10,6 +10,7 @@ use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
+use comity_design::StateTable;
 
 use super::files::{Content, Page, SiteFile};
 use super::incidents;
@@ -25,6 +26,8 @@ pub(crate) struct Since {
     size: u64,
     /// Whether the log has not grown. Then nothing has changed.
     is_same_position: bool,
+    /// Whether the table of entries by states has a new page, to which all others link.
+    has_new_table: bool,
     entries: BTreeSet<EntryId>,
     /// The entries whose ties have changed, at either end.
     tied: BTreeSet<EntryId>,
@@ -67,6 +70,7 @@ impl Since {
         let mut since = Self {
             size,
             is_same_position: size == proven.list().size,
+            has_new_table: list.entries().step_by(StateTable::ROWS_MAX).any(|first| !existed(first, size)),
             tied: with_other_ties(proven, size, &entries),
             letters: BTreeSet::new(),
             countries: BTreeSet::new(),
@@ -116,6 +120,7 @@ impl Since {
             Page::Entry(entry) | Page::Ties(entry, _) => {
                 !self.entries.contains(&entry.id) && !self.tied.contains(&entry.id)
             }
+            Page::ByState(entries) => !self.has_new_table && !entries.iter().any(|entry| self.concerns(entry)),
             Page::ChangesFrom(from) => {
                 from + CHANGES_ON_A_PAGE as u64 <= self.size && !self.changes_page_starts.contains(from)
             }
@@ -143,11 +148,10 @@ impl Since {
 fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> BTreeSet<EntryId> {
     let list = &proven.list().list;
     let now: Vec<_> = list.entries().map(|entry| Network::part_of(list, entry)).collect();
-    let existed =
-        list.entries().zip(&now).filter(|(entry, _)| entry.history.first().is_some_and(|(leaf, _)| *leaf < size));
+    let older = list.entries().zip(&now).filter(|(entry, _)| existed(entry, size));
     // An entry that had left the list has kept its text and its status since.
     let then =
-        Network::new(existed.map(
+        Network::new(older.map(
             |(entry, same)| match changed.get(&entry.id).and_then(|id| proven.standing(id, size)) {
                 Some(listed) => (entry.id.clone(), Standing::Listed, LinkedText::of(&listed.part.subject)),
                 None => same.clone(),
@@ -155,6 +159,10 @@ fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> B
         ));
     let now = Network::new(now);
     list.entries().map(|entry| &entry.id).filter(|id| then.ties(id) != now.ties(id)).cloned().collect()
+}
+
+fn existed(entry: &PublicEntry, size: u64) -> bool {
+    entry.history.first().is_some_and(|(leaf, _)| *leaf < size)
 }
 
 fn first_on_page(leaf: u64) -> u64 {

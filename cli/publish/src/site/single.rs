@@ -1,4 +1,4 @@
-//! The pages that exist once: start, search, position, changes, and the help for data users and verifiers.
+//! The pages that exist once: start, position, changes, and the help for data users and verifiers.
 
 use askama::Template;
 
@@ -30,31 +30,6 @@ pub(crate) struct StartPage<'a> {
 impl<'a> StartPage<'a> {
     pub(crate) fn new(members: &'a str) -> Self {
         Self { members, languages: Language::ALL }
-    }
-}
-
-#[derive(Template)]
-#[template(path = "search.html")]
-pub(crate) struct SearchPage<'a> {
-    frame: Frame<'a>,
-    listed: String,
-    ways: Vec<Link>,
-}
-
-impl<'a> SearchPage<'a> {
-    pub(crate) fn new(site: &Site<'a>, frame: Frame<'a>) -> Self {
-        let words = frame.words;
-        let ways = [
-            (words.names, "names/index.html", words.names_hint),
-            (words.countries, "countries.html", words.countries_hint),
-            (words.states, "states.html", words.states_hint),
-            (words.incidents, "incidents.html", words.incidents_hint),
-            (words.changes, "changes/index.html", words.changes_hint),
-            (words.data, "data.html", words.data_hint),
-            (words.check, "check.html", words.check_hint),
-        ];
-        let ways = ways.map(|(title, path, note)| Link::new(title, path).noted(note)).into();
-        Self { listed: frame.language.number(site.counts.entries), frame, ways }
     }
 }
 

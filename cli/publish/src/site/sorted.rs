@@ -21,6 +21,8 @@ pub(crate) struct Site<'a> {
     /// List time. The status of each measure is that at this time.
     pub(super) now: Timestamp,
     pub(super) counts: Counts,
+    /// Former ones too, by number.
+    pub(super) entries: Vec<&'a PublicEntry>,
     pub(super) network: Network,
     pub(super) names: Vec<LetterPage<'a>>,
     pub(super) countries: BTreeMap<CountryCode, Vec<LetterPage<'a>>>,
@@ -74,6 +76,7 @@ impl<'a> Site<'a> {
             proven,
             now,
             counts: Counts::of(proven),
+            entries: proven.entries(),
             network: Network::of(&proven.list().list),
             // Annulled entries count, too: counting needs no text.
             names: divide_by_letters(names, proven.list().list.entries().len()),

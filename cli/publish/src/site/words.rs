@@ -119,6 +119,14 @@ impl Language {
     }
 }
 
+/// The sort key for names: `É` beside `E`; Arabic by its own letters, without the article.
+pub(super) fn order_of(name: &str) -> String {
+    if name.chars().any(|c| ('\u{600}'..'\u{700}').contains(&c)) {
+        return name.strip_prefix("ال").unwrap_or(name).replace(['أ', 'إ', 'آ'], "ا");
+    }
+    any_ascii::any_ascii(name).to_lowercase()
+}
+
 #[cfg(test)]
 mod tests {
     use comity_core::list::{Ground, Measure};

@@ -4,13 +4,14 @@ use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::Measure;
+use comity_design::StateTable;
 
-use super::dates;
 use super::entry::{NameRow, address, identifier};
 use super::facts::Value;
 use super::measures::{stands, states_in_force};
 use super::sorted::Site;
 use super::words::Language;
+use super::{by_state, dates};
 use crate::pieces::Out;
 use crate::workbook::{self, Cell, Formatting, Headings, Rows, Sheet};
 
@@ -41,19 +42,24 @@ pub(crate) fn write(site: &Site<'_>, language: Language, out: &mut Out<'_>) -> s
         too_long: words.cell_is_cut,
         too_many: words.sheet_is_full,
     };
-    workbook::write(out, &formatting, &site.proven.entries(), sheets(site, language))
+    let states = by_state::states(site, language);
+    let mut sheets = sheets(site, language);
+    sheets.push(entries_by_states(site, language, &states));
+    workbook::write(out, &formatting, &site.entries, sheets)
 }
 
 /// Style 0 is plain, 1 bold, 2 a day as the reader's country writes it, 3 plain and read in the language's own direction; all begin at the top,
-/// and long texts are wrapped.
+/// and long texts are wrapped. 4 is a count, 5 a turned heading.
 const STYLES: &str = "<fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calibri\"/></font><font><b/><sz val=\"11\"/><name val=\"Calibri\"/></font></fonts>\
     <fills count=\"2\"><fill><patternFill patternType=\"none\"/></fill><fill><patternFill patternType=\"gray125\"/></fill></fills>\
     <borders count=\"1\"><border><left/><right/><top/><bottom/><diagonal/></border></borders>\
     <cellStyleXfs count=\"1\"><xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\"/></cellStyleXfs>\
-    <cellXfs count=\"4\"><xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\"/></xf>\
+    <cellXfs count=\"6\"><xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\"/></xf>\
     <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\" readingOrder=\"{own}\"/></xf>\
     <xf numFmtId=\"14\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\"/></xf>\
-    <xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\" readingOrder=\"{own}\"/></xf></cellXfs>\
+    <xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\" readingOrder=\"{own}\"/></xf>\
+    <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\" applyAlignment=\"1\"><alignment horizontal=\"center\" vertical=\"top\"/></xf>\
+    <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" textRotation=\"90\"/></xf></cellXfs>\
     <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
 
 /// The rows of an entry in a sheet, without its number and name.
@@ -120,6 +126,29 @@ fn sheets<'a>(site: &'a Site<'a>, language: Language) -> Vec<Sheet<'a>> {
         sheet(words.address, &[(words.address, 60), (words.country, 40)], addresses),
         sheet(words.measures, &measures, self::measures),
     ]
+}
+
+fn entries_by_states<'a>(site: &'a Site<'a>, language: Language, states: &'a [(MemberId, String)]) -> Sheet<'a> {
+    let words = language.words();
+    let row = move |entry: &'a PublicEntry| {
+        let name = site.name_of(&entry.id).filter(|_| entry.status == PublishedStatus::Listed)?;
+        let marks = by_state::marks(site, entry, states);
+        let first =
+            [Cell::text(entry.id.to_string()), Cell::text(name), Cell::Count(marks.iter().filter(|it| **it).count())];
+        Some(
+            first
+                .into_iter()
+                .chain(marks.into_iter().map(|has| Cell::text(if has { StateTable::MARK } else { "" })))
+                .collect(),
+        )
+    };
+    let first = [(words.entry, 14), (words.name, 36), (words.state_count, 5)];
+    Sheet {
+        name: words.states,
+        columns: first.into_iter().chain(states.iter().map(|(_, name)| (name.as_str(), 3))).collect(),
+        headings: Headings::Turned,
+        rows: Rows::OfEntries(Box::new(move |entry| row(entry).into_iter().collect())),
+    }
 }
 
 fn entry<'e>(site: &Site<'_>, entry: &'e PublicEntry, language: Language) -> Vec<Vec<Cell<'e>>> {

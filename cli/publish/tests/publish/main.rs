@@ -10,6 +10,7 @@ mod full_disk;
 mod hostile;
 mod independent;
 mod network;
+mod overview;
 mod released;
 mod replay;
 mod served;

@@ -65,7 +65,8 @@ fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
 
     for (path, bytes) in files.iter().filter(|(path, _)| path.ends_with(".html")) {
         let page = std::str::from_utf8(bytes).unwrap();
-        assert!(bytes.len() < 100_000, "{path}: {} bytes", bytes.len());
+        // A table of entries by states has the whole of a usual list, to be printed at once.
+        assert!(bytes.len() < 100_000 || path.contains("/states"), "{path}: {} bytes", bytes.len());
         assert!(!page.to_lowercase().contains("not sanctioned"), "{path}");
         for link in links(page) {
             assert!(!link.contains(':') && !link.starts_with('/'), "{path}: {link} is not relative");
@@ -90,7 +91,7 @@ fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
 }
 
 #[test]
-fn an_entry_page_begins_with_its_status_and_names_the_states() {
+fn an_entry_page_begins_with_who_it_is_and_names_the_states() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -105,12 +106,15 @@ fn an_entry_page_begins_with_its_status_and_names_the_states() {
     let main = &page[page.find("<main").unwrap()..];
     let first = |word: &str| main.find(word).unwrap_or_else(|| panic!("{word} is missing:\n{main}"));
     let order = [
+        "Director of Branch 450",
         "Yes, this person is on this list.",
+        "Wrong, or not you?",
         "States that have measures in force",
         "Germany",
-        "asset freeze",
+        "Who it is",
+        "Many people share a name",
         "Khan Shaykhun",
-        "Wrong, or not you?",
+        "What each state has imposed",
     ];
     assert!(order.map(first).is_sorted(), "{main}");
     assert!(main.contains("<li data-state=\"FR\" hidden>"), "what begins in 2099 is in force:\n{main}");
@@ -119,6 +123,13 @@ fn an_entry_page_begins_with_its_status_and_names_the_states() {
         [("fr", "Oui, cette personne figure sur cette liste."), ("ar", "نعم، هذا الشخص مدرج في هذه القائمة.")]
     {
         assert!(text(&files, &format!("{language}/entry/{ada}.html")).contains(answer));
+    }
+    for (page, heading) in [
+        (format!("ar/entry/{ada}"), "\"ar\">أمجد العباس"),
+        (format!("ar/entry/{bob}"), "\"\">Bob"),
+        (format!("fr/entry/{ada}"), "\"\">Ada"),
+    ] {
+        assert!(text(&files, &format!("{page}.html")).contains(&format!("<h1><bdi lang={heading}<")), "{page}");
     }
     let incident = text(&files, "en/incident/2017-04-04-sy-khan-shaykhun/index.html");
     for said in ["4 April 2017", "sarin", "Germany", &ada.to_string(), &bob.to_string()] {
@@ -175,7 +186,7 @@ fn workbooks_have_translated_texts_real_dates_and_the_right_direction() {
     {
         let mut workbook: Xlsx<_> = open_workbook(dir.join(language).join("list.xlsx")).unwrap();
         let sheets = workbook.worksheets();
-        assert_eq!(sheets.len(), 6);
+        assert_eq!(sheets.len(), 7);
         let about = &sheets[0].1;
         assert!(about.rows().any(|row| row[1].to_string().contains("Testing federation")), "{about:?}");
         let row = |sheet: usize| sheets[sheet].1.rows().nth(1).unwrap();
@@ -227,8 +238,8 @@ fn a_small_change_rewrites_few_pages() {
         .filter(|(path, bytes)| path.ends_with(".html") && before.get(*path) != Some(bytes))
         .map(|(path, _)| path)
         .collect();
-    // The pages of the entries, the incident, the states, the position and the changes, in three languages.
-    assert!(changed.len() <= 3 * (10 + 8), "{changed:#?}");
+    // The pages of the entries, the incident, the states, the position and the changes, and the front page, in three languages.
+    assert!(changed.len() <= 3 * (10 + 9), "{changed:#?}");
 }
 
 /// Unchanged files are reused from the previous folder. Every page still equals the one made from scratch.

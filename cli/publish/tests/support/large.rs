@@ -1,6 +1,7 @@
-//! Two thousand invented entries in four scripts.
+//! Lists of many invented entries in four scripts.
 
 use comity_core::list::Ground;
+use comity_core::testing::{Federation, History};
 use serde_json::{Value, json};
 
 use super::Coalition;
@@ -38,6 +39,34 @@ pub fn large_list() -> Coalition {
     coalition.delist(&entries[3], Ground::Death);
     coalition.delist(&entries[4], Ground::MistakenIdentity);
     coalition.merge(&entries[5], &entries[6]);
+    coalition
+}
+
+/// A list of 40 states. The first entry is a hub with 271 ties if there are enough entries, and the second has two.
+pub fn of_forty_states(entries: usize) -> Coalition {
+    let mut coalition = Coalition { history: History::new(Federation::ruled(40, "quorum(1/2)")) };
+    let states = coalition.history.federation.voters();
+    for n in 0..entries {
+        let mut part = if n == 1 { everything("ABBAS, Amjad") } else { numbered(n) };
+        let relation =
+            ["front_for", "director_of", "front_for", "procures_for", "part_of"].get(n).unwrap_or(&"employed_by");
+        let link = json!({ "relation": relation, "name": "CW-2026-0001" });
+        match n {
+            0 => {
+                part["subject"] = json!({"kind": "public_body", "names": [{"full": "SYRIAN CENTER FOR MATERIALS RESEARCH AND DEVELOPMENT", "kind": "primary"}]})
+            }
+            1 => part["subject"]["links"].as_array_mut().unwrap().push(link),
+            2..=271 => part["subject"]["links"] = json!([link]),
+            _ => {}
+        }
+        if n % 3 == 0 {
+            part["incidents"][0]["agent"] = "chlorine".into();
+        }
+        let entry = coalition.list(&part);
+        for (_, state) in states.iter().enumerate().filter(|(at, _)| n % (1 + at * 7 % 23) == 0) {
+            coalition.attach(state.as_str(), &entry, &format!("{state}/{n}"));
+        }
+    }
     coalition
 }
 

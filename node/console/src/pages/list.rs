@@ -1,6 +1,7 @@
 //! The agreed list: entries, measures, reviews.
 
 pub(super) mod attach;
+mod by_state;
 mod delist;
 mod end;
 mod entry;
@@ -67,6 +68,13 @@ const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(end::send(visit))),
     },
     Page {
+        path: "/measures/by-state",
+        call: Rpc::named("ListService/ListEntries"),
+        in_navigation: None,
+        show: |visit| Box::pin(by_state::show(visit)),
+        send: None,
+    },
+    Page {
         path: "/measures",
         call: Rpc::named("ListService/ListEntries"),
         in_navigation: None,
@@ -98,6 +106,7 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
 #[template(path = "list/list.html")]
 struct List {
     search: Search,
+    by_state: &'static str,
     entries: Listing,
     /// Says that the list is shown in parts. Empty if it is complete.
     in_parts: String,
@@ -128,6 +137,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let page = List {
         search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
+        by_state: by_state::Words::of(language).title,
         entries: visit.named_listing("entries", table),
         in_parts: if is_first && is_last { String::new() } else { fill(limit, &[&size.to_string()]) },
         links: links

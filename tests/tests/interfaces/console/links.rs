@@ -74,6 +74,7 @@ async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
         browser.arrive_at("/people").unwrap();
         act_as(&mut browser, &other, "fr-operator-desk-1");
         look(&mut browser, &axe, &other.address, &format!("/list/{front}"), "network");
+        look(&mut browser, &axe, &other.address, "/measures/by-state", "by-state");
     }
 
     // The proposer of the entry with the name is down during the whole ballot.

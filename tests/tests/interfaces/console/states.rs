@@ -105,6 +105,8 @@ async fn proposals_requests_and_measures_have_a_true_status_and_a_next_step() {
         let attach: Vec<&str> = ["measure", "attach", &entry].into_iter().chain(measure.split(' ')).collect();
         setup.approved(member, Operator, &attach).await;
     }
+    // Canada, France, Germany.
+    shown(&visitor, "/measures/by-state", "<td>2</td><td></td><td>✓</td><td>✓</td>").await;
     assert!(!visitor.get("/").text.contains(&end));
     visitor.send(&format!("{case}/review"), "");
     approve(&setup, "FR").await;
