@@ -108,6 +108,10 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     if let Some(site) = site {
         let serving = Box::pin(console::serve(&federation, &created, &site.address(), output)).await;
         output.note(&format!("\nThe public site, as a bank sees it:\n\n    {}", site.address()));
+        output.note(&match site.screening(&federation) {
+            Ok(command) => format!("\nScreen a bank's invented customers against that list:\n\n    {command}"),
+            Err(error) => format!("\nThe file of invented customers could not be written: {error}"),
+        });
         print_next_commands(&federation, &created, output);
         tokio::select! {
             () = &mut stop => {}

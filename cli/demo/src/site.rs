@@ -33,6 +33,18 @@ impl Site {
         format!("http://{}/", self.listen)
     }
 
+    /// Writes a bank's invented customers, and returns the command that screens them.
+    pub(crate) fn screening(&self, federation: &Federation) -> std::io::Result<String> {
+        let (customers, genesis) = (federation.folder.join("customers.csv"), federation.folder.join("genesis.json"));
+        std::fs::write(&customers, include_str!("customers.csv"))?;
+        Ok(format!(
+            "comity screen --customers {} --folder {} --genesis {}",
+            customers.display(),
+            self.folder,
+            genesis.display()
+        ))
+    }
+
     /// Runs until Ctrl-C.
     pub(crate) async fn serve(&self) -> Result<(), StepError> {
         let serve = ["list", "serve", &self.folder, "--listen", &self.listen];

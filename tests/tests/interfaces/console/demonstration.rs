@@ -22,22 +22,32 @@ impl Drop for Running {
     }
 }
 
-/// Starts the demonstration. Returns the link to the console and the address of the public site.
-fn start() -> (Running, [String; 2]) {
+/// Starts the demonstration. Returns the link to the console, the address of the public site, and the command for screening.
+fn start() -> (Running, [String; 3]) {
     let mut command = Command::new(program());
     let mut running = Running(command.arg("demo").stdin(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap());
     let mut lines = BufReader::new(running.0.stderr.take().unwrap()).lines().map_while(Result::ok);
     let printed: Vec<String> = lines.by_ref().take_while(|line| !line.contains("The nodes stay up")).collect();
     std::thread::spawn(move || lines.count());
-    let links: Vec<String> =
-        printed.iter().map(|line| line.trim().to_owned()).filter(|line| line.starts_with("http://")).collect();
+    let links: Vec<String> = printed
+        .iter()
+        .map(|line| line.trim().to_owned())
+        .filter(|line| line.starts_with("http://") || line.starts_with("comity screen"))
+        .collect();
     (running, links.try_into().unwrap_or_else(|_| panic!("{}", printed.join("\n"))))
 }
 
 #[test]
 fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     let Some(_) = need(Need::Slow) else { return };
-    let (_running, [link, site]) = start();
+    let (_running, [link, site, screen]) = start();
+    let screened = Command::new(program()).args(screen.split(' ').skip(1)).output().unwrap();
+    let found = String::from_utf8_lossy(&screened.stdout);
+    assert_eq!(screened.status.code(), Some(10), "{screened:?}");
+    assert!(
+        ["Bahur", "ISTEL", "KORVANTH"].iter().all(|name| found.contains(name)) && !found.contains("Olivaud"),
+        "{found}"
+    );
     let visitor = Visitor::following(&link);
     let tour = visitor.get("/tour").text;
     let (germany, canada) = tour.split_once("What Germany sees").unwrap().1.split_once("What Canada sees").unwrap();
@@ -70,7 +80,12 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     act_as(browser, &visitor, "fr-operator-desk-1");
     look(browser, &axe, &visitor.address, "/", "start-at-work");
     if let Some(folder) = std::env::var_os(PICTURES) {
-        browser.open(&format!("http://{}/list/CW-2", visitor.address)).unwrap();
-        browser.picture(&PathBuf::from(folder).join("manual-case.png")).unwrap();
+        browser.look_like(1200, 900, false).unwrap();
+        for (name, page) in
+            [("console", format!("http://{}/", visitor.address)), ("site", format!("{site}en/states.html"))]
+        {
+            browser.open(&page).unwrap();
+            browser.picture(&PathBuf::from(&folder).join(format!("manual-{name}.png"))).unwrap();
+        }
     }
 }
