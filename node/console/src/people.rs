@@ -45,6 +45,7 @@ struct Page {
     form: Form,
     /// Set if there is a tour.
     public_site: Option<String>,
+    stops: [&'static str; 5],
     /// Each ministry with its people.
     ministries: Vec<(String, Vec<Entry>)>,
 }
@@ -88,7 +89,8 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
     }
     let words = Words::of(asked.language);
     let public_site = shared.tour.get().map(|tour| tour.public_site.clone());
-    let page = Page { words, public_site, form: frame.people_form(), ministries };
+    let page =
+        Page { words, public_site, stops: crate::tour::titles(asked.language), form: frame.people_form(), ministries };
     match PageContent::new(words.title, HighestMarking::default(), &page) {
         Ok(shown) => frame.plain_page(shown).await,
         Err(problem) => frame.problem(&problem, None),

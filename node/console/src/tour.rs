@@ -83,6 +83,12 @@ struct Button {
     to: String,
 }
 
+/// The stops that the first page links to.
+pub(crate) fn titles(language: Language) -> [&'static str; 5] {
+    let words = Words::of(language);
+    [words.write, words.share, words.vote, words.publish, words.audit]
+}
+
 pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let person = asked.session.as_ref().and_then(|session| shared.person(session.person.as_deref()?));
     let frame = Frame::of(&shared, &asked, person);

@@ -50,6 +50,11 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     );
     let visitor = Visitor::following(&link);
     let tour = visitor.get("/tour").text;
+    let first = visitor.get("/people").text;
+    assert!(
+        (1..=5).all(|n| first.contains(&format!("/tour#stop-{n}")) && tour.contains(&format!("id=\"stop-{n}"))),
+        "{first}"
+    );
     let (germany, canada) = tour.split_once("What Germany sees").unwrap().1.split_once("What Canada sees").unwrap();
     assert!(germany.contains("QASRELI") && !canada.contains("QASRELI"), "{tour}");
 
@@ -76,6 +81,7 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     browser.open(&format!("{site}en/names/index.html")).unwrap();
     assert!(text(browser).contains("MERIDAN CENTER FOR MATERIALS RESEARCH"));
     browser.open(&link).unwrap();
+    look(browser, &axe, &visitor.address, "/people", "first-page");
     look(browser, &axe, &visitor.address, "/tour", "tour");
     act_as(browser, &visitor, "fr-operator-desk-1");
     look(browser, &axe, &visitor.address, "/", "start-at-work");
