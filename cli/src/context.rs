@@ -244,7 +244,7 @@ impl ContextView {
         };
         match leaf {
             Ok(leaf) => {
-                let has_expired = leaf.not_after < comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+                let has_expired = leaf.not_after < comity_system::now();
                 view.id = Some(leaf.id.to_string());
                 view.valid_until = Some(leaf.not_after.to_string());
                 view.valid_until_local =

@@ -199,7 +199,7 @@ fn check(proposal: &Proposal) -> Result<(), Violations> {
     let mut violations = Violations::default();
     for (at, identifier) in proposal.subject.identifiers.iter().enumerate().filter(|(_, it)| is_rounded(&it.value)) {
         let problem = format!("`{}`: a spreadsheet has rounded this number: type it from its source", identifier.value);
-        violations.push(format!("subject.identifiers[{at}].value"), FieldProblem::Invalid.explained(problem));
+        violations.push(format!("subject.identifiers[{at}].value"), FieldProblem::invalid(problem));
     }
     violations.into_result()?;
     let whole = ("document", canonical::to_vec(proposal).len(), Proposal::MAX_BYTES);

@@ -20,6 +20,10 @@ pub struct Failure {
 }
 
 impl Failure {
+    pub(crate) fn unwritable(path: &std::path::Path) -> impl Fn(std::io::Error) -> Self {
+        move |error| Self::error(format!("{}: cannot be written: {error}", path.display()))
+    }
+
     /// A failure that ends the command with `exit`.
     pub(crate) fn new(exit: Exit, message: impl fmt::Display) -> Self {
         Self { exit, message: message.to_string(), violations: Vec::new(), next: None, reason: None }

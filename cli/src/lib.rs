@@ -40,7 +40,6 @@ mod node_status;
 mod output;
 mod own_spreadsheet;
 mod page;
-mod part_file;
 mod party_groups;
 mod pki;
 mod policy;

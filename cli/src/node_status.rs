@@ -1,6 +1,5 @@
 //! `comity node`: the node's status and maintenance.
 
-mod next_step;
 mod partner;
 
 use clap::Subcommand;
@@ -265,7 +264,8 @@ ServingState::Serving => {}
 
 /// A warning of the node with its next step.
 pub(crate) fn warning_note(warning: &NodeWarning) -> String {
-    let next = warning.message.code.as_ref().and_then(next_step::of).map(|next| format!("\nnext:  {next}"));
+    let next =
+        warning.message.code.as_ref().and_then(comity_client::advice::next_step).map(|next| format!("\nnext:  {next}"));
     format!("warning: {}{}", warning.message.english, next.unwrap_or_default())
 }
 

@@ -3,7 +3,6 @@
 mod authority;
 mod browser;
 mod certificates;
-mod clock;
 mod encrypt;
 mod folder;
 mod founding;
@@ -32,7 +31,6 @@ use clap::Subcommand;
 
 pub(crate) use self::authority::{has_own_pki, open_authority};
 pub(crate) use self::certificates::record_issued;
-pub(crate) use self::clock::now;
 pub(crate) use self::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder};
 pub(crate) use self::founding::{Founding, default_trust_domain, found};
 pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
@@ -146,7 +144,7 @@ pub(crate) async fn run(command: PkiCommand, session: &mut Session<'_>) -> Resul
         PkiCommand::Init(options) => init::run(session, options),
         PkiCommand::NewAuthority(options) => new_authority::run(session, &options),
         PkiCommand::Issue(options) => issue::run(session, &options),
-        PkiCommand::Renew(options) => Box::pin(renew::run(session, &options, now())).await,
+        PkiCommand::Renew(options) => Box::pin(renew::run(session, &options, comity_system::now())).await,
         PkiCommand::Request(options) => request::run(session, options),
         PkiCommand::Sign(options) => Box::pin(sign::run(session, &options)).await,
         PkiCommand::Revoke(options) => Box::pin(revoke::run(session, &options)).await,

@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     fn refusal(code: Code, reason: &str) -> Refusal {
-        let (reason, raw_reason) = (Reason::from_code(reason), reason.to_owned());
+        let (reason, raw_reason) = (reason.parse().ok(), reason.to_owned());
         Refusal { code, reason, raw_reason, message: "in English".to_owned(), fields: Vec::new(), more: 0 }
     }
 

@@ -7,7 +7,6 @@ use std::sync::Arc;
 
 use clap::{ArgGroup, Args};
 use comity_client::read_genesis;
-use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, SubjectKind};
 use comity_import::text::CodePage;
@@ -156,7 +155,7 @@ fn screen_file(options: &ScreenOptions, path: &Path, session: &mut Session<'_>) 
 }
 
 fn read_lists(options: &ScreenOptions, session: &mut Session<'_>) -> Result<Screening, Failure> {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     session.output.working("reading the lists");
     let mut agreed = None;
     if let Some((dir, genesis)) = options.folder.as_ref().zip(options.genesis.as_ref()) {

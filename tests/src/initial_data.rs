@@ -40,7 +40,7 @@ impl InitialData {
             let domain = &federation.genesis.member(self.member).ok_or("not in the genesis")?.trust_domain;
             Ok(format!("spiffe://{domain}/{role}/{name}").parse()?)
         };
-        let at = Timestamp::from_jiff(jiff::Timestamp::now());
+        let at = comity_system::now();
         for party in &self.parties {
             let (author, approver) = (person("policy", "legal-1")?, person("approver", "desk-2")?);
             let text = self.policy.to_owned();

@@ -4,7 +4,6 @@ use std::io::Write as _;
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::Timestamp;
 use comity_demo::federation::Host;
 use comity_identity::Authority;
 use comity_identity::pki::days;
@@ -40,7 +39,7 @@ pub fn enable(host: &Host, settings: &str) -> Result<(), Problem> {
 /// # Errors
 /// A file cannot be read or written.
 pub fn renew_certificate(host: &Host, valid_days: u32) -> Result<Vec<u8>, Problem> {
-    let (names, now) = ([HOST.parse()?], Timestamp::from_jiff(jiff::Timestamp::now()));
+    let (names, now) = ([HOST.parse()?], comity_system::now());
     let issued = Authority::load(&host.folder)?.issue_with_dns_names("console", &names, now, days(valid_days))?;
     issued.save(&host.folder, true)?;
     Ok(issued.leaf_der().ok_or("no certificate")?)

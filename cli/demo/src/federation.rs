@@ -144,7 +144,7 @@ impl Federation {
     /// # Errors
     /// A file cannot be written, or there is no free port.
     pub fn lay_out(folder: &Path, plan: &Plan, program: NodeProgram) -> Result<Self, FederationError> {
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let voting = plan.members.iter().map(|member| (*member, true));
         let parties: Vec<(MemberId, bool)> =
             voting.chain(plan.recipients.iter().map(|party| (*party, false))).collect();

@@ -9,6 +9,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
+use comity_system::gzip::is_gzip;
 use encoding_rs_io::DecodeReaderBytesBuilder;
 
 pub(crate) use self::archive::Archive;
@@ -22,9 +23,6 @@ use crate::text;
 
 /// The first bytes of documents of old Office programs.
 pub(crate) const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
-
-/// The first bytes of a gzip file.
-pub(crate) const GZIP: &[u8] = b"\x1F\x8B";
 
 /// A file that is read from its beginning to its end.
 pub(crate) struct Input {
@@ -52,7 +50,7 @@ impl Input {
             return Self::unpacked(path, only);
         }
         let counted = Counted::new(file, progress);
-        let is_packed = start.starts_with(GZIP);
+        let is_packed = is_gzip(&start);
         let reader: Box<dyn BufRead> = if is_packed {
             size::check_gzip(path)?;
             Box::new(BufReader::with_capacity(CHUNK_BYTES, flate2::read::MultiGzDecoder::new(counted)))

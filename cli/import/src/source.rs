@@ -5,10 +5,11 @@ use std::path::{Path, PathBuf};
 
 use comity_core::edtf::PartialDate;
 use comity_core::subject::{Slug, SourceRecord};
+use comity_system::gzip::is_gzip;
 
 use crate::error::{FormatName, ImportError};
 use crate::hints::Hints;
-use crate::input::{GZIP, Input, Progress};
+use crate::input::{Input, Progress};
 use crate::sink::Sink;
 use crate::workbook::TakenOut;
 use crate::{layout, other_file, workbook, xml};
@@ -133,7 +134,7 @@ fn described(start: &[u8]) -> String {
     } else if text.starts_with(b"PK\x03\x04") || workbook::looks_like(text) {
         "a workbook without the columns of the list, or a ZIP archive: the list is published in other formats, too"
             .to_owned()
-    } else if text.starts_with(GZIP) {
+    } else if is_gzip(text) {
         "a file that is packed twice: unpack it first".to_owned()
     } else if text.starts_with(b"%PDF") {
         "a PDF document: the list is published in other formats, too".to_owned()

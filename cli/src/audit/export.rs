@@ -1,5 +1,6 @@
 //! `comity audit export` and `comity audit prove`: write a part of the log as a bundle, and verify it while writing.
 
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
@@ -11,6 +12,7 @@ use comity_client::log_proof::{Losses, Older};
 use comity_core::MemberId;
 use comity_core::access::AccessRecord;
 use comity_core::access::bundle::Shape;
+use comity_system::file::{NewFile, PRIVATE};
 use indicatif::ProgressBar;
 use serde::Serialize;
 
@@ -20,7 +22,6 @@ use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::failure::Failure;
 use crate::page::Page;
-use crate::part_file::PartFile;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::{Last, When};
@@ -157,7 +158,7 @@ async fn fetch(
     let asked = Asked::about("access log", "comity audit log");
     let is_one_leaf = matches!(selection, ExportSelection::Leaf(_));
     let export = AccessExport::open(&node, selection, sizes.clone()).await.map_err(|error| asked.refused(error))?;
-    let file = out.map(PartFile::create_private).transpose()?;
+    let file = out.map(|path| NewFile::beside(path, PRIVATE).map_err(Failure::unwritable(path))).transpose()?;
     let received = Receiving {
         session,
         trust: &trust,
@@ -183,8 +184,8 @@ async fn fetch(
     if continued.was_restored {
         session.output.note("the log was restored since it was last verified here: comity audit verify");
     }
-    if let Some(file) = file {
-        file.finish()?;
+    if let Some((file, path)) = file.zip(out) {
+        file.keep(path).map_err(Failure::unwritable(path))?;
     }
     Ok(Fetched { verified, continued: continued.older, only, losses })
 }
@@ -193,7 +194,7 @@ struct Received {
     verified: Verified,
     only: Option<(u64, AccessRecord)>,
     losses: Losses,
-    file: Option<PartFile>,
+    file: Option<NewFile>,
     /// Leaves before this one are archived, and some that were asked for are left out.
     archived: u64,
 }
@@ -211,7 +212,7 @@ impl Receiving<'_> {
         &self,
         mut export: AccessExport,
         sizes: Vec<u64>,
-        mut file: Option<PartFile>,
+        mut file: Option<NewFile>,
     ) -> Result<Received, Failure> {
         let mut losses = self.trust.losses_of(self.member);
         let mut checker = Checker::new(self.trust, sizes);
@@ -234,7 +235,7 @@ impl Receiving<'_> {
                 bar.set_position(checker.taken());
             }
             if let Some(file) = &mut file {
-                file.write(&part.bytes)?;
+                file.write_all(&part.bytes).map_err(Failure::unwritable(file.path()))?;
             }
         }
         if let Some(bar) = bar {

@@ -1,10 +1,12 @@
 //! `comity proposal export`.
 
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::answer::Draft;
 use comity_core::{Marking, RecordId, counted};
+use comity_system::file::{NewFile, PRIVATE};
 use serde::Serialize;
 
 use super::cell::{TOO_LONG, guarded};
@@ -16,7 +18,6 @@ use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::in_shell;
 use crate::page::one_line;
-use crate::part_file::PartFile;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -55,7 +56,7 @@ pub(super) async fn run(options: &ExportOptions, session: &mut Session<'_>) -> R
         )));
     }
     // The file is created first, so that no export is recorded that cannot be written.
-    let mut part = PartFile::create_private(path)?;
+    let mut part = NewFile::beside(path, PRIVATE).map_err(Failure::unwritable(path))?;
     let node = session.node_for_long().await?;
     session.output.working("reading the drafts");
     let selected = options.selection.drafts(&node, Whose::Anybodys, session).await?;
@@ -66,8 +67,8 @@ pub(super) async fn run(options: &ExportOptions, session: &mut Session<'_>) -> R
     let ids: Vec<RecordId> = selected.iter().map(|draft| draft.id).collect();
     let (mut drafts, name) = Draft::export(&node, &ids).await.map_err(refused)?;
     selection::sort(&mut drafts);
-    part.write(&bytes(&drafts, &name, format)?)?;
-    part.finish()?;
+    part.write_all(&bytes(&drafts, &name, format)?).map_err(Failure::unwritable(path))?;
+    part.keep(path).map_err(Failure::unwritable(path))?;
 
     let view = ExportView { file, marking: highest_marking(&drafts), drafts: drafts.iter().map(|it| it.id).collect() };
     let summary = format!("{}  {}  {}", one_line(&view.file), view.marking, counted(drafts.len(), "draft"));

@@ -80,7 +80,7 @@ fn parse_rule_for(text: &str) -> Result<(BallotKind, Rule), String> {
 }
 
 pub(super) fn run(options: GenesisOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let created = options.created.unwrap_or_else(|| Timestamp::from_jiff(jiff::Timestamp::now()));
+    let created = options.created.unwrap_or_else(comity_system::now);
     let mut rules = Rules::uniform(options.rule);
     for (kind, rule) in options.rule_for {
         rules.set(kind, rule);

@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::Role;
 use comity_identity::pki;
+use comity_system::now;
 use serde::Serialize;
 
 use super::browser;
-use super::clock::now;
 use super::holder::HolderOptions;
 use super::passphrase::new_text;
 use crate::failure::Failure;

@@ -9,9 +9,9 @@ use comity_core::{MemberId, Role};
 use comity_identity::key_file::{ExistingFile, KeyFileError};
 use comity_identity::revocation::{RevocationList, folder};
 use comity_identity::{Authority, Credentials};
+use comity_system::now;
 use serde::Deserialize;
 
-use super::clock::now;
 use super::folder::{FolderOptions, MEMBER_FILE};
 use crate::failure::Failure;
 use crate::session::Session;

@@ -8,9 +8,9 @@ use clap::Args;
 use comity_client::read_row;
 use comity_core::genesis::RosterMember;
 use comity_identity::{Authority, key_file, passphrase, pki};
+use comity_system::now;
 use serde::Serialize;
 
-use super::clock::now;
 use super::folder::{FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
 use crate::exit::Exit;

@@ -10,11 +10,11 @@ use comity_client::answer::RevocationStatus;
 use comity_core::MemberId;
 use comity_identity::Authority;
 use comity_identity::revocation::RevocationList;
+use comity_system::now;
 use serde::Serialize;
 
 use self::list_file::ListFile;
 use self::selection::{Selected, SelectionOptions};
-use super::clock::now;
 use super::folder::FolderOptions;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;

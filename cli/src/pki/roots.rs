@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 
 use comity_core::genesis::RosterMember;
 use comity_identity::{key_file, public_key};
+use comity_system::now;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use super::clock::now;
 use crate::failure::Failure;
 
 pub(super) const BEGIN: &str = "-----BEGIN CERTIFICATE-----";

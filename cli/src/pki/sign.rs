@@ -6,10 +6,10 @@ use clap::Args;
 use comity_core::SpiffeId;
 use comity_identity::key_file;
 use comity_identity::pki::{CertificateInfo, ReceivedRequest};
+use comity_system::now;
 use serde::Serialize;
 
 use super::certificates::certificates_in;
-use super::clock::now;
 use super::holder::HolderOptions;
 use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};

@@ -30,7 +30,7 @@ pub struct Lifetime {
 impl Lifetime {
     /// Until the connection's age or its certificate's time is over, whichever is first.
     fn new(age_max: Duration, certificate_end: Timestamp, ended: CancellationToken) -> Self {
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let left = u64::try_from(certificate_end.as_micros().saturating_sub(now.as_micros())).unwrap_or_default();
         // Limited to a year, so that adding it to an `Instant` cannot overflow.
         let left = age_max.min(Duration::from_micros(left)).min(Duration::from_secs(366 * 24 * 3_600));
@@ -144,7 +144,7 @@ impl<S> ServedConnection<S> {
         let ended = registration.ended.clone();
         // INVARIANT: the peer is checked after it is registered. So a concurrent change of the roster is either seen
         // here, or finds and closes this connection.
-        if peer.check_again(&trust.load(), Timestamp::from_jiff(jiff::Timestamp::now())).is_err() {
+        if peer.check_again(&trust.load(), comity_system::now()).is_err() {
             ended.cancel();
         }
         let lifetime = Lifetime::new(age_max, peer.not_after, ended.clone());

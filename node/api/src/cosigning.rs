@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use comity_app::Node;
 use comity_consensus::cosign::{Agreed, CosignError, Heads};
+use comity_core::MemberId;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::time::Instant;
@@ -122,7 +122,7 @@ async fn round(node: &Arc<Node>, earlier: &mut Option<Gathered>) -> Result<bool,
 }
 
 async fn begin(node: &Node, heads: Heads) -> Result<Gathered, CosignError> {
-    let heads = node.agreed_list.cosigner().sign(heads, Timestamp::from_jiff(jiff::Timestamp::now())).await?;
+    let heads = node.agreed_list.cosigner().sign(heads, comity_system::now()).await?;
     let request = v1::CosignRequest {
         federation: node.members.genesis().federation().0.to_vec(),
         commands: heads.commands.checkpoint.size,

@@ -7,8 +7,8 @@ use std::time::Duration;
 use comity_app::Node;
 use comity_consensus::cosign::CosignError;
 use comity_consensus::{Digest, DigestKind};
+use comity_core::MemberId;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::task::JoinSet;
@@ -106,7 +106,7 @@ impl Gatherer {
     }
 
     async fn begin(&self, digest: &Digest) -> Result<Gathered, CosignError> {
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let note = self.node.agreed_list.cosigner().sign_digest(digest, now).await?;
         let kind = match self.kind {
             DigestKind::State => v1::DigestKind::State,

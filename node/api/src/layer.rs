@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
 use comity_app::{Node, ServingState, Unrecorded};
+use comity_core::MemberId;
 use comity_core::access::{AccessRecord, Outcome, Touched};
-use comity_core::{MemberId, Timestamp};
 use comity_identity::SharedTrust;
 use futures::FutureExt as _;
 use http::{Request, Response};
@@ -211,7 +211,7 @@ impl Shared {
             reason,
             touched,
             request_id: Some(request_id),
-            ..AccessRecord::new(Timestamp::from_jiff(jiff::Timestamp::now()), caller.remote.to_string(), action)
+            ..AccessRecord::new(comity_system::now(), caller.remote.to_string(), action)
         };
         match self.node.access_log.record_call(record, reached_handler).await {
             Ok(()) => self.recorded(row, answer),
@@ -231,7 +231,7 @@ impl Shared {
     /// Whether the call may reach its handler.
     fn admit(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, path: &str) -> Result<&'static Rpc, Status> {
         let rpc = row.ok_or_else(|| status::unlisted(self.listener, &bounded(path)))?;
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         // An open connection outlives the certificate and the roster with which it began.
         info.peer.check_again(&self.trust.load(), now).map_err(|e| status::certificate_lapsed(&e.to_string()))?;
         // INVARIANT: a suspended or expelled member may only make the calls marked for it, such as recalls, and Raft's

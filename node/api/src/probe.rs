@@ -3,7 +3,6 @@
 use std::error::Error as StdError;
 use std::time::{Duration, Instant};
 
-use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use comity_core::reason::Reason;
 use comity_identity::{ConnectError, MemberConnector, causes, explain_tls_error, refused_certificate, with_causes};
@@ -72,7 +71,7 @@ pub async fn probe(connector: MemberConnector, endpoint: &str, federation: Hex32
     let round_trip = asked.elapsed();
     match answer {
         Ok(answer) => {
-            let (answer, now) = (answer.into_inner(), Timestamp::from_jiff(jiff::Timestamp::now()));
+            let (answer, now) = (answer.into_inner(), comity_system::now());
             let clock = convert::from_time("clock", answer.clock).ok().flatten();
             let version =
                 if answer.revocations.is_some() { PartnerVersion::Current } else { PartnerVersion::WithoutRevocation };

@@ -28,10 +28,9 @@ pub(crate) fn asked(headers: &HeaderMap) -> Result<Reading, Status> {
     match headers.get(READ_HEADER).map(HeaderValue::as_bytes) {
         None => Ok(Reading::Linearizable),
         Some(b"stale") => Ok(Reading::Stale),
-        Some(_) => Err(status::field(
-            READ_HEADER,
-            FieldProblem::Invalid.explained("expected `stale`, or nothing for what is certain"),
-        )),
+        Some(_) => {
+            Err(status::field(READ_HEADER, FieldProblem::invalid("expected `stale`, or nothing for what is certain")))
+        }
     }
 }
 

@@ -12,8 +12,9 @@ pub(crate) mod versions;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_app::Node;
-use comity_core::{MemberId, Timestamp};
+use comity_core::MemberId;
 use comity_identity::revocation::{Added, CrlFile, InvalidCrl, Removals, RevocationStore};
+use comity_system::now;
 use tokio::time::Instant;
 
 use self::partners::{Enforcement, Partners};
@@ -79,8 +80,4 @@ impl Revocations {
     fn partners(&self) -> MutexGuard<'_, Partners> {
         self.0.partners.lock().unwrap_or_else(PoisonError::into_inner)
     }
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }

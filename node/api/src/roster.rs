@@ -9,8 +9,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
+use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
-use comity_core::{MemberId, Timestamp};
 use comity_identity::{MemberAnchors, SharedTrust, TrustStore};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
@@ -47,7 +47,7 @@ pub async fn follow_roster(node: Arc<Node>, trust: SharedTrust, live: LiveConnec
             }
             known = Some(partners);
         }
-        let ended = live.end_lapsed(&trust.load(), Timestamp::from_jiff(jiff::Timestamp::now()));
+        let ended = live.end_lapsed(&trust.load(), comity_system::now());
         if ended > 0 {
             tracing::info!(ended, "connections whose certificate has run out, or is trusted no more");
         }

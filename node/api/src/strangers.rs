@@ -6,7 +6,6 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use comity_app::Node;
-use comity_core::Timestamp;
 use comity_core::access::{AccessRecord, Outcome};
 use comity_core::canonical;
 use comity_identity::RefusedHandshakes;
@@ -153,7 +152,7 @@ fn unnamed() -> Kind {
 }
 
 fn record(listener: Listener, (source, reason): &Kind, count: u64) -> AccessRecord {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     AccessRecord {
         outcome: Outcome::Denied,
         reason: Some(reason.clone()),

@@ -13,7 +13,7 @@ use std::time::Duration;
 use comity_app::Node;
 use comity_core::access::routine::Combiner;
 use comity_core::access::{AccessRecord, Outcome};
-use comity_core::{MemberId, SpiffeId, Timestamp};
+use comity_core::{MemberId, SpiffeId};
 use comity_identity::peer::Peer;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, interval_at};
@@ -174,7 +174,7 @@ impl TallyWriter {
 
     /// Takes counts out of the tally, as leaves.
     fn take(&mut self, only_refusals: bool) -> Vec<AccessRecord> {
-        let (now, mut counts) = (Timestamp::from_jiff(jiff::Timestamp::now()), Vec::new());
+        let (now, mut counts) = (comity_system::now(), Vec::new());
         self.counters.lock().unwrap_or_else(PoisonError::into_inner).counts.retain(|key, count| {
             let stays = only_refusals && key.allowed;
             if !stays {
@@ -282,7 +282,7 @@ mod tests {
 
     fn peer() -> Peer {
         let id = "spiffe://de.comity.example/node/berlin-1".parse().unwrap();
-        let not_after = Timestamp::from_micros(0).unwrap();
+        let not_after = comity_core::Timestamp::from_micros(0).unwrap();
         Peer { member: "DE".parse().unwrap(), id, not_after, certificate_sha256: [0; 32], chain: Arc::default() }
     }
 

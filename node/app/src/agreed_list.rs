@@ -226,7 +226,7 @@ impl AgreedList {
         after: Option<EntryId>,
         limit: usize,
     ) -> Result<Vec<EntryView>, AppError> {
-        let (own, now) = (self.members.member(), crate::fresh::now());
+        let (own, now) = (self.members.member(), comity_system::now());
         let has_own_measure = |entry: &Entry| {
             entry.measures.iter().any(|it| it.member == own && !it.measure.standing(it.ended, now).is_over())
         };

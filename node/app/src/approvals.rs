@@ -108,7 +108,7 @@ impl Approvals {
         }
         self.ensure_node_key_is_free(&action).await?;
         let about = action.about();
-        let now = fresh::now();
+        let now = comity_system::now();
         let expires = now.as_micros().saturating_add(APPROVAL_SECONDS * 1_000_000);
         let new = NewApproval {
             id: fresh::approval_id()?,
@@ -316,8 +316,11 @@ impl Approvals {
             }
             Decided::No(reason) => {
                 self.approval(approver, id).await?;
-                let refused =
-                    self.store.approvals().refuse(id, approver, Outcome::Refused { reason }, fresh::now()).await?;
+                let refused = self
+                    .store
+                    .approvals()
+                    .refuse(id, approver, Outcome::Refused { reason }, comity_system::now())
+                    .await?;
                 return self.view(refused, false).await;
             }
             Decided::Yes(signature) => (signature, None),
@@ -370,7 +373,7 @@ impl Approvals {
             }
             people = self.personal_signatures(&waiting, approver).await?;
         }
-        let claimed = self.store.approvals().claim(id, approver, fresh::now()).await?;
+        let claimed = self.store.approvals().claim(id, approver, comity_system::now()).await?;
         let outcome = self.carry_out(&waiting, approver, people).await.map_err(|error| match error {
             // A retry would fail again: the author must make a new request for the newer text.
             AppError::Conflict { reason: reason @ Reason::VersionChanged, .. } => {
@@ -416,7 +419,7 @@ impl Approvals {
                 problem: format!("{} requested it, and only they can withdraw it", waiting.approval.author),
             });
         }
-        let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, fresh::now()).await?;
+        let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
         self.view(withdrawn, false).await
     }
 

@@ -112,7 +112,7 @@ impl Ballots {
         let is_prefix = (4..=64).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
         if !is_prefix {
             let problem = "expected a ballot's id, or at least its first 4 digits";
-            return Err(comity_core::Violations::one("ballot", FieldProblem::Invalid.explained(problem)).into());
+            return Err(comity_core::Violations::one("ballot", FieldProblem::invalid(problem)).into());
         }
         let found: Vec<Ballot> = self
             .consensus

@@ -27,7 +27,6 @@ use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::confirmation::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
 
@@ -199,7 +198,7 @@ impl Confirmation {
             let said = before.iter().map(|note| &note.checkpoint).filter(|said| said.origin == head.origin);
             if is_closed && said.map(|said| said.size).max().is_some_and(|size| size < head.size) {
                 let problem = format!("{from} names {} leaves of {}, and named fewer before", head.size, head.origin);
-                return Err(Violations::one("note", FieldProblem::Invalid.explained(problem)).into());
+                return Err(Violations::one("note", FieldProblem::invalid(problem)).into());
             }
         }
         Ok(())
@@ -269,7 +268,7 @@ impl Confirmation {
             .record_now_or_later(AccessRecord {
                 member: Some(self.members.member()),
                 touched: vec![Touched::resource("access-log").by(served)],
-                ..AccessRecord::new(fresh::now(), "this node", LOG_CONFIRMED)
+                ..AccessRecord::new(comity_system::now(), "this node", LOG_CONFIRMED)
             })
             .await;
     }
@@ -367,7 +366,7 @@ impl Confirmation {
         // Record the whole reason for later readers. Its length was checked above.
         let touched = Touched { view: Some(reason.to_owned()), ..Touched::resource("access-log") };
         let action = format!("start unconfirmed, {heard} of {needed} heard");
-        let (now, by) = (fresh::now(), person.clone());
+        let (now, by) = (comity_system::now(), person.clone());
         let record = AccessRecord {
             who: Some(person.clone()),
             member: Some(self.members.member()),
@@ -459,7 +458,7 @@ pub(crate) fn check_reason(reason: &str) -> Result<(), Violations> {
 fn unsigned(from: MemberId, error: InvalidCheckpoint) -> AppError {
     Violations::one(
         "note",
-        FieldProblem::Invalid.explained(format!("{from} names a checkpoint that this node never signed: {error}")),
+        FieldProblem::invalid(format!("{from} names a checkpoint that this node never signed: {error}")),
     )
     .into()
 }

@@ -34,7 +34,6 @@ use crate::boxed::boxed;
 use crate::cursor::Cursors;
 use crate::error::{AppError, InternalError};
 use crate::exchange::partner_state::{PartnerState, PeerHealth, Refusals, Ticks};
-use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
@@ -93,7 +92,7 @@ impl Exchange {
             recalls,
             ticks: Ticks::new(settings.answer_tick),
             receipt_timeout: settings.receipt_timeout,
-            started: fresh::now(),
+            started: comity_system::now(),
             partner_states: Mutex::default(),
             peers: Mutex::default(),
         }))
@@ -126,13 +125,13 @@ impl Exchange {
     pub fn note_heard(&self, from: MemberId, up_to_date: bool) {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let health = peers.entry(from).or_default();
-        *health = PeerHealth { last_heard: Some(fresh::now()), up_to_date, problem: None, ..*health };
+        *health = PeerHealth { last_heard: Some(comity_system::now()), up_to_date, problem: None, ..*health };
     }
 
     /// Notes that a peer has signed a receipt for a page, or has everything that this node released to it.
     pub fn note_confirmed(&self, by: MemberId) {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
-        peers.entry(by).or_default().last_confirmed = Some(fresh::now());
+        peers.entry(by).or_default().last_confirmed = Some(comity_system::now());
     }
 
     /// Notes whether a peer's position in this node's releases is unknown.

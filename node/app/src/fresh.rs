@@ -2,7 +2,7 @@
 
 use comity_core::canonical::Hex32;
 use comity_core::list::CommandId;
-use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
+use comity_core::{MemberId, RecordId, RecordKind, VersionId};
 
 use crate::error::InternalError;
 
@@ -41,8 +41,4 @@ pub(crate) fn approval_id() -> Result<String, InternalError> {
     let digits = bytes::<8>()?;
     let text: String = digits.iter().filter_map(|b| DIGITS.get(usize::from(b & 31))).map(|d| char::from(*d)).collect();
     Ok(format!("A-{text}"))
-}
-
-pub(crate) fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }

@@ -26,7 +26,6 @@ use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
 use crate::error::{AppError, InternalError};
 use crate::exchange::{Exchange, ExchangeSettings};
-use crate::fresh;
 use crate::members::{Keys, Members};
 use crate::official_lists::OfficialLists;
 use crate::policies::Policies;
@@ -200,7 +199,7 @@ impl Node {
             official_lists,
             reminders,
             store,
-            started: fresh::now(),
+            started: comity_system::now(),
             stopping,
         }
     }

@@ -40,7 +40,6 @@ use crate::approvals::Approvals;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::members::Members;
 use crate::records::Records;
 use crate::room::room;
@@ -156,7 +155,7 @@ impl ListImport {
     ) -> Result<Imported, AppError> {
         if sent != self.taken {
             let problem = format!("{} designations arrived: the list is truncated, and is not imported", self.taken);
-            return Err(Violations::one("sent", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("sent", FieldProblem::invalid(problem)).into());
         }
         if sources.len() > SOURCES_MAX || sources.keys().any(|name| name.len() > SOURCE_MAX_BYTES) {
             let problem = format!("expected at most {SOURCES_MAX}, with names of at most {SOURCE_MAX_BYTES} bytes");
@@ -165,7 +164,7 @@ impl ListImport {
             );
         }
         let ImportOptions { member, programmes, anyway, .. } = self.what;
-        let new = NewSnapshot { member, published, programmes, sources, author: self.author, at: fresh::now() };
+        let new = NewSnapshot { member, published, programmes, sources, author: self.author, at: comity_system::now() };
         Ok(self.import.finish(new, anyway).await?)
     }
 }
@@ -206,7 +205,7 @@ impl OfficialLists {
         if what.list.as_str() == SourceRecord::AGREED {
             violations.push(
                 "list",
-                FieldProblem::Invalid.explained(format!("`{}` is the coalition's own list: name another", what.list)),
+                FieldProblem::invalid(format!("`{}` is the coalition's own list: name another", what.list)),
             );
         }
         if what.programmes.len() > PROGRAMMES_MAX {
@@ -271,7 +270,7 @@ impl OfficialLists {
         let last = last.first().ok_or(AppError::NotFound("imported list"))?.number;
         if from > to || to > last {
             let problem = format!("expected two snapshots of {list}, the older one first: 0 to {last}");
-            return Err(Violations::one("to", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("to", FieldProblem::invalid(problem)).into());
         }
         Ok(try_unfold(String::new(), move |after| {
             let (lists, list) = (lists.clone(), list.clone());
@@ -290,7 +289,7 @@ impl From<ImportError> for AppError {
         match error {
             ImportError::Busy => Self::Exhausted { reason: Reason::ImportUnderWay, problem },
             ImportError::Record { .. } | ImportError::TooMany | ImportError::Empty => {
-                Violations::one("designations", FieldProblem::Invalid.explained(problem)).into()
+                Violations::one("designations", FieldProblem::invalid(problem)).into()
             }
             ImportError::Older { .. }
             | ImportError::Undated { .. }

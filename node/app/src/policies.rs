@@ -28,7 +28,6 @@ use tokio::sync::OwnedMutexGuard;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::members::Members;
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::room::room;
@@ -200,7 +199,7 @@ impl Policies {
         for policy in &policies {
             pages.push(self.lock_pages(policy.party()).await);
         }
-        let at = fresh::now();
+        let at = comity_system::now();
         let new = policies.iter().map(|policy| NewPolicy {
             party: policy.party(),
             text: shared.text.clone(),
@@ -274,7 +273,7 @@ impl Policies {
             text: document,
             author: author.clone(),
             approver: approver.clone(),
-            at: fresh::now(),
+            at: comity_system::now(),
         };
         let applied = self.store.policies().apply(new).await.map_err(InternalError::Store)?;
         self.people.store(std::sync::Arc::new(Some(people)));
@@ -334,7 +333,7 @@ impl Policies {
     }
 
     fn policy_view(&self, applied: PolicyVersion) -> PolicyView {
-        let (policies, now) = (self.in_force.load(), fresh::now());
+        let (policies, now) = (self.in_force.load(), comity_system::now());
         let policy = policies.get(applied.party);
         let ids = policy.map(|p| p.ids().iter().map(|id| id.as_str().to_owned()).collect());
         let ends = policy.and_then(|p| p.ends().filter(|end| *end > now).min());
@@ -367,7 +366,7 @@ impl Policies {
 
 /// Reports an invalid policy as a violation of the field `text`.
 fn invalid(error: &InvalidPolicy) -> AppError {
-    comity_core::Violations::one("text", FieldProblem::Invalid.explained(error.to_string())).into()
+    comity_core::Violations::one("text", FieldProblem::invalid(error.to_string())).into()
 }
 
 #[cfg(test)]

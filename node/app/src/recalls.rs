@@ -138,8 +138,15 @@ impl Recalls {
         salts: [Hex32; 2],
     ) -> Result<Outcome, AppError> {
         let document = Document::Recall(recall.clone());
-        let new =
-            NewRecord { id, version, document, author: author.clone(), at: fresh::now(), salts, request_id: None };
+        let new = NewRecord {
+            id,
+            version,
+            document,
+            author: author.clone(),
+            at: comity_system::now(),
+            salts,
+            request_id: None,
+        };
         let started = self.store.recalls().start(new).await?;
         self.notify_recalls();
         Ok(Outcome::Recalled { record: recall.about, parties: started.parties.len(), recall: id })
@@ -215,7 +222,7 @@ impl Recalls {
         let told = self
             .store
             .recalls()
-            .to_send(party, after, RECALLS_MAX, fresh::now())
+            .to_send(party, after, RECALLS_MAX, comity_system::now())
             .await
             .map_err(InternalError::Store)?;
         // A recall that is sent again has an older position.
@@ -247,15 +254,19 @@ impl Recalls {
     /// The party did not sign it, or it is not about a recall that was sent to the party.
     #[boxed]
     pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<RecordId, AppError> {
-        let refuse =
-            |problem: String| AppError::from(Violations::one("answer", FieldProblem::Invalid.explained(problem)));
+        let refuse = |problem: String| AppError::from(Violations::one("answer", FieldProblem::invalid(problem)));
         let key = self.members.node_key_of(party)?;
         let envelope = Envelope::from_bytes(answer).map_err(|e| refuse(e.to_string()))?;
         let statement =
             verify_answer(&envelope, &key.0, self.members.genesis.federation(), self.members.member(), party);
         let statement = statement.map_err(|e| refuse(e.to_string()))?;
-        let kept =
-            self.store.recalls().answered(party, statement.recall, statement.answer, answer.to_vec(), fresh::now());
+        let kept = self.store.recalls().answered(
+            party,
+            statement.recall,
+            statement.answer,
+            answer.to_vec(),
+            comity_system::now(),
+        );
         match kept.await {
             Ok(()) => Ok(statement.record),
             // A recall that was not addressed to this party gives the same error as a missing one.
@@ -297,7 +308,8 @@ impl Recalls {
     /// The store cannot be written.
     #[boxed]
     pub async fn answer_delivered(&self, answer: &ReceivedRecall) -> Result<(), AppError> {
-        let delivered = self.store.received_recalls().delivered(answer.recall, answer.reply.clone(), fresh::now());
+        let delivered =
+            self.store.received_recalls().delivered(answer.recall, answer.reply.clone(), comity_system::now());
         Ok(delivered.await.map_err(InternalError::Store)?)
     }
 

@@ -97,7 +97,7 @@ impl Records {
         if has_own_command(kind) {
             return Err(Violations::one(
                 "kind",
-                FieldProblem::Invalid.explained(format!("a {kind} is made by its own command, and approved")),
+                FieldProblem::invalid(format!("a {kind} is made by its own command, and approved")),
             )
             .into());
         }
@@ -128,7 +128,7 @@ impl Records {
             version: fresh::version()?,
             document,
             author: author.clone(),
-            at: fresh::now(),
+            at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],
             request_id: None,
         })
@@ -153,7 +153,7 @@ impl Records {
             version: fresh::version()?,
             document,
             author: author.clone(),
-            at: fresh::now(),
+            at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],
         };
         let mut row = match self.unsuccessful_ballot(&before) {
@@ -192,7 +192,7 @@ impl Records {
 
     /// Checks a marking against this node's accreditation, its author's clearance and the roster.
     pub(crate) fn check_marking(&self, author: &SpiffeId, marking: &Marking, violations: &mut Violations) {
-        let counts_as = self.policies.equivalences.tier(self.members.member(), marking, fresh::now());
+        let counts_as = self.policies.equivalences.tier(self.members.member(), marking, comity_system::now());
         let ceiling = self.members.roster_row().ceiling;
         if counts_as > ceiling {
             let problem = format!("{counts_as} is above this node's accreditation, {ceiling}");
@@ -340,7 +340,7 @@ impl Records {
                 problem: format!("its ballot is {state}: a decision of the members is not withdrawn by one of them"),
             }),
             None => {
-                let row = self.store.records().withdraw(id, fresh::now()).await?;
+                let row = self.store.records().withdraw(id, comity_system::now()).await?;
                 Ok(Withdrawal::Done(Box::new(self.own(row).await?)))
             }
         }

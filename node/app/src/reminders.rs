@@ -12,7 +12,6 @@ use comity_store::NationalStore;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::reminders::told::{DueItems, SentReminders};
 use crate::room::room;
 
@@ -59,7 +58,7 @@ impl Reminders {
     /// The store cannot be read.
     #[boxed]
     pub async fn due(&self, people: &[SpiffeId]) -> Result<Vec<Reminder>, AppError> {
-        let now = fresh::now();
+        let now = comity_system::now();
         let mut waits = Vec::with_capacity(people.len());
         for person in people {
             waits.push((person, self.rooms.waiting_for(person, now).await?));

@@ -13,7 +13,6 @@ use comity_store::request_id::{RequestId, RequestKind};
 use comity_store::{NationalStore, StoreError};
 
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// How long the answers of calls that create neither an approval nor a draft are kept.
 const ANSWERS_KEPT_S: i64 = 30 * 86_400;
@@ -109,7 +108,7 @@ impl CallGuard {
     /// Stores the answer to the request with this digest. A failure is only logged, because the call has already had
     /// its effect.
     pub async fn answered(self, digest: Hex32, answer: Vec<u8>) {
-        let now = fresh::now();
+        let now = comity_system::now();
         let oldest = Timestamp::from_micros(now.as_micros() - ANSWERS_KEPT_S * 1_000_000).unwrap_or(now);
         let call = AnsweredCall { digest, answer };
         if let Err(error) = self.calls.keep(&self.author, &self.request_id, call, now, oldest).await {

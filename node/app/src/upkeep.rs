@@ -20,7 +20,6 @@ use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
 use crate::upkeep::ends::{DAY_S, Ends, Expiries};
@@ -116,7 +115,7 @@ impl Upkeep {
     pub fn note_certificate_refused(&self, member: MemberId) {
         let begins = *self.greetings.certificate_begins();
         let ends = self.ends.known().ends.get(&Ends::Certificate).copied();
-        let (Some(begins), Some(ends), now) = (begins, ends, fresh::now().as_seconds()) else { return };
+        let (Some(begins), Some(ends), now) = (begins, ends, comity_system::now().as_seconds()) else { return };
         let margin_s = (now - begins.as_seconds()).min(ends.as_seconds() - now);
         if u64::try_from(margin_s).is_ok_and(|margin_s| margin_s > CLOCKS_APART_MAX.as_secs()) && self.is_certified() {
             self.greetings.refused_certificate(member);
@@ -148,10 +147,10 @@ impl Upkeep {
     /// All current warnings.
     pub fn warnings(&self) -> Vec<Warning> {
         let mut warnings = self.greetings.warnings(self.members.timing(), Moment::now());
-        warnings.extend(self.ends.warnings(fresh::now()));
+        warnings.extend(self.ends.warnings(comity_system::now()));
         warnings.extend(self.fetches.warnings(!self.members.roster_row().voting, Instant::now()));
         warnings.extend(self.quorum().and_then(|quorum| quorum.warning()));
-        warnings.extend(list_time::warning(self.members.list_time(), fresh::now()));
+        warnings.extend(list_time::warning(self.members.list_time(), comity_system::now()));
         warnings.extend(self.disks().iter().filter_map(DiskUsage::warning));
         warnings.extend(self.members.missing_segments());
         warnings.extend(self.members.list_stopped().map(|cause| Warning::ListStopped { cause: cause.to_string() }));
@@ -216,7 +215,7 @@ impl Upkeep {
     }
 
     fn last(&self, days: u32, counts: impl Fn(Ends) -> bool) -> bool {
-        let until = fresh::now().as_seconds() + i64::from(days) * DAY_S;
+        let until = comity_system::now().as_seconds() + i64::from(days) * DAY_S;
         self.ends.known().ends.iter().all(|(ends, at)| !counts(*ends) || at.as_seconds() >= until)
     }
 }

@@ -18,7 +18,6 @@ use tokio::sync::OwnedMutexGuard;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
 use crate::witness::reports::{Report, Reports};
@@ -129,7 +128,7 @@ impl Witness {
         let lock = self.cosigning.lock().unwrap_or_else(PoisonError::into_inner).entry(member).or_default().clone();
         let guard = lock.lock_owned().await;
         let (kept, head) = (note.clone(), note.checkpoint.clone());
-        let taken = self.store.witness().offer(member, offered, other_witnesses, kept, fresh::now()).await;
+        let taken = self.store.witness().offer(member, offered, other_witnesses, kept, comity_system::now()).await;
         match taken.map_err(InternalError::Store)? {
             Witnessed::Taken { at, is_new } => {
                 let head = TakenHead { member, incarnation, note, at, is_new, consistency, old_size, _guard: guard };
@@ -236,7 +235,7 @@ impl Witness {
         let kept = self
             .store
             .witness()
-            .keep_other_root(member, incarnation, [other, note.clone()], fresh::now(), is_new)
+            .keep_other_root(member, incarnation, [other, note.clone()], comity_system::now(), is_new)
             .await;
         kept.map_err(InternalError::Store)?;
         Ok(true)
@@ -265,7 +264,8 @@ impl Witness {
         if let Some(other) = other.clone() {
             // The caller is about to sign and waits only briefly, so answer without waiting for the write.
             tokio::spawn(async move {
-                let kept = witness.keep_other_root(member, incarnation, [other, note], fresh::now(), false).await;
+                let kept =
+                    witness.keep_other_root(member, incarnation, [other, note], comity_system::now(), false).await;
                 if let Err(error) = kept {
                     tracing::error!(%member, %error, "that a member's access log has two histories was told, and is not kept here");
                 }
@@ -285,11 +285,9 @@ impl Witness {
     /// The trust domain of another member, whose log this node may cosign.
     fn trust_domain_of(&self, member: MemberId) -> Result<TrustDomain, AppError> {
         if member == self.members.member() {
-            return Err(Violations::one(
-                "note",
-                FieldProblem::Invalid.explained("is of this node's own log: others cosign it"),
-            )
-            .into());
+            return Err(
+                Violations::one("note", FieldProblem::invalid("is of this node's own log: others cosign it")).into()
+            );
         }
         let trust_domain =
             self.members.roster(|roster| roster.get(member).map(|standing| standing.row.trust_domain.clone()));

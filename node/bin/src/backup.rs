@@ -75,7 +75,7 @@ fn back_up(path: &Path) -> Result<(), BackupError> {
         _ => Err(error),
     });
     let user = user.map_err(failed)?;
-    user.run(|| create::back_up(path, &config, files::now(), &mut print)).map_err(failed)?
+    user.run(|| create::back_up(path, &config, files::this_second(), &mut print)).map_err(failed)?
 }
 
 fn print(text: &str) {

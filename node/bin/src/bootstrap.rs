@@ -1,7 +1,7 @@
 //! The list in the setting `bootstrap`. Verifying it can take minutes, so a node notes in its data folder when it no longer needs it.
 
 use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader};
+use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,7 +11,7 @@ use comity_consensus::Consensus;
 use comity_core::canonical;
 use comity_core::export::{self, ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::genesis::Genesis;
-use flate2::bufread::MultiGzDecoder;
+use comity_system::gzip::unpacked;
 use serde::{Deserialize, Serialize};
 
 use crate::start_error::StartError;
@@ -169,13 +169,6 @@ fn passed_stamp(data_dir: &Path, kept_roster: Option<u64>) -> Option<String> {
 fn stamp(file: &File) -> io::Result<String> {
     let found = file.metadata()?;
     Ok(format!("{} {} {}.{:09}", found.ino(), found.size(), found.ctime(), found.ctime_nsec()))
-}
-
-/// The text of a file that may be compressed.
-pub(crate) fn unpacked(file: File) -> io::Result<Box<dyn BufRead>> {
-    let mut file = BufReader::new(file);
-    let is_gzip = file.fill_buf()?.starts_with(&[0x1f, 0x8b]);
-    Ok(if is_gzip { Box::new(BufReader::new(MultiGzDecoder::new(file))) } else { Box::new(file) })
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use std::path::{Path, PathBuf};
 
 use comity_identity::key_file::{self, KeyFileError};
 use comity_identity::{Credentials, CredentialsError};
+use comity_system::file::folder_of;
 use rustix::fs::{FlockOperation, flock};
 use zeroize::Zeroizing;
 
@@ -27,10 +28,6 @@ fn next_key(files: &Tls) -> PathBuf {
     let mut path = OsString::from(&files.key);
     path.push(".next");
     path.into()
-}
-
-fn folder_of(file: &Path) -> &Path {
-    file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// The right to replace both files. One process at a time has it.
@@ -93,7 +90,7 @@ pub(crate) fn is_interrupted(files: &Tls) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::{Role, Timestamp};
+    use comity_core::Role;
     use comity_identity::Authority;
     use comity_identity::pki::days;
 
@@ -101,7 +98,7 @@ mod tests {
 
     #[test]
     fn a_replacement_can_be_interrupted_after_each_step() {
-        let (folder, now) = (tempfile::tempdir().unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
+        let (folder, now) = (tempfile::tempdir().unwrap(), comity_system::now());
         let fr = Authority::create("FR".parse().unwrap(), &"fr.comity.example".parse().unwrap(), now, 9).unwrap();
         let [old, new] = [1, 2].map(|valid| fr.issue(Role::Node, "node-1", now, days(valid)).unwrap());
         let saved = old.save(folder.path(), false).unwrap();

@@ -2,8 +2,7 @@
 //! others and accept its own people, even if keys, authorities or addresses have changed since the genesis. A recipient has
 //! only this file, so that it never goes back to the roster of its invitation.
 
-use std::fs::File;
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,6 +10,7 @@ use std::time::Duration;
 use comity_app::Node;
 use comity_core::genesis::Genesis;
 use comity_core::roster::KeptRoster;
+use comity_system::file;
 use tokio_util::sync::CancellationToken;
 
 const FILE: &str = "roster.json";
@@ -42,7 +42,9 @@ pub(crate) async fn follow(node: Arc<Node>, data_dir: PathBuf, shutdown: Cancell
         if kept != Some(version) {
             let (node, path) = (Arc::clone(&node), data_dir.join(FILE));
             let written = tokio::task::spawn_blocking(move || match node.agreed_list.consensus().roster_to_keep() {
-                Some(roster) => write(&path, &roster.to_bytes(node.members.genesis().federation())),
+                Some(roster) => {
+                    file::write(&path, &roster.to_bytes(node.members.genesis().federation()), file::ORDINARY)
+                }
                 // The file is newer than this node's current list.
                 None => Ok(()),
             });
@@ -58,14 +60,4 @@ pub(crate) async fn follow(node: Arc<Node>, data_dir: PathBuf, shutdown: Cancell
             () = shutdown.cancelled() => return,
         }
     }
-}
-
-/// Replaces the file atomically.
-fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let partial = path.with_extension("new");
-    let mut file = File::create(&partial)?;
-    file.write_all(bytes)?;
-    file.sync_all()?;
-    std::fs::rename(&partial, path)?;
-    path.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
 }

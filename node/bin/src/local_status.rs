@@ -20,8 +20,7 @@ use crate::warnings::with_next_step;
 pub(crate) struct LocalStatus {
     pub(crate) version: String,
     member: String,
-    /// `starting`, `waiting`, `serving`, `behind`, `put-back` or `stopping`.
-    pub(crate) standing: String,
+    pub(crate) standing: Standing,
     /// The reason why the start is delayed.
     pub(crate) waits_for: String,
     /// Why the access log cannot be written; empty where it can.
@@ -39,6 +38,19 @@ pub(crate) struct LocalStatus {
     disks: Vec<DiskUsage>,
 }
 
+comity_core::words! {
+    #[derive(Default, Deserialize)]
+    pub(crate) enum Standing {
+        #[default]
+        Starting = "starting",
+        Waiting = "waiting",
+        Serving = "serving",
+        Behind = "behind",
+        ConsensusRolledBack = "put-back",
+        Stopping = "stopping",
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Notice {
@@ -48,14 +60,19 @@ pub(crate) struct Notice {
 }
 
 impl LocalStatus {
-    pub(crate) fn of(config_member: &str, standing: &str) -> Self {
-        let (member, standing) = (config_member.to_owned(), standing.to_owned());
-        Self { version: env!("CARGO_PKG_VERSION").to_owned(), member, standing, ..Self::default() }
+    pub(crate) fn of(member: &str, standing: Standing) -> Self {
+        Self { version: env!("CARGO_PKG_VERSION").to_owned(), member: member.to_owned(), standing, ..Self::default() }
     }
 
     /// From memory alone: neither a disk nor another node is asked.
     fn of_node(node: &Node, certificate_ends: Timestamp) -> Self {
         let status = node.agreed_list.consensus().status();
+        let standing = match node.confirmation.serving_state() {
+            ServingState::Waiting { .. } => Standing::Waiting,
+            ServingState::Serving => Standing::Serving,
+            ServingState::Behind { .. } => Standing::Behind,
+            ServingState::ConsensusRolledBack { .. } => Standing::ConsensusRolledBack,
+        };
         let notice = |about: String, message: String| Notice { about, message };
         Self {
             access_log_problem: node.access_log.write_problem().unwrap_or_default().to_owned(),
@@ -70,21 +87,23 @@ impl LocalStatus {
                 .map(|it| notice(it.code().to_owned(), with_next_step(it)))
                 .collect(),
             unreachable: status.unreachable.into_iter().map(|(member, it)| notice(member.to_string(), it)).collect(),
-            ..Self::of(node.members.member().as_str(), node.confirmation.serving_state().as_str())
+            ..Self::of(node.members.member().as_str(), standing)
         }
     }
 
     /// Why a node whose stores are open serves nothing, and what to do.
     pub(crate) fn why_held(&self) -> Option<&'static str> {
-        match self.standing.as_str() {
-            "waiting" => {
+        match self.standing {
+            Standing::Waiting => {
                 Some("too few members have reported how much of the access log they have seen: see comity node status")
             }
-            "behind" => Some(
+            Standing::Behind => Some(
                 "the national store lacks its last writes, for example after a restore or a failover, or is missing: see comity node restore --help",
             ),
-            "put-back" => Some("consensus.db came from a backup, or is missing: see comity node restore --help"),
-            _ => None,
+            Standing::ConsensusRolledBack => {
+                Some("consensus.db came from a backup, or is missing: see comity node restore --help")
+            }
+            Standing::Starting | Standing::Serving | Standing::Stopping => None,
         }
     }
 
@@ -122,7 +141,7 @@ impl LocalStatus {
         lines.extend(self.warnings.iter().map(|warning| format!("warning: {}", warning.message)));
         let is_connected = self.unreachable.is_empty() && (self.recipient || !self.leader.is_empty());
         let has_problems = !self.warnings.is_empty() || !self.access_log_problem.is_empty();
-        if self.standing == ServingState::Serving.as_str() && is_connected && !has_problems {
+        if self.standing == Standing::Serving && is_connected && !has_problems {
             lines.push("no problems".to_owned());
         }
         lines
@@ -155,12 +174,12 @@ mod tests {
 
     #[test]
     fn the_status_text_lists_problems_and_warnings() {
-        let mut status = LocalStatus::of("FR", "serving");
+        let mut status = LocalStatus::of("FR", Standing::Serving);
         status.certificate_ends = Some("2026-12-31T12:00:00Z".parse().unwrap());
         assert!(status.lines().last().unwrap().contains("none is known"));
-        let held = LocalStatus { standing: "put-back".to_owned(), ..status.clone() }.lines().join("\n");
+        let held = LocalStatus { standing: Standing::ConsensusRolledBack, ..status.clone() }.lines().join("\n");
         assert!(held.contains("comity node restore --help") && !held.contains("reach one another"), "{held}");
-        let behind = LocalStatus { standing: "behind".to_owned(), ..status.clone() }.lines().join("\n");
+        let behind = LocalStatus { standing: Standing::Behind, ..status.clone() }.lines().join("\n");
         assert!(behind.contains("failover") && !behind.contains("national.db"), "{behind}");
         status.leader = "DE".to_owned();
         assert_eq!(status.lines().last().unwrap(), "no problems");

@@ -156,7 +156,7 @@ impl Materials {
     pub(crate) fn ensure_chain_fits(&self, config: &Config, in_log: Option<RosterMember>) -> Result<(), StartError> {
         use RefusedCertificate as R;
         let (credentials, member) = (self.credentials.load(), self.own.member);
-        let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let mut faults = Vec::new();
         for row in [Some(self.own.clone()), in_log, signing_key_files::awaited(config)].into_iter().flatten() {
             let trust = SharedTrust::new(TrustStore::new(&anchors(&[&row])?)?);
@@ -281,7 +281,7 @@ fn check_certificate(config: &Config, credentials: &Credentials, own: &RosterMem
             expected: format!("spiffe://{}/node/NAME", own.trust_domain),
         });
     }
-    let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     // A node that was off for a long time starts, so that it can run the renewal command.
     if credentials.not_after() < now && config.renewal.is_none() {
         return Err(StartError::CertificateEnded { path: path.to_owned(), ended: credentials.not_after() });
@@ -297,7 +297,7 @@ fn dns(
     begins: bool,
 ) -> Result<DnsMaterials, StartError> {
     let credentials = DnsCredentials::load(&files.certificate, &files.key)?;
-    let refused = match credentials.verify(trust, member, comity_core::Timestamp::from_jiff(jiff::Timestamp::now())) {
+    let refused = match credentials.verify(trust, member, comity_system::now()) {
         Ok(()) => None,
         // The node's list may name a newer root than the genesis. Then the root of the node's own certificate is used.
         Err(fault) if fault.is_root_missing() && !begins && credentials.shares_authority_with(node) => None,

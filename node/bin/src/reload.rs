@@ -9,12 +9,13 @@ use std::time::Duration;
 
 use comity_app::{Ends, Node, PolicyFilesError};
 use comity_consensus::RosterRefused;
+use comity_core::SpiffeId;
 use comity_core::warning::Warning;
-use comity_core::{SpiffeId, Timestamp};
 use comity_identity::browser::PortCertificateError;
 use comity_identity::{
     ChainError, CredentialsError, DnsCredentials, SharedCredentials, SharedDnsCredentials, SharedTrust, with_causes,
 };
+use comity_system::now;
 use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
@@ -240,10 +241,6 @@ impl InForce {
             self.node.upkeep.note_end(Ends::DnsCertificate, dns.load().valid_until(&self.trust));
         }
     }
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 /// Metadata that changes when a file does.

@@ -10,10 +10,11 @@ use comity_app::Node;
 use comity_core::Timestamp;
 use comity_core::warning::Warning;
 use comity_identity::{SharedCredentials, SharedTrust, with_causes};
+use comity_system::now;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
-use self::fetch::{Fetcher, due_at, now};
+use self::fetch::{Fetcher, due_at};
 use crate::certificate_files::{self, Replacement};
 use crate::config::Config;
 

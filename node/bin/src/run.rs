@@ -305,7 +305,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
 async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
     let mut looked = node.exchange.expiry_scan_start();
     loop {
-        let now = node.exchange.now();
+        let now = comity_system::now();
         let pause = match node.exchange.requeue_expired(looked).await {
             Ok(pause) => {
                 looked = now;

@@ -13,6 +13,7 @@ use comity_core::genesis::RosterMember;
 use comity_core::warning::Warning;
 use comity_core::{KeyId, MemberId};
 use comity_identity::{SigningKeyError, with_causes};
+use comity_system::file;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
@@ -188,8 +189,7 @@ fn keep(data_dir: &Path, row: &RosterMember) -> bool {
     if std::fs::read(&file).is_ok_and(|kept| kept == bytes) {
         return true;
     }
-    let partial = file.with_extension("new");
-    let written = std::fs::write(&partial, &bytes).and_then(|()| std::fs::rename(&partial, &file));
+    let written = file::write(&file, &bytes, file::ORDINARY);
     if let Err(error) = &written {
         tracing::warn!(%error, "{} could not be written: `config check` uses an older roster", file.display());
     }

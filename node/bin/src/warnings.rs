@@ -3,67 +3,14 @@
 use std::sync::Arc;
 
 use comity_app::{Node, ServingState};
+use comity_client::advice::next_step;
 use comity_core::code::Code as _;
-use comity_core::warning::{ClockEvidence, UnreportedCause, Warning};
+use comity_core::warning::Warning;
 use tokio_util::sync::CancellationToken;
 
 /// The text of a warning, and what to run.
 pub(crate) fn with_next_step(warning: &Warning) -> String {
-    next_step(warning).map_or_else(|| warning.to_string(), |next| format!("{warning}. {next}"))
-}
-
-fn next_step(warning: &Warning) -> Option<&'static str> {
-    Some(match warning {
-        Warning::CertificateExpires { .. } => "Use `comity pki renew`",
-        Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => "Use `comity pki issue --role node`",
-        Warning::DnsCertificateExpires { .. } => "Use `comity pki issue --role node --dns NAME`",
-        Warning::AuthorityExpires { .. } => {
-            "Use `comity pki new-authority`, then `comity member rotate-keys --root NEW --root OLD`"
-        }
-        Warning::CertificateRevoked => "Use `comity pki issue --role node --force`, then `comity pki renew`",
-        Warning::RevocationsNotEnforced { .. } => "See `comity pki revocations`",
-        Warning::ClockWrong { .. } => "Use `timedatectl set-ntp true`",
-        Warning::RosterOfGenesis { .. } | Warning::RosterMayBeOld { .. } => {
-            "They write the export with `comity list export --commands -O list.json`"
-        }
-        Warning::RenewalFailed { .. } => "After fixing the cause, test it with `comity-node renew`, as the node's user",
-        Warning::NotNotified { .. } => "After fixing the cause, test it with `comity-node notify test`",
-        Warning::ChangesNotFetched { this_node_is_recipient: true, .. } => {
-            "Use `comity member join INVITE --member CODE --endpoint HOST:PORT --dir FOLDER`, with the folder of this node's node.toml"
-        }
-        Warning::ChangesNotConfirmed { partner_is_recipient: true, .. }
-        | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "Use `comity member invite`",
-        Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } | Warning::NotAgreed { .. } => {
-            "See `comity node status`"
-        }
-        Warning::BackupDamaged { .. } => "`comity-node backup` checks again, and names the damage",
-        Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
-            "Use `comity-node backup`, and see `systemctl status comity-backup.timer`"
-        }
-        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "See `comity recall lost`",
-        Warning::StoreRestored { .. } | Warning::PolicyUndecided { .. } => "See `comity policy list`",
-        Warning::PartnerCertificateExpires { .. }
-        | Warning::PartnerAuthorityExpires { .. }
-        | Warning::FileRefused { .. }
-        | Warning::PartnerClockWrong { .. }
-        | Warning::PartnerRelayed { .. }
-        | Warning::PartnerTooFar { .. }
-        | Warning::TimingDiffers { .. }
-        | Warning::TimingUnfit { .. }
-        | Warning::ListTimeAhead { .. }
-        | Warning::ListStopped { .. }
-        | Warning::DiskFullSoon { .. }
-        | Warning::RetentionFailed { .. }
-        | Warning::KeysReplaced { .. }
-        | Warning::NodeReplaced { .. }
-        | Warning::SegmentsMissing { .. }
-        | Warning::DeletedDataRemains
-        | Warning::HoldingsUnknown { .. }
-        | Warning::PartnerPositionUnknown { .. }
-        | Warning::CopiesUnconfirmed { .. }
-        | Warning::PartnerRestored { .. }
-        | Warning::PartnerLostRecords { .. } => return None,
-    })
+    next_step(warning).map_or_else(|| warning.to_string(), |next| format!("{warning}. Next:  {next}"))
 }
 
 /// Logs each warning once.
@@ -163,6 +110,6 @@ mod tests {
     #[test]
     fn the_administrator_reads_the_command() {
         let text = with_next_step(&expires_in(3));
-        assert!(text.contains("expires in 3 days") && text.ends_with("`comity pki renew`"), "{text}");
+        assert!(text.contains("expires in 3 days") && text.ends_with("comity pki renew"), "{text}");
     }
 }

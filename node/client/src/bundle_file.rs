@@ -1,21 +1,15 @@
 //! Reads the file of a bundle, which may be compressed with gzip.
 
 use std::fs::File;
-use std::io::{self, BufRead as _, BufReader, Read};
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::Hex32;
-use flate2::bufread::MultiGzDecoder;
 use sha2::{Digest as _, Sha256};
-
-/// The first bytes of a gzip file (RFC 1952).
-const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// The bytes of the bundle in a file, whatever its name.
 pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {
-    let mut file = BufReader::new(File::open(path)?);
-    let is_compressed = file.fill_buf()?.starts_with(&GZIP_MAGIC);
-    Ok(if is_compressed { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) })
+    Ok(comity_system::gzip::unpacked(File::open(path)?)?)
 }
 
 /// The SHA-256 of a file as it is stored, by which the access log names an archive.

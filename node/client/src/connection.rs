@@ -133,7 +133,7 @@ impl Node {
         let genesis = read_genesis(&context.genesis)?;
         let credentials = credentials.map_or_else(|| Credentials::load(&context.certificate, &context.key), Ok)?;
         let caller = credentials.id().clone();
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let issuer = own_member(&genesis, &caller).map(|row| row.member);
         if credentials.not_after() < now {
             let (path, at) = (context.certificate.clone(), credentials.not_after());
@@ -179,7 +179,7 @@ impl Node {
         caller: SpiffeId,
         validity: [Timestamp; 2],
     ) -> Self {
-        let ([begins, ends], now) = (validity, Timestamp::from_jiff(jiff::Timestamp::now()));
+        let ([begins, ends], now) = (validity, comity_system::now());
         let ending = ends_soon([begins, now, ends]).map(|left_s| CertificateEnding {
             left_s,
             ends,

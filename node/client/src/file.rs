@@ -5,6 +5,7 @@ use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use comity_core::unicode::in_utf_8;
+use comity_system::file::{NewFile, ORDINARY, folder_of};
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}: cannot be read: {source}", path.display())]
@@ -28,20 +29,8 @@ pub fn read_bounded(path: &Path, max_bytes: u64) -> Result<Vec<u8>, Unreadable> 
 
 /// Replaces a file completely and syncs it, or leaves the old one.
 pub fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
-        _ => PathBuf::from("."),
-    };
-    fs::create_dir_all(&folder)?;
-    let mut name = path.file_name().unwrap_or_default().to_owned();
-    name.push(format!(".new-{}", std::process::id()));
-    let fresh = path.with_file_name(name);
-    let written = fs::File::create(&fresh)
-        .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
-        .and_then(|()| fs::rename(&fresh, path))
-        .and_then(|()| fs::File::open(&folder)?.sync_all());
-    if written.is_err() {
-        let _ = fs::remove_file(&fresh);
-    }
-    written
+    fs::create_dir_all(folder_of(path))?;
+    let mut file = NewFile::beside(path, ORDINARY)?;
+    file.write_all(bytes)?;
+    file.keep(path)
 }

@@ -11,9 +11,10 @@ use comity_core::genesis::Genesis;
 use comity_core::violation::Violations;
 use comity_proto::v1;
 use comity_proto::v1::invite_response::Part;
+use comity_system::file::folder_of;
 
 use crate::connection::Node;
-use crate::list_file::{ListWriter, folder_of, temporary_file, text_of};
+use crate::list_file::{ListWriter, temporary_file, text_of};
 use crate::refusal::CallError;
 
 /// Why no invitation was written.

@@ -1,11 +1,12 @@
 //! A connection to a node as one person. The command line, the console and the tests use it.
 //!
 //! A [`Context`] says which node to call and as whom. [`Node`] is the connection. Answers are checked here before anybody uses them. This
-//! crate uses core, identity and proto. It prints nothing, asks no questions, knows no command, and does not use a node's store, policy
+//! crate uses core, identity and proto. It prints nothing, asks no questions, names commands only in [`advice`], and does not use a node's store, policy
 //! or consensus. Its errors say what is wrong. Whoever shows them adds what to do next.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod accesses;
+pub mod advice;
 pub mod answer;
 mod ballot_action;
 pub mod bundle;

@@ -1,15 +1,16 @@
 //! Files with an export or an invitation. They have no size limit, and may be compressed with gzip.
 
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Write};
+use std::fs::File;
+use std::io::{self, BufRead, BufWriter, Read as _, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_core::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::unicode::in_utf_8;
+use comity_system::file::{NewFile, ORDINARY};
+use comity_system::gzip;
 use flate2::Compression;
-use flate2::bufread::MultiGzDecoder;
 use flate2::write::GzEncoder;
 
 use crate::file::Unreadable;
@@ -23,14 +24,13 @@ pub fn open(path: &Path) -> Result<Box<dyn BufRead>, Unreadable> {
     File::open(path).and_then(text_of).map_err(|source| Unreadable { path: path.to_owned(), source })
 }
 
-/// The first byte says whether a file is compressed or has a byte order mark. JSON begins with none of these.
+/// The first byte says whether a text has a byte order mark. JSON begins with none.
 pub(crate) fn text_of(file: File) -> io::Result<Box<dyn BufRead>> {
-    let mut file = BufReader::with_capacity(BUFFER_BYTES, file);
+    let mut file = gzip::unpacked(file)?;
     Ok(match file.fill_buf()? {
-        [0x1f, ..] => Box::new(BufReader::with_capacity(BUFFER_BYTES, MultiGzDecoder::new(file))),
         [0xef, 0xbb, 0xbf, ..] => {
             file.consume(3);
-            Box::new(file)
+            file
         }
         [0xfe | 0xff, ..] => {
             let mut bytes = Vec::new();
@@ -41,7 +41,7 @@ pub(crate) fn text_of(file: File) -> io::Result<Box<dyn BufRead>> {
             }
             Box::new(io::Cursor::new(in_utf_8(bytes)))
         }
-        _ => Box::new(file),
+        _ => file,
     })
 }
 
@@ -54,49 +54,37 @@ pub(crate) fn temporary_file() -> io::Result<Box<dyn TemporaryFile>> {
     Ok(Box::new(tempfile::tempfile()?))
 }
 
-pub(crate) fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
-}
-
 /// Writes a file completely or not at all. It is compressed if its name ends in `.gz`.
 #[derive(Debug)]
 pub struct ListWriter {
     path: PathBuf,
-    /// The name of the file until it is complete.
-    part: PathBuf,
     output: Output,
 }
 
 #[derive(Debug)]
 enum Output {
-    Plain(BufWriter<File>),
-    Compressed(Box<GzEncoder<File>>),
+    Plain(BufWriter<NewFile>),
+    Compressed(Box<GzEncoder<NewFile>>),
 }
 
 impl ListWriter {
     pub fn create(path: &Path) -> io::Result<Self> {
-        let mut name = path.file_name().unwrap_or_default().to_owned();
-        name.push(format!(".part-{}", std::process::id()));
-        let part = path.with_file_name(name);
-        let file = File::create(&part)?;
+        let file = NewFile::beside(path, ORDINARY)?;
         let output = match path.extension().is_some_and(|extension| extension == "gz") {
             true => Output::Compressed(Box::new(GzEncoder::new(file, Compression::default()))),
             false => Output::Plain(BufWriter::with_capacity(BUFFER_BYTES, file)),
         };
-        Ok(Self { path: path.to_owned(), part, output })
+        Ok(Self { path: path.to_owned(), output })
     }
 
     /// Syncs the file and gives it its name. Returns its size in bytes.
-    pub fn finish(mut self) -> io::Result<u64> {
-        let file = match &mut self.output {
-            Output::Plain(file) => file.flush().map(|()| file.get_ref())?,
-            Output::Compressed(file) => file.try_finish().map(|()| file.get_ref())?,
+    pub fn finish(self) -> io::Result<u64> {
+        let file = match self.output {
+            Output::Plain(file) => file.into_inner()?,
+            Output::Compressed(file) => file.finish()?,
         };
-        file.sync_all()?;
-        fs::rename(&self.part, &self.path)?;
-        // A folder that can be written but not read cannot be synced.
-        File::open(folder_of(&self.path)).map_or(Ok(()), |folder| folder.sync_all())?;
-        Ok(file.metadata()?.len())
+        let bytes = file.file().metadata()?.len();
+        file.keep(&self.path).map(|()| bytes)
     }
 
     fn output(&mut self) -> &mut dyn Write {
@@ -117,15 +105,10 @@ impl Write for ListWriter {
     }
 }
 
-impl Drop for ListWriter {
-    fn drop(&mut self) {
-        // After `finish` it no longer exists.
-        let _ = fs::remove_file(&self.part);
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use comity_core::testing::{Depth, Federation, History, member};
 
     use super::*;

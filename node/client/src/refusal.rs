@@ -104,7 +104,7 @@ impl From<&Status> for Refusal {
             code: status.code(),
             fields: fields.collect(),
             more: metadata.get(violation::MORE_VIOLATIONS).and_then(|more| more.parse().ok()).unwrap_or_default(),
-            reason: Reason::from_code(&raw_reason),
+            reason: raw_reason.parse().ok(),
             raw_reason,
             message: match status.message() {
                 "" => status.code().description().to_owned(),

@@ -54,39 +54,14 @@ macro_rules! states {
         $(#[$attribute:meta])*
         pub enum $name:ident { $($(#[$variant_attribute:meta])* $variant:ident = $word:literal),+ $(,)? }
     ) => {
-        $(#[$attribute])*
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum $name {
-            $($(#[$variant_attribute])* $variant,)+
-            /// The node sent none, or one that this client does not know.
-            Unknown,
+        comity_core::words! {
+            $(#[$attribute])*
+            pub enum $name { $($(#[$variant_attribute])* $variant = $word),+ } else Unknown = "unspecified"
         }
 
         impl $name {
-            /// Without `Unknown`.
-            pub const ALL: &[Self] = &[$(Self::$variant),+];
-
-            pub const fn as_str(self) -> &'static str {
-                match self {
-                    $(Self::$variant => $word,)+
-                    Self::Unknown => "unspecified",
-                }
-            }
-
             pub fn from_word(word: &str) -> Self {
-                Self::ALL.iter().copied().find(|known| known.as_str() == word).unwrap_or(Self::Unknown)
-            }
-        }
-
-        impl std::fmt::Display for $name {
-            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.pad(self.as_str())
-            }
-        }
-
-        impl serde::Serialize for $name {
-            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                serializer.serialize_str(self.as_str())
+                word.parse().unwrap_or(Self::Unknown)
             }
         }
     };

@@ -4,29 +4,22 @@ use std::fs::File;
 use std::io::{self, BufReader, Read as _, Write as _};
 use std::path::Path;
 
+use comity_system::file::{self, NewFile};
 use flate2::Compression;
 use flate2::bufread::GzDecoder;
 use flate2::write::GzEncoder;
 
 /// Writes a file, and makes its folder if needed. After a crash or an error, the path has the old contents or the new ones.
 pub(crate) fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let folder = path.parent().unwrap_or(Path::new("."));
+    let folder = file::folder_of(path);
     if !folder.is_dir() {
         std::fs::create_dir_all(folder)?;
-        File::open(folder.parent().unwrap_or(folder))?.sync_all()?;
+        file::sync_folder_of(folder)?;
     }
-    let partial = path.with_extension("partial");
-    let written = File::create(&partial).and_then(|file| {
-        let mut packer = GzEncoder::new(file, Compression::default());
-        packer.write_all(bytes)?;
-        packer.finish()?.sync_all()?;
-        std::fs::rename(&partial, path)
-    });
-    if written.is_err() {
-        // On a full disk, this gives the space back.
-        let _ = std::fs::remove_file(&partial);
-    }
-    written.and_then(|()| File::open(folder)?.sync_all())
+    let mut packer =
+        GzEncoder::new(NewFile::at(path.with_extension("partial"), file::ORDINARY)?, Compression::default());
+    packer.write_all(bytes)?;
+    packer.finish()?.keep(path)
 }
 
 /// Reads a file. It is an error if it has more than `max_bytes` when it is unpacked.

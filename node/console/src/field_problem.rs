@@ -1,13 +1,24 @@
 //! The words for what is wrong with a field.
 
 use comity_client::Coded;
-use comity_core::{FieldProblem, FieldViolation};
+use comity_core::{Cause, FieldProblem, FieldViolation};
 
 use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    invalid: "This value is invalid.", "Cette valeur n’est pas valide.";
+    invalid: "This value is invalid: {}.", "Cette valeur n’est pas valide : {}.";
+    email: "Enter one e-mail address, such as sanctions@example.org.", "Saisissez une seule adresse électronique, par exemple sanctions@example.org.";
+    web_address: "Enter a web address that begins with https:// and has no spaces.", "Saisissez une adresse web commençant par https://, sans espace.";
+    postal_address: "Enter a postal address on one line, without links or markup.", "Saisissez une adresse postale sur une seule ligne, sans lien ni balise.";
+    date: "Enter a date that exists, such as 2026-03-27.", "Saisissez une date qui existe, par exemple 2026-03-27.";
+    member: "Enter a member’s code, such as FR.", "Saisissez le code d’un membre, par exemple FR.";
+    person_name: "Enter the name in the person’s certificate, such as desk-7.", "Saisissez le nom figurant dans le certificat de la personne, par exemple desk-7.";
+    choice: "Select one of the choices offered.", "Sélectionnez l’un des choix proposés.";
+    measure_kind: "Select a known kind of measure, such as an asset freeze.", "Sélectionnez un type de mesure connu, par exemple un gel des avoirs.";
+    record_kind: "This is the number of another kind of record. Check the number.", "Ce numéro désigne un autre type de document. Vérifiez-le.";
+    originator: "The record comes from this partner. Select another.", "Le document émane de ce partenaire. Sélectionnez-en un autre.";
+    answer_to_others: "A reply can go only to the partner whose record it concerns.", "Une réponse ne peut être adressée qu’au partenaire dont émane le document.";
     empty: "Complete this field.", "Remplissez ce champ.";
     not_allowed: "Leave this field blank.", "Laissez ce champ vide.";
     long: "Enter no more than {} characters.", "Saisissez {} caractères au plus.";
@@ -60,7 +71,22 @@ impl Language {
         let dates = |text, first, second| fill(text, &[&self.written_date(first), &self.written_date(second)]);
         let tier = |text, tier: &comity_core::Tier| fill(text, &[&self.term("tier", tier.as_str())]);
         match problem {
-            FieldProblem::Invalid => self.with_detail(words.invalid, english),
+            FieldProblem::Invalid { cause: None } => {
+                fill(words.invalid, &[&self.in_english(english.trim_end_matches('.'))])
+            }
+            FieldProblem::Invalid { cause: Some(cause) } => String::from(match cause {
+                Cause::Email => words.email,
+                Cause::WebAddress => words.web_address,
+                Cause::PostalAddress => words.postal_address,
+                Cause::Date => words.date,
+                Cause::Member => words.member,
+                Cause::PersonName => words.person_name,
+                Cause::Choice => words.choice,
+                Cause::MeasureKind => words.measure_kind,
+                Cause::RecordKind => words.record_kind,
+                Cause::Originator => words.originator,
+                Cause::AnswerToOthers => words.answer_to_others,
+            }),
             FieldProblem::Required | FieldProblem::Empty => words.empty.to_owned(),
             FieldProblem::NotAllowed => words.not_allowed.to_owned(),
             FieldProblem::TooLong { max } => fill(words.long, &[&max.to_string()]),
@@ -116,10 +142,17 @@ mod tests {
             words(Some(FieldProblem::TooMany { max: 10 })),
             ["Enter no more than 10 items.", "Saisissez 10 éléments au plus."]
         );
-        assert_eq!(
-            words(Some(FieldProblem::Invalid)),
-            ["This value is invalid: is odd.", "Cette valeur n’est pas valide."]
-        );
+    }
+
+    #[test]
+    fn an_invalid_value_has_its_cause_in_both_languages() {
+        use comity_core::code::{Code as _, RawCode};
+        let sent = |cause: Option<&str>| words(FieldProblem::from_raw(&RawCode::new("INVALID").with("cause", &cause)));
+        assert_eq!(sent(Some("member"))[1], "Saisissez le code d’un membre, par exemple FR.");
+        assert_eq!(sent(None)[0], "This value is invalid: is odd.");
+        for cause in [None, Some("of_a_newer_node")] {
+            assert!(sent(cause)[1].contains("is odd") && sent(cause)[1].contains("en anglais"), "{cause:?}");
+        }
     }
 
     #[test]

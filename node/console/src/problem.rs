@@ -270,7 +270,7 @@ mod tests {
         let problem = comity_client::Coded { code: Some(comity_core::FieldProblem::Empty), english: "is empty".into() };
         Problem::Call(CallError::Refused(Refusal {
             code,
-            reason: Reason::from_code(reason),
+            reason: reason.parse().ok(),
             raw_reason: reason.to_owned(),
             message: "from the node".to_owned(),
             fields: vec![InvalidField { field: "document.title".into(), problem }],

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub use self::person::Person;
 use crate::marking::{Compartment, Marking, Tier};
 use crate::spiffe::SpiffeId;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -98,7 +98,7 @@ impl People {
             // Released nodes accepted and stored an empty name, which is nobody's.
             if !name.is_empty() && format!("spiffe://a/operator/{name}").parse::<SpiffeId>().is_err() {
                 violations
-                    .push(&row, FieldProblem::Invalid.explained("expected the name in a certificate, such as desk-7"));
+                    .push(&row, Cause::PersonName.explained("expected the name in a certificate, such as desk-7"));
             }
             person.check(&row, &mut violations);
         }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::subject::check_text;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 /// At least one of the three must be given. The address is printed, used in links and copied by others. So it must not contain markup or
 /// line breaks, and links must be to `https` pages.
@@ -40,7 +40,7 @@ impl Contact {
             && !is_email(email)
         {
             v.push(
-                format!("{at}.email"),FieldProblem::Invalid.explained(format!(
+                format!("{at}.email"),Cause::Email.explained(format!(
                     "`{}`: expected one e-mail address of letters, digits and `.`, `_`, `+`, `-`, at most {} bytes, such as \
                      sanctions@ministry.example",
                     shown(email),
@@ -51,7 +51,7 @@ impl Contact {
             && !is_web(web)
         {
             v.push(
-                format!("{at}.web"),FieldProblem::Invalid.explained(format!(
+                format!("{at}.web"),Cause::WebAddress.explained(format!(
                     "`{}`: expected the address of a page that begins with https:// and a host's name, without spaces, quotes or angle \
                      brackets, at most {} bytes, such as https://ministry.example/sanctions",
                     shown(web),
@@ -119,7 +119,7 @@ fn check_post(post: &str, at: &str, v: &mut Violations) {
     if post.contains(['\n', '\r', '\u{0B}', '\u{0C}', '\u{85}', '\u{2028}', '\u{2029}']) {
         return v.push(
             at,
-            FieldProblem::Invalid.explained(format!("holds a line break: write it in one line with commas, {EXAMPLE}")),
+            Cause::PostalAddress.explained(format!("holds a line break: write it in one line with commas, {EXAMPLE}")),
         );
     }
     let before = v.as_slice().len();
@@ -137,7 +137,7 @@ fn check_post(post: &str, at: &str, v: &mut Violations) {
     if post.contains(['<', '>']) || has_character_reference(post) {
         return v.push(
             at,
-            FieldProblem::Invalid
+            Cause::PostalAddress
                 .explained(format!("holds markup: write plain text without `<`, `>` and `&...;`, {EXAMPLE}")),
         );
     }
@@ -146,7 +146,7 @@ fn check_post(post: &str, at: &str, v: &mut Violations) {
     if is_link {
         v.push(
             at,
-            FieldProblem::Invalid
+            Cause::PostalAddress
                 .explained(format!("holds a link: a page belongs under web, and here a postal address, {EXAMPLE}")),
         );
     }

@@ -104,10 +104,8 @@ impl Designation {
         let mut violations = Violations::default();
         check_text(&mut violations, "record.id", &self.record.id, Subject::TEXT_MAX_CHARS);
         if self.subject.source_records.first() != Some(&self.record) {
-            violations.push(
-                "subject.source_records",
-                FieldProblem::Invalid.explained("expected the designation's own record first"),
-            );
+            violations
+                .push("subject.source_records", FieldProblem::invalid("expected the designation's own record first"));
         }
         self.subject.check("subject", &mut violations);
         for (field, items) in [("legal_basis", self.legal_basis.len()), ("reasons", self.reasons.len())] {

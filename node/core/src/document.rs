@@ -40,7 +40,7 @@ use crate::member::MemberId;
 use crate::proposal::{Proposal, ProposalRead};
 use crate::record::{RecordId, RecordKind};
 use crate::record_kinds::record_kinds;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 use content::{Content, Named};
 
 macro_rules! documents {
@@ -260,7 +260,7 @@ pub fn check_answer(own: MemberId, about: RecordId, of: &Marking, marking: &Mark
     if marking.releasable_to.iter().any(|party| *party != about.originator()) {
         violations.push(
             "marking.releasable_to",
-            FieldProblem::Invalid
+            Cause::AnswerToOthers
                 .explained(format!("an answer goes only to {}, whose record it is about", about.originator())),
         );
     }

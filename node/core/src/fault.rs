@@ -2,74 +2,39 @@
 //!
 //! INVARIANT: without the feature `simulation`, [`is`] always returns `false`. No program for members is built with this feature.
 
-use std::fmt;
-
-macro_rules! faults {
-    ($($(#[$doc:meta])* $fault:ident = $name:literal,)*) => {
-        /// A mistake that the software can be told to make.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-        pub enum Fault { $($(#[$doc])* $fault,)* }
-
-        impl Fault {
-            pub const ALL: &[Self] = &[$(Self::$fault,)*];
-
-            /// Its name on the command line.
-            pub fn name(self) -> &'static str {
-                match self { $(Self::$fault => $name,)* }
-            }
-        }
-    };
-}
-
-faults! {
-    /// Accept commands without checking their signatures.
-    SkipSignatureCheck = "skip-signature-check",
-    /// Apply an envelope again that was accepted before.
-    ApplyTwice = "apply-twice",
-    /// Answer a request for a vote in an election without storing the vote.
-    ForgetVote = "forget-vote",
-    /// Confirm log entries before they are on disk.
-    AnswerBeforeSync = "answer-before-sync",
-    /// Count followers that do not answer as if they had confirmed.
-    CommitWithoutQuorum = "commit-without-quorum",
-    /// Let the attestation of one member move list time.
-    TrustOneClock = "trust-one-clock",
-    /// Adopt with one consent less than the rule needs.
-    CountOneMore = "count-one-more",
-    /// Accept a new vote that does not name the one that it replaces.
-    ReplaceSilently = "replace-silently",
-    /// Store the id of a refused command, so that it cannot be used again.
-    RefusalsLeaveTraces = "refusals-leave-traces",
-    /// Count the silence of members that did not acknowledge notice.
-    CountTheAbsent = "count-the-absent",
-    /// With version 2 of the rules, count the silence of members whose nodes were not heard.
-    CountTheUnheard = "count-the-unheard",
-    /// Let the period continue during a hold.
-    HoldsHoldNothing = "holds-hold-nothing",
-    /// Accept commands from suspended and expelled members.
-    HearTheExpelled = "hear-the-expelled",
-    /// Count votes of members that were suspended or expelled since.
-    KeepVotesOfTheExpelled = "keep-votes-of-the-expelled",
-    /// Accept commands without the signatures of two people that they need.
-    OnePersonIsEnough = "one-person-is-enough",
-}
-
-impl fmt::Display for Fault {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.name())
-    }
-}
-
-/// There is no fault with this name.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("no such fault: expected one of {}", Fault::ALL.iter().map(|f| f.name()).collect::<Vec<_>>().join(", "))]
-pub struct NoSuchFault;
-
-impl std::str::FromStr for Fault {
-    type Err = NoSuchFault;
-
-    fn from_str(name: &str) -> Result<Self, NoSuchFault> {
-        Self::ALL.iter().copied().find(|fault| fault.name() == name).ok_or(NoSuchFault)
+crate::words! {
+    /// A mistake that the software can be told to make.
+    pub enum Fault {
+        /// Accept commands without checking their signatures.
+        SkipSignatureCheck = "skip-signature-check",
+        /// Apply an envelope again that was accepted before.
+        ApplyTwice = "apply-twice",
+        /// Answer a request for a vote in an election without storing the vote.
+        ForgetVote = "forget-vote",
+        /// Confirm log entries before they are on disk.
+        AnswerBeforeSync = "answer-before-sync",
+        /// Count followers that do not answer as if they had confirmed.
+        CommitWithoutQuorum = "commit-without-quorum",
+        /// Let the attestation of one member move list time.
+        TrustOneClock = "trust-one-clock",
+        /// Adopt with one consent less than the rule needs.
+        CountOneMore = "count-one-more",
+        /// Accept a new vote that does not name the one that it replaces.
+        ReplaceSilently = "replace-silently",
+        /// Store the id of a refused command, so that it cannot be used again.
+        RefusalsLeaveTraces = "refusals-leave-traces",
+        /// Count the silence of members that did not acknowledge notice.
+        CountTheAbsent = "count-the-absent",
+        /// With version 2 of the rules, count the silence of members whose nodes were not heard.
+        CountTheUnheard = "count-the-unheard",
+        /// Let the period continue during a hold.
+        HoldsHoldNothing = "holds-hold-nothing",
+        /// Accept commands from suspended and expelled members.
+        HearTheExpelled = "hear-the-expelled",
+        /// Count votes of members that were suspended or expelled since.
+        KeepVotesOfTheExpelled = "keep-votes-of-the-expelled",
+        /// Accept commands without the signatures of two people that they need.
+        OnePersonIsEnough = "one-person-is-enough",
     }
 }
 

@@ -20,7 +20,7 @@ use std::collections::BTreeSet;
 
 pub use self::detail::missing_details;
 pub use self::draft::{amend, draft};
-pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, InvalidGapKind};
+pub use self::gap::{Gap, GapId, GapKind, InvalidGapId};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::missing_detail::MissingDetail;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};

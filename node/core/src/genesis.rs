@@ -87,7 +87,7 @@ impl RosterMember {
         if self.implements.contains(&self.member) {
             v.push(
                 format!("{at}.implements"),
-                FieldProblem::Invalid.explained(format!("{0} implements {0}: name other bodies alone", self.member)),
+                FieldProblem::invalid(format!("{0} implements {0}: name other bodies alone", self.member)),
             );
         }
         if self.implements.len() > Self::MAX_IMPLEMENTS {
@@ -111,7 +111,7 @@ pub(crate) fn check_roots(roots_pem: &[String], at: &str, v: &mut Violations) {
     }
     if roots_pem.iter().any(|pem| pem.len() > RosterMember::ROOT_MAX_BYTES) {
         let problem = format!("a certificate is longer than {} bytes", RosterMember::ROOT_MAX_BYTES);
-        v.push(format!("{at}.roots_pem"), FieldProblem::Invalid.explained(problem));
+        v.push(format!("{at}.roots_pem"), FieldProblem::invalid(problem));
     }
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn check_roots(roots_pem: &[String], at: &str, v: &mut Violations) {
 pub(crate) fn check_endpoint(endpoint: &str, at: &str, v: &mut Violations) {
     if !is_endpoint(endpoint) {
         let shown: String = endpoint.chars().take(80).collect();
-        v.push(format!("{at}.endpoint"), FieldProblem::Invalid.explained(format!("`{shown}`: expected host:port")));
+        v.push(format!("{at}.endpoint"), FieldProblem::invalid(format!("`{shown}`: expected host:port")));
     }
 }
 
@@ -256,34 +256,31 @@ fn check(document: &GenesisDocument) -> Result<(), Violations> {
     if document.format != Genesis::FORMAT {
         v.push(
             "format",
-            FieldProblem::Invalid.explained(format!("`{}`: this software reads {}", document.format, Genesis::FORMAT)),
+            FieldProblem::invalid(format!("`{}`: this software reads {}", document.format, Genesis::FORMAT)),
         );
     }
     crate::subject::check_text(&mut v, "name", &document.name, 200);
     let prefix = &document.entry_prefix;
     if !(1..=8).contains(&prefix.len()) || !prefix.bytes().all(|b| b.is_ascii_uppercase()) {
-        v.push("entry_prefix", FieldProblem::Invalid.explained("expected 1 to 8 capitals, such as CW"));
+        v.push("entry_prefix", FieldProblem::invalid("expected 1 to 8 capitals, such as CW"));
     }
     // Entry ids have a year of four digits, and times in cosignatures count from 1970.
     if !(1970..=9999).contains(&document.created.year()) {
-        v.push(
-            "created",
-            FieldProblem::Invalid.explained(format!("{}: expected a year from 1970 to 9999", document.created)),
-        );
+        v.push("created", FieldProblem::invalid(format!("{}: expected a year from 1970 to 9999", document.created)));
     }
     let known = 1..=rule::SUPPORTED_VERSION;
     if !known.contains(&document.rules_version) {
         let (found, last) = (document.rules_version, known.end());
         v.push(
             "rules_version",
-            FieldProblem::Invalid.explained(format!(
+            FieldProblem::invalid(format!(
                 "{found}: this software knows versions 1 to {last}; a later one needs newer software"
             )),
         );
     }
     if document.rules.needs_rules() > document.rules_version {
         let problem = format!("the rules leave out dates, which version {} knows first", document.rules.needs_rules());
-        v.push("rules_version", FieldProblem::Invalid.explained(problem));
+        v.push("rules_version", FieldProblem::invalid(problem));
     }
     document.rules.check("rules", &mut v);
     if !(1..=Genesis::MAX_MEMBERS).contains(&document.members.len()) {
@@ -297,7 +294,7 @@ fn check(document: &GenesisDocument) -> Result<(), Violations> {
         );
     }
     if !document.members.iter().any(|m| m.voting) {
-        v.push("members", FieldProblem::Invalid.explained("nobody votes: at least one member must"));
+        v.push("members", FieldProblem::invalid("nobody votes: at least one member must"));
     }
     let (mut codes, mut domains, mut keys) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new());
     for (i, member) in document.members.iter().enumerate() {

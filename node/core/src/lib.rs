@@ -69,6 +69,7 @@ pub mod view;
 pub mod violation;
 pub mod warning;
 pub mod word_runs;
+pub mod words;
 
 #[cfg(test)]
 mod hostile_tests;
@@ -82,4 +83,4 @@ pub use member::MemberId;
 pub use record::{RecordId, RecordKind, VersionId};
 pub use spiffe::{Role, SpiffeId, TrustDomain};
 pub use timestamp::Timestamp;
-pub use violation::{FieldProblem, FieldViolation, Violations};
+pub use violation::{Cause, FieldProblem, FieldViolation, Violations};

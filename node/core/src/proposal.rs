@@ -12,7 +12,7 @@ use crate::edtf::DateRange;
 use crate::list::command::measure::Measure;
 use crate::marking::Marking;
 use crate::subject::{CountryCode, Slug, Subject, check_prose, check_text};
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A complete proposal. When it is tabled, all members see its public part. Only those who may read the record see `assessment`, and only
 /// those who may read sources see `sources`.
@@ -267,7 +267,7 @@ impl PublicPart {
                 let known = "expected one such as asset_freeze or travel_ban";
                 violations.push(
                     format!("measures[{i}].kind"),
-                    FieldProblem::Invalid.explained(format!("`{kind}` is not a known kind of measure: {known}")),
+                    Cause::MeasureKind.explained(format!("`{kind}` is not a known kind of measure: {known}")),
                 );
             }
         }

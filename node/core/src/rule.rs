@@ -54,10 +54,9 @@ impl Rule {
         match self {
             Self::Unanimity => {}
             Self::Quorum(fraction) if fraction.is_valid() => {}
-            Self::Quorum(_) => v.push(
-                format!("{field}.quorum"),
-                FieldProblem::Invalid.explained("expected 0 < numerator/denominator <= 1"),
-            ),
+            Self::Quorum(_) => {
+                v.push(format!("{field}.quorum"), FieldProblem::invalid("expected 0 < numerator/denominator <= 1"))
+            }
             Self::NoObjection(silence) => silence.check(&format!("{field}.no_objection"), v),
         }
     }

@@ -100,7 +100,7 @@ impl Scope {
                 }
                 Concern::LinkedWithin(_, steps) if !(1..=Self::MAX_STEPS).contains(steps) => {
                     let problem = format!("{steps}: expected 1 to {}", Self::MAX_STEPS);
-                    violations.push(format!("{at}.steps"), FieldProblem::Invalid.explained(problem));
+                    violations.push(format!("{at}.steps"), FieldProblem::invalid(problem));
                 }
                 Concern::LinkedTo(_) | Concern::LinkedWithin(..) | Concern::Record(_) => {}
             }
@@ -182,13 +182,13 @@ impl Scope {
 
 fn check_spellings(violations: &mut Violations, at: &str, spellings: &[String]) {
     if spellings.is_empty() {
-        violations.push(at, FieldProblem::Invalid.explained("expected at least one spelling"));
+        violations.push(at, FieldProblem::invalid("expected at least one spelling"));
     }
     for (i, spelling) in spellings.iter().take(Scope::MAX_SPELLINGS).enumerate() {
         let at = format!("{at}[{i}]");
         match Phrase::new(spelling) {
             Some(_) => check_text(violations, &at, spelling, Subject::TEXT_MAX_CHARS),
-            None => violations.push(at, FieldProblem::Invalid.explained("expected at least one word")),
+            None => violations.push(at, FieldProblem::invalid("expected at least one word")),
         }
     }
 }

@@ -4,7 +4,7 @@ mod problem;
 
 use std::fmt;
 
-pub use self::problem::{Explained, FieldProblem};
+pub use self::problem::{Cause, Explained, FieldProblem};
 
 /// The key in the metadata of an error that says how many further fields are invalid.
 pub const MORE_VIOLATIONS: &str = "more_violations";
@@ -102,7 +102,7 @@ impl Violations {
 
 impl From<crate::canonical::InvalidJson> for Violations {
     fn from(error: crate::canonical::InvalidJson) -> Self {
-        Self::one(error.path, FieldProblem::Invalid.explained(error.problem))
+        Self::one(error.path, FieldProblem::invalid(error.problem))
     }
 }
 

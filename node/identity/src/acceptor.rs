@@ -93,7 +93,7 @@ impl RefusalReporter {
 
     pub fn report(&self, remote: SocketAddr, reason: &'static str) {
         tracing::debug!(%remote, reason, "handshake refused");
-        let at = Timestamp::from_jiff(jiff::Timestamp::now());
+        let at = comity_system::now();
         if self.queue.try_send(RefusedHandshake { remote, reason: reason.to_owned(), at }).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);
         }

@@ -5,7 +5,6 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use comity_core::Timestamp;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio_rustls::client::TlsStream;
 
@@ -29,7 +28,7 @@ impl<S> Bounded<S> {
     pub fn new(stream: TlsStream<S>, trust: &SharedTrust) -> io::Result<Self> {
         let peer = server_of(stream.get_ref().1, trust).map_err(io::Error::other)?;
         let (not_after, revoked) = (peer.not_after, peer.until_revoked(&trust.load()));
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let left = u64::try_from(not_after.as_micros().saturating_sub(now.as_micros())).unwrap_or_default();
         let expired = tokio::time::sleep(Duration::from_micros(left));
         let end = Box::pin(async move {

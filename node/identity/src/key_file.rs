@@ -2,24 +2,18 @@
 
 mod error;
 mod existing;
-#[cfg(not(unix))]
-mod portable;
-#[cfg(unix)]
 mod unix;
 
 use std::fs::{self, File, Metadata};
 use std::io::{self, Read as _};
 use std::path::Path;
 
+use comity_system::file::{NewFile, folder_of, sync_folder_of, with_ending};
 use zeroize::Zeroizing;
 
 pub use self::error::{FILE_MAX_BYTES, KeyFileError};
 pub use self::existing::ExistingFile;
-use self::existing::{PRIVATE_MODE, PUBLIC_MODE, fill, folder_of, temporary_name};
-#[cfg(not(unix))]
-use self::portable as system;
-#[cfg(unix)]
-use self::unix as system;
+use self::existing::{PRIVATE_MODE, PUBLIC_MODE, fill};
 
 /// Reads a private file. Checks the mode of the opened file, so that the file cannot be replaced between the check and the read.
 ///
@@ -48,7 +42,7 @@ fn read_into(path: &Path, is_private: bool, bytes: &mut Vec<u8>) -> Result<(), K
     if !metadata.is_file() {
         return Err(KeyFileError::NotAFile { path: path.to_owned() });
     }
-    if is_private && let Some(mode) = system::exposing_mode(&metadata) {
+    if is_private && let Some(mode) = unix::exposing_mode(&metadata) {
         return Err(KeyFileError::Exposed { path: path.to_owned(), mode });
     }
     // Reserves the memory at once. A vector that grows would leave copies of the key in memory.
@@ -83,31 +77,24 @@ fn write(path: &Path, bytes: &[u8], mode: u32, force: bool) -> Result<(), KeyFil
         io::ErrorKind::AlreadyExists => KeyFileError::Exists { path: path.to_owned() },
         _ => KeyFileError::Write { path: path.to_owned(), source },
     };
-    let folder = folder_of(path);
-    system::create_folder(folder).map_err(failed)?;
-    if force {
-        let former = fs::symlink_metadata(path).ok().filter(Metadata::is_file);
-        let fresh = path.with_file_name(temporary_name(path));
-        // It was left by a run that was interrupted.
-        let _ = fs::remove_file(&fresh);
-        create(&fresh, bytes, mode, former.as_ref()).and_then(|()| fs::rename(&fresh, path)).map_err(failed)?;
-    } else {
-        create(path, bytes, mode, None).map_err(failed)?;
-    }
-    system::sync_folder(folder).map_err(failed)
+    unix::create_folder(folder_of(path)).map_err(failed)?;
+    if force { replace(path, bytes, mode) } else { create(path, bytes, mode) }.map_err(failed)
+}
+
+fn replace(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    let former = fs::symlink_metadata(path).ok().filter(Metadata::is_file);
+    let fresh = NewFile::at(with_ending(path, ".new"), if former.is_some() { PRIVATE_MODE } else { mode })?;
+    fill(fresh.file(), bytes, mode, former.as_ref())?;
+    fresh.keep(path)
 }
 
 /// Creates a new file (`O_EXCL`), and deletes it if it cannot be written.
-fn create(path: &Path, bytes: &[u8], mode: u32, former: Option<&Metadata>) -> io::Result<()> {
-    let file = system::create(path, if former.is_some() { PRIVATE_MODE } else { mode })?;
-    let filled = fill(file, bytes, mode, former);
-    if filled.is_err() {
-        let _ = fs::remove_file(path);
-    }
-    filled
+fn create(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    fill(&unix::create(path, mode)?, bytes, mode, None).inspect_err(|_| drop(fs::remove_file(path)))?;
+    sync_folder_of(path)
 }
 
-#[cfg(all(test, unix))]
+#[cfg(test)]
 mod tests {
     use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown, lchown, symlink};
 

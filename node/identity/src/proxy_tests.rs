@@ -1,4 +1,4 @@
-use comity_core::{Role, Timestamp};
+use comity_core::Role;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio_rustls::TlsAcceptor;
@@ -18,7 +18,7 @@ const OK: &str = "HTTP/1.1 200 Connection established\r\nVia: test\r\n\r\n";
 
 /// Both sides of a connection to a node.
 fn sides(connect_timeout_ms: u64) -> (MemberConnector, TlsAcceptor) {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     let fr = Authority::create("FR".parse().unwrap(), &"fr.comity.example".parse().unwrap(), now, 9).unwrap();
     let trust = SharedTrust::new(TrustStore::new(&[fr.anchors()]).unwrap());
     let issued = fr.issue(Role::Node, "node-1", now, days(1)).unwrap();

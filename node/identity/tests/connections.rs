@@ -15,6 +15,7 @@ use comity_identity::{
     MemberConnector, MemberVerifier, RefusedCertificate, RefusedHandshakes, SharedTrust, TrustStore, explain_tls_error,
     refused_certificate,
 };
+use comity_system::now;
 use comity_testkit::PATIENCE;
 use rcgen::{CertificateParams, IsCa, Issuer, KeyPair, SanType};
 use rustls::{ClientConfig, HandshakeKind, NamedGroup, ProtocolVersion, ServerConfig, SupportedProtocolVersion};
@@ -25,10 +26,6 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tokio_util::sync::CancellationToken;
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
 
 fn days_from_now(days: i64) -> Timestamp {
     Timestamp::from_micros(now().as_micros() + days * 86_400_000_000).unwrap()

@@ -163,7 +163,7 @@ impl Case {
         if !(1..=Cases::NAME_MAX_CHARS).contains(&chars) {
             violations.push(
                 format!("{field}.name"),
-                FieldProblem::Invalid.explained(format!("expected 1 to {} characters", Cases::NAME_MAX_CHARS)),
+                FieldProblem::invalid(format!("expected 1 to {} characters", Cases::NAME_MAX_CHARS)),
             );
         }
         if self.onward && !self.shared {
@@ -175,7 +175,7 @@ impl Case {
         if record.id.is_some_and(|id| id.kind() != record.kind.base()) {
             violations.push(
                 format!("{field}.record.id"),
-                FieldProblem::Invalid.explained(format!("expected the id of a record of kind {}", record.kind)),
+                FieldProblem::invalid(format!("expected the id of a record of kind {}", record.kind)),
             );
         }
         if let (Some(id), Some(originator)) = (record.id, record.originator)
@@ -183,7 +183,7 @@ impl Case {
         {
             violations.push(
                 format!("{field}.record.id"),
-                FieldProblem::Invalid.explained(format!("expected the id of a record of {originator}")),
+                FieldProblem::invalid(format!("expected the id of a record of {originator}")),
             );
         }
         self.marking().check(&format!("{field}.record"), violations);

@@ -5,8 +5,9 @@
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
+use comity_system::file::{sync_folder_of, with_ending};
 use sqlx::sqlite::{SqliteAutoVacuum, SqliteConnectOptions};
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection};
 
@@ -44,13 +45,12 @@ pub(crate) async fn convert(path: &Path) -> Result<(), OpenError> {
         return Ok(());
     }
     // INVARIANT: nothing is written to the copy while a power failure could still bring back the old file.
-    let synced =
-        tokio::task::spawn_blocking(move || File::open(database.parent().unwrap_or(Path::new("/")))?.sync_all());
+    let synced = tokio::task::spawn_blocking(move || sync_folder_of(&database));
     synced.await.map_err(|_| StoreError::Interrupted)?.map_err(failed)
 }
 
 async fn replace_with_copy(database: &Path) -> io::Result<()> {
-    let (old, copy, log) = (database.metadata()?, beside(database, ".copy"), beside(database, "-wal"));
+    let (old, copy, log) = (database.metadata()?, with_ending(database, ".copy"), with_ending(database, "-wal"));
     let disk = rustix::fs::statvfs(database)?;
     if disk.f_blocks > 0 && disk.f_bavail.saturating_mul(disk.f_frsize) < old.len().saturating_add(SPARE_BYTES) {
         return Err(io::Error::other("the disk has no room for a copy of it"));
@@ -82,12 +82,6 @@ async fn connect(database: &Path) -> Result<SqliteConnection, StoreError> {
 
 fn remove_copy(database: &Path) {
     for ending in [".copy", ".copy-journal"] {
-        fs::remove_file(beside(database, ending)).ok();
+        fs::remove_file(with_ending(database, ending)).ok();
     }
-}
-
-fn beside(database: &Path, ending: &str) -> PathBuf {
-    let mut name = database.as_os_str().to_owned();
-    name.push(ending);
-    name.into()
 }

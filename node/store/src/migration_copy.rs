@@ -1,17 +1,17 @@
 //! The copy of a SQLite store that exists from before a migration until its result is checked.
 
 use std::ffi::OsString;
-use std::fs::{self, File};
+use std::fs;
 use std::io;
 use std::os::unix::ffi::OsStringExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
+use comity_system::file::{NewFile, PRIVATE, sync_folder_of, with_ending};
 use sqlx::ConnectOptions as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePoolOptions};
 
 use crate::columns;
 use crate::error::StoreError;
-use crate::lock::create_private;
 use crate::open_error::OpenError;
 use crate::sql::{Connection, query};
 
@@ -38,7 +38,7 @@ impl MigrationCopy {
     }
 
     pub(crate) fn path(&self) -> PathBuf {
-        self.beside(".before-migration")
+        with_ending(&self.store, ".before-migration")
     }
 
     /// A copy has its name only when it is complete and on the disk.
@@ -70,17 +70,12 @@ impl MigrationCopy {
     }
 
     async fn write(&self, store: &mut Connection) -> io::Result<()> {
-        let (partial, path) = (self.beside(".before-migration.new"), self.path());
-        create_private(&partial).map_err(io::Error::other)?;
-        let name = partial.to_str().ok_or_else(|| io::Error::other("its path is not UTF-8"))?;
+        let (partial, path) = (with_ending(&self.store, ".before-migration.new"), self.path());
+        let partial = NewFile::at(partial, PRIVATE)?;
+        let name = partial.path().to_str().ok_or_else(|| io::Error::other("its path is not UTF-8"))?;
         // SQLite makes it, because closing a descriptor of the store's file would release SQLite's locks.
         query("VACUUM INTO $1").bind(name).execute(store).await.map_err(io::Error::other)?;
-        let renamed = tokio::task::spawn_blocking(move || {
-            File::open(&partial)?.sync_all()?;
-            fs::rename(&partial, &path)?;
-            sync_folder_of(&path)
-        });
-        renamed.await.map_err(io::Error::other)?
+        tokio::task::spawn_blocking(move || partial.keep(&path)).await.map_err(io::Error::other)?
     }
 
     /// Runs a statement on the copy that gives one text.
@@ -109,7 +104,7 @@ impl MigrationCopy {
     /// INVARIANT: the copy is gone, even after a power failure, before the store is used. It would keep records that are destroyed later.
     pub(crate) async fn remove(&self) -> Result<(), OpenError> {
         let paths = [".before-migration.new", ".before-migration.new-journal", ".before-migration"];
-        let paths: Vec<PathBuf> = paths.into_iter().map(|ending| self.beside(ending)).collect();
+        let paths: Vec<PathBuf> = paths.into_iter().map(|ending| with_ending(&self.store, ending)).collect();
         let removed = tokio::task::spawn_blocking(move || {
             paths.into_iter().filter(|path| path.exists()).try_for_each(|path| {
                 let removed = fs::remove_file(&path).and_then(|()| sync_folder_of(&path));
@@ -118,14 +113,4 @@ impl MigrationCopy {
         });
         removed.await.map_err(|_| StoreError::Interrupted)?.map_err(|(path, source)| OpenError::File { path, source })
     }
-
-    fn beside(&self, ending: &str) -> PathBuf {
-        let mut name = self.store.as_os_str().to_owned();
-        name.push(ending);
-        name.into()
-    }
-}
-
-fn sync_folder_of(path: &Path) -> io::Result<()> {
-    File::open(path.parent().unwrap_or(Path::new("/")))?.sync_all()
 }

@@ -132,7 +132,7 @@ fn write(path: &Path, leaves: u64, federation: &Federation) -> Result<(), Proble
                 own.sign(key.signing_key());
             }
             Some(note) => {
-                let at = Timestamp::from_jiff(jiff::Timestamp::now());
+                let at = comity_system::now();
                 note.cosign(&Genesis::cosigner_name(&row.trust_domain), key.signing_key(), at);
             }
         }

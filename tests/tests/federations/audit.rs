@@ -6,7 +6,6 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_core::Timestamp;
 use comity_core::access::{AccessLeaf, AccessRecord, Touched};
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
@@ -163,7 +162,7 @@ async fn a_log_of_large_records_is_read_and_proved() {
     // As many and as large as the records of a big exchange. Together they do not fit into one answer.
     let touched = |n: usize| Touched { because: vec!["w".repeat(16_000); 10], ..Touched::resource(format!("R-{n}")) };
     for n in 0..LARGE {
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let record = AccessRecord {
             member: Some(fr),
             touched: vec![touched(n)],

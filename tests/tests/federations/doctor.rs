@@ -184,7 +184,7 @@ fn faults_in_the_files_of_a_node_that_never_ran_are_named() {
     fr.issue(&fr.0, 2, 30);
     assert_eq!(fr.finds("failed certificate", "")["fix"], "timedatectl set-ntp true");
     let stranger = setup.federation.folder.join("stranger");
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     Authority::create(own.member, &"fr.comity.example".parse().unwrap(), now, 90)
         .unwrap()
         .save(&stranger, false)

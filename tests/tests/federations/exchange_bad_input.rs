@@ -15,7 +15,7 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
 use comity_core::recall::{Answer as Answered, AnswerStatement, sign_answer};
 use comity_core::view::{Change, PageItem, PageStatement, RECEIPT_TYPE, ReceiptStatement, sign_receipt};
-use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp};
+use comity_core::{MemberId, RecordId, RecordKind, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;
@@ -138,7 +138,7 @@ impl Partner {
             to: self.member,
             root: page.root,
             last_number: page.first_number + page.count - 1,
-            received_at: Timestamp::from_jiff(jiff::Timestamp::now()),
+            received_at: comity_system::now(),
         }
     }
 }
@@ -506,7 +506,7 @@ async fn another_partners_recall_is_treated_like_a_missing_one() {
             answer: Answered::Destroyed,
             because: None,
             backup_days: 0,
-            answered_at: Timestamp::from_jiff(jiff::Timestamp::now()),
+            answered_at: comity_system::now(),
         };
         change(&mut statement);
         let request = v1::AnswerRecallRequest {

@@ -9,7 +9,7 @@ use comity_core::dsse::Envelope;
 use comity_core::recall::{RecallStatement, sign_recall};
 use comity_core::release::Action;
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page, verify_receipt};
-use comity_core::{MemberId, RecordId, RecordKind, Role, Timestamp, VersionId, merkle};
+use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId, merkle};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;
@@ -78,7 +78,7 @@ impl FakeSender {
             first_number: 1,
             count: items.len() as u64,
             root: merkle::root_of(items.iter().map(SealedItem::leaf)),
-            released_at: Timestamp::from_jiff(jiff::Timestamp::now()),
+            released_at: comity_system::now(),
         }
     }
 
@@ -347,7 +347,7 @@ async fn only_the_originator_can_recall_a_record() {
         to: member("DE"),
         recall: id_of("FR"),
         record,
-        recalled_at: Timestamp::from_jiff(jiff::Timestamp::now()),
+        recalled_at: comity_system::now(),
     };
     let of_ca = RecallStatement { from: member("CA"), recall: id_of("CA"), ..statement.clone() };
     let own = RecordId::new(member("FR"), RecordKind::Incident, [8; 10]);

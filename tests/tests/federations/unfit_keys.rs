@@ -9,7 +9,6 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup, program};
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Admin};
-use comity_core::Timestamp;
 use comity_identity::{Authority, SigningKeyFile};
 
 const FR: usize = 0;
@@ -63,7 +62,7 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
         refused(&mut setup, what, &words).await;
     }
     // A certificate with this node's name, from another federation's authority.
-    let (now, domain) = (Timestamp::from_jiff(jiff::Timestamp::now()), "fr.comity.example".parse().unwrap());
+    let (now, domain) = (comity_system::now(), "fr.comity.example".parse().unwrap());
     let other = Authority::create("FR".parse().unwrap(), &domain, now, 30).unwrap();
     let elsewhere = setup.federation.hosts[FR].folder.join("other");
     fs::create_dir(&elsewhere).unwrap();

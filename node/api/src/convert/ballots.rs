@@ -3,7 +3,7 @@
 use comity_app::{BallotConsequences, BallotView};
 use comity_core::list::{BallotState, Choice, Clock, Consequence, Equivocation, PlacedHold, Procedure, SilenceState};
 use comity_core::rule::Rule;
-use comity_core::{FieldProblem, MemberId};
+use comity_core::{Cause, MemberId};
 use comity_proto::v1;
 use tonic::Status;
 
@@ -24,7 +24,7 @@ pub(crate) fn from_choice(field: &str, number: i32) -> Result<Choice, Status> {
         Ok(v1::Choice::Yes) => Ok(Choice::Yes),
         Ok(v1::Choice::No) => Ok(Choice::No),
         Ok(v1::Choice::Abstain) => Ok(Choice::Abstain),
-        _ => Err(status::field(field, FieldProblem::Invalid.explained("expected yes, no or abstain"))),
+        _ => Err(status::field(field, Cause::Choice.explained("expected yes, no or abstain"))),
     }
 }
 

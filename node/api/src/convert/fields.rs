@@ -23,7 +23,7 @@ where
     T: FromStr,
     T::Err: std::fmt::Display,
 {
-    text.parse().map_err(|e: T::Err| status::field(field, FieldProblem::Invalid.explained(e.to_string())))
+    text.parse().map_err(|e: T::Err| status::field(field, FieldProblem::invalid(e.to_string())))
 }
 
 /// A field that may be empty.
@@ -45,9 +45,7 @@ pub(crate) fn limit(field: &str, wanted: i32, default: usize, most: usize) -> Re
     match usize::try_from(wanted) {
         Ok(0) => Ok(default),
         Ok(wanted) => Ok(wanted.min(most)),
-        Err(_) => {
-            Err(status::field(field, FieldProblem::Invalid.explained(format!("is negative: expected 0 to {most}"))))
-        }
+        Err(_) => Err(status::field(field, FieldProblem::invalid(format!("is negative: expected 0 to {most}")))),
     }
 }
 
@@ -62,7 +60,7 @@ pub(crate) fn from_time(field: &str, at: Option<prost_types::Timestamp>) -> Resu
     let micros = at.seconds.checked_mul(1_000_000).and_then(|s| s.checked_add(i64::from(at.nanos) / 1_000));
     let at = micros
         .and_then(Timestamp::from_micros)
-        .ok_or_else(|| status::field(field, FieldProblem::Invalid.explained("is no instant")))?;
+        .ok_or_else(|| status::field(field, FieldProblem::invalid("is no instant")))?;
     Ok(Some(at))
 }
 

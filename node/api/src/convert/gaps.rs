@@ -76,7 +76,7 @@ pub(crate) fn drafting(marking: &[u8], together: Option<v1::DraftTogether>) -> R
 
 fn checked_marking(field: &str, json: &[u8]) -> Result<Marking, Status> {
     let marking: Marking = canonical::from_slice(json)
-        .map_err(|e| status::field(&format!("{field}.{}", e.path), FieldProblem::Invalid.explained(e.problem)))?;
+        .map_err(|e| status::field(&format!("{field}.{}", e.path), FieldProblem::invalid(e.problem)))?;
     let mut violations = Violations::default();
     marking.check(field, &mut violations);
     violations.into_result().map_err(|violations| status::of(violations.into()))?;

@@ -42,5 +42,5 @@ pub(crate) fn proven_items(field: &str, copies: Vec<v1::HeldCopy>) -> Result<Vec
         .into_iter()
         .map(proven)
         .collect::<Result<_, String>>()
-        .map_err(|problem| status::field(field, FieldProblem::Invalid.explained(problem)))
+        .map_err(|problem| status::field(field, FieldProblem::invalid(problem)))
 }

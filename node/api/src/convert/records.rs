@@ -7,7 +7,7 @@ use comity_app::{
 use comity_core::document::Purpose;
 use comity_core::reached::Reached;
 use comity_core::release::Action;
-use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, Timestamp};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
@@ -24,12 +24,8 @@ pub(crate) fn kind(field: &str, number: i32) -> Result<Option<RecordKind>, Statu
         return Ok(None);
     }
     let kind = RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == number);
-    let unknown = || {
-        status::field(
-            field,
-            FieldProblem::Invalid.explained(format!("{number} is no kind of record that this node knows")),
-        )
-    };
+    let unknown =
+        || status::field(field, Cause::Choice.explained(format!("{number} is no kind of record that this node knows")));
     kind.ok_or_else(unknown).map(Some)
 }
 
@@ -64,7 +60,7 @@ pub(crate) fn standing(field: &str, number: i32) -> Result<Option<RecordStanding
         Err(_) => {
             return Err(status::field(
                 field,
-                FieldProblem::Invalid.explained(format!("{number} is no state that this node knows")),
+                Cause::Choice.explained(format!("{number} is no state that this node knows")),
             ));
         }
     }))

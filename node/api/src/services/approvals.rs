@@ -3,14 +3,15 @@
 use std::sync::Arc;
 
 use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
+use comity_core::FieldProblem;
 use comity_core::access::Touched;
 use comity_core::action::{Action, PolicyAction};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
 use comity_core::list::Motion;
 use comity_core::reached::Reached;
-use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
+use comity_system::now;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
@@ -57,10 +58,6 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         _ => {}
     }
     resources.into_iter().map(|resource| Touched::resource(resource).by(state)).collect()
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 #[tonic::async_trait]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, ReadLeaf, WatchRange};
 use comity_core::access::{Outcome, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::{FieldProblem, MemberId, Role, SpiffeId};
+use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
 use comity_proto::v1;
 use comity_store::access_log::{AccessFilter, ActionFilter};
 use comity_store::witness::Conflict;
@@ -39,7 +39,7 @@ fn outcome(text: &str) -> Result<Option<Outcome>, Status> {
         "withheld" => Ok(Some(Outcome::Withheld)),
         _ => Err(status::field(
             "filter.outcome",
-            FieldProblem::Invalid.explained("expected allowed, denied, failed or withheld"),
+            Cause::Choice.explained("expected allowed, denied, failed or withheld"),
         )),
     }
 }

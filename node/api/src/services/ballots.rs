@@ -5,7 +5,7 @@ use std::sync::Arc;
 use comity_app::{ApprovalView, BallotView, Node};
 use comity_core::access::Touched;
 use comity_core::same_subject::NameSearch;
-use comity_core::{FieldProblem, MemberId, RecordId, Timestamp};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -28,7 +28,7 @@ const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
     scope.touch(Touched::resource(view.action.resource()));
     scope.touch(Touched::resource(&view.approval.id));
-    Response::new(convert::approval(view, true, Timestamp::from_jiff(jiff::Timestamp::now())))
+    Response::new(convert::approval(view, true, comity_system::now()))
 }
 
 /// Answers with a ballot and its text, and records that the caller saw the public part of its proposal.
@@ -78,9 +78,8 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let size = convert::page_size(request.page_size)?;
         let below = convert::parse_optional::<u64>("page_token", &request.page_token)?;
         let state = v1::BallotState::try_from(request.state);
-        let state = state.map_err(|_| {
-            status::field("state", FieldProblem::Invalid.explained("is not a state that this node knows"))
-        })?;
+        let state = state
+            .map_err(|_| status::field("state", Cause::Choice.explained("is not a state that this node knows")))?;
         let open_only = request.open_only || state == v1::BallotState::Open;
         let name = NameSearch::new(&request.name);
         if request.proposals.len() > PROPOSALS_MAX {

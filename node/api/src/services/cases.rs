@@ -1,7 +1,7 @@
 //! `CaseService`.
 
 use comity_app::{NewsFilter, NewsLine};
-use comity_core::FieldProblem;
+use comity_core::Cause;
 use comity_core::access::Touched;
 use comity_core::code::{Code as _, RawCode};
 use comity_core::list::CaseId;
@@ -38,8 +38,7 @@ impl v1::case_service_server::CaseService for Cases {
     async fn get_news(&self, request: Request<v1::GetNewsRequest>) -> Result<Response<v1::GetNewsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::GetNewsRequest { limit, kind, member } = request.into_inner();
-        let unknown =
-            || status::field("kind", FieldProblem::Invalid.explained("is not a kind of news that this node knows"));
+        let unknown = || status::field("kind", Cause::Choice.explained("is not a kind of news that this node knows"));
         let filter = NewsFilter {
             kind: (!kind.is_empty())
                 .then(|| NewsKind::from_raw(&RawCode::new(kind)).ok_or_else(unknown))

@@ -8,7 +8,7 @@ use comity_consensus::DigestKind;
 use comity_consensus::cosign::{CosignError, Heads};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, MemberId, Timestamp};
+use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
@@ -68,14 +68,14 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         // Check the caller's heads first, so that a fork is also detected by the node that is asked.
         let theirs = SignedCheckpoint::from_bytes(&request.command_note)
             .and_then(|commands| Ok(Heads { commands, public: SignedCheckpoint::from_bytes(&request.public_note)? }))
-            .map_err(|e| status::field("command_note", FieldProblem::Invalid.explained(e.to_string())))?;
+            .map_err(|e| status::field("command_note", FieldProblem::invalid(e.to_string())))?;
         if let Some(voter) = voters.get(&member) {
             let mut ours = heads.clone();
             if let Err(error) = cosigner.merge(&mut ours, theirs, member, voter).await {
                 tracing::error!(%member, %error, "a checkpoint was not accepted");
                 return Err(status::field(
                     "command_note",
-                    FieldProblem::Invalid.explained("is not what this node computed at that size"),
+                    FieldProblem::invalid("is not what this node computed at that size"),
                 ));
             }
             if let Err(error) = cosigner.keep_offered(ours, &voters).await {
@@ -86,7 +86,7 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         if !cosigner.has_key_of(&voters) {
             return Ok(Response::new(behind()));
         }
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         match cosigner.sign(heads, now).await {
             Ok(heads) => Ok(Response::new(v1::CosignResponse {
                 command_note: heads.commands.to_bytes(),
@@ -114,14 +114,14 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
             }
         };
         let theirs = (!request.note.is_empty()).then(|| SignedCheckpoint::from_bytes(&request.note)).transpose();
-        let theirs = theirs.map_err(|e| status::field("note", FieldProblem::Invalid.explained(e.to_string())))?;
+        let theirs = theirs.map_err(|e| status::field("note", FieldProblem::invalid(e.to_string())))?;
         let (list, size) = (&self.node.agreed_list, request.size);
         let has_reached = move |own: Option<u64>| own.unwrap_or(0) >= size;
         let _ = tokio::time::timeout(CATCH_UP, list.wait_for_digest_size(kind, &has_reached)).await;
         let Some(digest) = list.digest(kind, size).await else {
             return Ok(Response::new(v1::CosignDigestResponse::default()));
         };
-        let ours = match list.cosigner().sign_digest(&digest, Timestamp::from_jiff(jiff::Timestamp::now())).await {
+        let ours = match list.cosigner().sign_digest(&digest, comity_system::now()).await {
             Ok(ours) => ours,
             Err(CosignError::Pruned { .. }) => return Ok(Response::new(v1::CosignDigestResponse::default())),
             Err(error) => return Err(not_cosigned(&error)),

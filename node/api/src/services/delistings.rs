@@ -5,8 +5,9 @@ use std::sync::Arc;
 use comity_app::{DelistingOutcome, NewDelistingRequest, Node};
 use comity_core::access::Touched;
 use comity_core::delisting;
-use comity_core::{FieldProblem, SpiffeId, Timestamp};
+use comity_core::{Cause, SpiffeId};
 use comity_proto::v1;
+use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
@@ -19,10 +20,6 @@ use crate::status;
 
 service!(Delistings);
 
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
-
 #[tonic::async_trait]
 impl v1::delisting_service_server::DelistingService for Delistings {
     async fn register_delisting_request(
@@ -33,7 +30,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::RegisterDelistingRequestRequest { entry, received, due, from, note, .. } = request.into_inner();
         let day = |field: &str, text: &str| {
-            delisting::day(text).map_err(|e| status::field(field, FieldProblem::Invalid.explained(e.to_string())))
+            delisting::day(text).map_err(|e| status::field(field, Cause::Date.explained(e.to_string())))
         };
         let new = NewDelistingRequest {
             entry: parse("entry", &entry)?,

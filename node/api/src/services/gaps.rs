@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use comity_app::{GapJudged, Node};
 use comity_core::access::Touched;
+use comity_core::canonical;
 use comity_core::gaps::{Gap, GapId, GapKind};
-use comity_core::{Timestamp, canonical};
 use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
@@ -65,7 +65,7 @@ impl v1::gap_service_server::GapService for Gaps {
         let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together)?);
         let draft = move |node: Arc<Node>, author| async move {
             let made = node.official_lists.draft_gaps(&author, &filter, &drafting).await.map_err(status::of)?;
-            Ok(convert::gap_drafts(made, Timestamp::from_jiff(jiff::Timestamp::now())))
+            Ok(convert::gap_drafts(made, comity_system::now()))
         };
         let made = call.answer_once(draft).await?;
         let ids = made.drafts.iter().map(|draft| draft.approval.as_ref().map_or(&draft.proposal, |it| &it.id));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::AppError;
 use comity_consensus::relayed;
-use comity_core::{FieldProblem, MemberId, Timestamp};
+use comity_core::{Cause, FieldProblem, MemberId};
 use comity_identity::verifier::server_of;
 use comity_identity::{ConnectorLimits, Expectation, MemberConnector, Peer, Proxy, SharedCredentials, SharedTrust};
 use comity_proto::v1;
@@ -73,7 +73,7 @@ impl Lines {
     fn endpoint(&self, wanted: &str, caller: MemberId) -> Result<(MemberId, String), Status> {
         let member: MemberId = wanted
             .parse()
-            .map_err(|_| status::field("member", FieldProblem::Invalid.explained("expected a member's code, as FR")))?;
+            .map_err(|_| status::field("member", Cause::Member.explained("expected a member's code, as FR")))?;
         let partner = self.node.members.partners().into_iter().find(|row| row.member == member && member != caller);
         let partner =
             partner.ok_or_else(|| status::of(AppError::NotFound("member whose node can be reached from here")))?;
@@ -93,7 +93,7 @@ impl v1::line_service_server::LineService for Lines {
             election_min_ms: timing.election_min_ms,
             election_max_ms: timing.election_max_ms,
         });
-        let clock = convert::time(Timestamp::from_jiff(jiff::Timestamp::now()));
+        let clock = convert::time(comity_system::now());
         let certificate_ends = convert::time(self.credentials.load().valid_until(&self.trust));
         Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations }))
     }

@@ -7,8 +7,9 @@ use comity_core::access::Touched;
 use comity_core::list::EntryId;
 use comity_core::network::Tie;
 use comity_core::same_subject::NameSearch;
-use comity_core::{FieldProblem, Timestamp};
+use comity_core::{Cause, FieldProblem};
 use comity_proto::v1;
+use comity_system::now;
 use futures::TryStreamExt as _;
 use futures::stream::try_unfold;
 use tonic::{Request, Response, Status};
@@ -59,10 +60,6 @@ fn with_annulled(view: EntryView, whole: bool, naming: &BTreeMap<EntryId, BTreeS
     v1::Entry { names_annulled, ..convert::entry(view, whole) }
 }
 
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
-
 #[tonic::async_trait]
 impl v1::list_service_server::ListService for Lists {
     async fn get_entry(&self, request: Request<v1::GetEntryRequest>) -> Result<Response<v1::Entry>, Status> {
@@ -84,10 +81,7 @@ impl v1::list_service_server::ListService for Lists {
         let size = convert::page_size(request.page_size)?;
         let after = convert::parse_optional::<EntryId>("page_token", &request.page_token)?;
         if !matches!(request.status.as_str(), "" | "listed" | "delisted" | "merged") {
-            return Err(status::field(
-                "status",
-                FieldProblem::Invalid.explained("expected listed, delisted or merged"),
-            ));
+            return Err(status::field("status", Cause::Choice.explained("expected listed, delisted or merged")));
         }
         let sought = NameSearch::new(&request.name);
         let is_wanted = |view: &EntryView| {

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use comity_app::Node;
+use comity_core::FieldProblem;
 use comity_core::access::Touched;
-use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
@@ -66,7 +66,7 @@ impl v1::member_service_server::MemberService for Members {
             call.ask_once(self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        Ok(Response::new(convert::approval(asked, true, Timestamp::from_jiff(jiff::Timestamp::now()))))
+        Ok(Response::new(convert::approval(asked, true, comity_system::now())))
     }
 
     async fn submit_signed(

@@ -186,7 +186,7 @@ impl Sender {
                 _ => {
                     return Err(status::field(
                         "message",
-                        FieldProblem::Invalid.explained("expected a receipt: the exchange is open"),
+                        FieldProblem::invalid("expected a receipt: the exchange is open"),
                     ));
                 }
             };
@@ -306,7 +306,7 @@ impl Sender {
     }
 
     async fn record(&self, page: ExchangedPage, touched: Vec<Touched>) -> Result<(), Status> {
-        let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+        let now = comity_system::now();
         let record = AccessRecord {
             who: Some(self.caller.peer.id.clone()),
             member: Some(self.partner),

@@ -8,8 +8,9 @@ use comity_app::{ApprovalView, Node};
 use comity_core::access::Touched;
 use comity_core::action::Action;
 use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
-use comity_core::{FieldProblem, MemberId, Timestamp};
+use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
+use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
@@ -49,10 +50,6 @@ fn requested(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval>
         scope.touch_all(action.resources().into_iter().map(Touched::resource));
     }
     Response::new(convert::approval(asked, true, now()))
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 fn problems(invalid: &comity_policy::InvalidPolicy) -> Vec<String> {

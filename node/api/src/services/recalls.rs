@@ -1,8 +1,9 @@
 //! `RecallService`.
 
+use comity_core::RecordId;
 use comity_core::access::Touched;
-use comity_core::{RecordId, Timestamp};
 use comity_proto::v1;
+use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
@@ -57,10 +58,6 @@ fn token(shown: [(usize, Option<RecordId>); 2], size: usize) -> String {
         (None, None) => String::new(),
         (made, received) => format!("{}/{}", made.unwrap_or_default(), received.unwrap_or_default()),
     }
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 #[tonic::async_trait]

@@ -10,6 +10,7 @@ use comity_core::document::Stance;
 use comity_core::list::EntryId;
 use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_proto::v1;
+use comity_system::now;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
@@ -68,10 +69,6 @@ impl Records {
         let asked = self.node.approvals.approval(person, id).await.map_err(status::of)?;
         Ok(convert::approval(asked, true, now()))
     }
-}
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 #[tonic::async_trait]

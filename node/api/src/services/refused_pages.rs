@@ -4,7 +4,7 @@ use comity_app::Node;
 use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, RecordId, Timestamp};
+use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -27,16 +27,16 @@ pub(super) async fn report(
     let is_pattern = page.bytes().all(|byte| byte.is_ascii_lowercase() || b"/{}-_".contains(&byte));
     if !is_pattern || !page.starts_with('/') || page.len() > PAGE_MAX_BYTES {
         let problem = "expected the pattern of an address, such as /approvals/{id}";
-        return Err(status::field("page", FieldProblem::Invalid.explained(problem)));
+        return Err(status::field("page", FieldProblem::invalid(problem)));
     }
     if ![Reason::RoleNotAllowed.as_str(), Reason::NotFound.as_str(), FORM_NOT_OWN].contains(&reason.as_str()) {
         let problem = "expected ROLE_NOT_ALLOWED, NOT_FOUND or FORM_NOT_OWN";
-        return Err(status::field("reason", FieldProblem::Invalid.explained(problem)));
+        return Err(status::field("reason", FieldProblem::invalid(problem)));
     }
     if ids.len() > IDS_MAX {
         return Err(status::field("ids", FieldProblem::TooMany { max: IDS_MAX }));
     }
-    let (now, action) = (Timestamp::from_jiff(jiff::Timestamp::now()), format!("{PAGE_REFUSED} {page}"));
+    let (now, action) = (comity_system::now(), format!("{PAGE_REFUSED} {page}"));
     let record = AccessRecord {
         who: Some(caller.peer.id.clone()),
         member: Some(caller.peer.member),

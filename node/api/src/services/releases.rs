@@ -1,10 +1,10 @@
 //! `ReleaseService`.
 
 use comity_app::NewGrant;
-use comity_core::Timestamp;
 use comity_core::access::Touched;
 use comity_core::document::{GrantDecision, Purpose};
 use comity_proto::v1;
+use comity_system::now;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
@@ -16,10 +16,6 @@ use crate::services::service::service;
 use crate::status;
 
 service!(Releases);
-
-fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
 
 #[tonic::async_trait]
 impl v1::release_service_server::ReleaseService for Releases {

@@ -62,7 +62,7 @@ impl v1::revocation_service_server::RevocationService for RevocationLists {
     ) -> Result<Response<v1::GetRevocationListResponse>, Status> {
         context(&request)?;
         let v1::GetRevocationListRequest { member, issuer, scope } = request.into_inner();
-        let invalid = |field, expected| status::field(field, FieldProblem::Invalid.explained(expected));
+        let invalid = |field, expected| status::field(field, FieldProblem::invalid(expected));
         let member: MemberId = member.parse().map_err(|_| invalid("member", "expected a member's code, as FR"))?;
         let issuer = IssuerId::from_bytes(&issuer).ok_or_else(|| invalid("issuer", "expected 32 bytes"))?;
         let id = ListId::from_parts(member.as_str(), &issuer.0, &scope)
@@ -115,7 +115,7 @@ fn refused(error: &InvalidCrl) -> Status {
         | InvalidCrl::Partial
         | InvalidCrl::CriticalExtension { .. }
         | InvalidCrl::NotAListSigner
-        | InvalidCrl::IssuerNotValid => ("list", FieldProblem::Invalid),
+        | InvalidCrl::IssuerNotValid => ("list", FieldProblem::Invalid { cause: None }),
     };
     status::field(field, problem.explained(error.to_string()))
 }

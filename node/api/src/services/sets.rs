@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
+use comity_core::FieldProblem;
 use comity_core::access::Touched;
 use comity_core::action::SetAction;
-use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -36,7 +36,7 @@ impl Sets {
             scope.touch(Touched::resource(&view.approval.id));
             scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
             let attention = self.node.approvals.attention_count(&view).await.map_err(status::of)?;
-            let now = Timestamp::from_jiff(jiff::Timestamp::now());
+            let now = comity_system::now();
             approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
         }
         scope.touch_all(left_out.iter().map(|left| Touched::resource(&left.id).by("left_out")));

@@ -22,9 +22,9 @@ const PROOF_MAX_HASHES: usize = 130;
 
 fn hash(field: &str, bytes: Vec<u8>) -> Result<Hex32, Status> {
     let bytes = <[u8; 32]>::try_from(bytes);
-    bytes.map(Hex32).map_err(|bytes| {
-        status::field(field, FieldProblem::Invalid.explained(format!("has {} bytes: expected 32", bytes.len())))
-    })
+    bytes
+        .map(Hex32)
+        .map_err(|bytes| status::field(field, FieldProblem::invalid(format!("has {} bytes: expected 32", bytes.len()))))
 }
 
 fn proof(field: &str, hashes: Vec<Vec<u8>>) -> Result<Vec<Hex32>, Status> {
@@ -95,11 +95,11 @@ impl v1::witness_service_server::WitnessService for Witnesses {
         let member = request
             .member
             .parse()
-            .map_err(|_| status::field("member", FieldProblem::Invalid.explained("expected a member's code, as FR")))?;
+            .map_err(|_| status::field("member", FieldProblem::invalid("expected a member's code, as FR")))?;
         if member == caller.peer.member {
             return Err(status::field(
                 "member",
-                FieldProblem::Invalid.explained("is the caller: expected another member, whose log it witnesses"),
+                FieldProblem::invalid("is the caller: expected another member, whose log it witnesses"),
             ));
         }
         let reporter = Some(caller.peer.member).filter(|caller| self.node.access_log.witnesses().contains_key(caller));

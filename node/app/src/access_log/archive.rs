@@ -18,7 +18,6 @@ use crate::access_log::archive_file::{ArchiveFile, Encoding, ReadBack, digest_of
 use crate::access_log::export::{AccessExport, SEGMENT_LEAVES};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// The most segments of one answer.
 const SEGMENTS_MAX: usize = 1_000;
@@ -53,12 +52,12 @@ impl AccessLog {
     /// # Errors
     /// The instant is too recent, or the file cannot be written or verified. The leaves then stay in the store.
     pub async fn archive_before(&self, before: Timestamp) -> Result<Archived, AppError> {
-        if before > earlier(fresh::now(), self.settings.archive_age) {
+        if before > earlier(comity_system::now(), self.settings.archive_age) {
             let days = self.settings.archive_age.as_secs() / (24 * 3_600);
             let problem = format!(
                 "leaves stay here for {days} days (access_log.archive_after_days): name an instant before that"
             );
-            return Err(Violations::one("before", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("before", FieldProblem::invalid(problem)).into());
         }
         self.archive_in_task(before, None, Encoding::Plain).await
     }
@@ -69,7 +68,7 @@ impl AccessLog {
     /// A file cannot be written or verified. Its leaves and all later ones then stay in the store.
     #[boxed]
     pub(crate) async fn archive_due(&self, age: Duration) -> Result<(), AppError> {
-        let before = earlier(fresh::now(), age.max(self.settings.archive_age));
+        let before = earlier(comity_system::now(), age.max(self.settings.archive_age));
         let overdue = Some(earlier(before, FILLS_FOR));
         while let Some(segment) = self.archive_in_task(before, overdue, Encoding::Gzip).await?.segment {
             tracing::info!(first = segment.first, end = segment.end, "archived old leaves of the access log");
@@ -118,7 +117,7 @@ impl AccessLog {
             member: Some(self.members.member()),
             touched: vec![resource],
             archived: Some(segment.clone()),
-            ..AccessRecord::new(fresh::now(), "this node", SEGMENT_ARCHIVED)
+            ..AccessRecord::new(comity_system::now(), "this node", SEGMENT_ARCHIVED)
         };
         self.stored.archive(record).await.map_err(AppError::of_search)?;
         Ok(Archived { segment: Some(segment), remaining: end - to })
@@ -164,7 +163,8 @@ impl AccessLog {
         let rest = self.stored.archived()..self.stored.head().size;
         let period = |since, until| AccessFilter { since, until: Some(until), ..AccessFilter::default() };
         // A clock that was wrong leaves times in the future. Such a leaf is as old as the leaves after it.
-        let younger = self.stored.query(&period(Some(before), fresh::now()), Order::OldestFirst, rest.clone(), 1).await;
+        let younger =
+            self.stored.query(&period(Some(before), comity_system::now()), Order::OldestFirst, rest.clone(), 1).await;
         let younger = younger.map_err(AppError::of_search)?.first().map_or(rest.end, |first| first.n);
         let older = self.stored.query(&period(None, before), Order::NewestFirst, rest.clone(), 1).await;
         let older = older.map_err(AppError::of_search)?.first().map_or(rest.start, |last| last.n + 1);
@@ -180,24 +180,20 @@ impl AccessLog {
                 return Ok(segment_of(&file, &read));
             }
         }
-        let written = self.write_file(&file, leaves).await;
-        if written.is_err() {
-            tokio::task::spawn_blocking(move || file.discard()).await.ok();
-        }
-        written
+        self.write_file(&file, leaves).await
     }
 
     async fn write_file(&self, file: &ArchiveFile, leaves: Range<u64>) -> Result<ArchivedSegment, AppError> {
         let asked = AccessExport { stretch: Some((leaves.start, leaves.end)), ..AccessExport::default() };
         let (_, pieces) = self.export_access_log(asked).await?;
         let bundle: Vec<u8> = pieces.try_concat().await?;
-        let read = self.with_file(file, move |file| file.write(&bundle)).await?;
+        let (written, read) = self.with_file(file, move |file| file.write(&bundle)).await?;
         if !self.proves(&read.header, &leaves).await? {
             return Err(self.archive_error(&"the file does not prove the leaves that it is to hold").into());
         }
         let segment = segment_of(file, &read);
         let name = segment.file.clone();
-        self.with_file(file, move |file| file.keep(&name)).await?;
+        self.with_file(file, move |file| file.keep(written, &name)).await?;
         Ok(segment)
     }
 

@@ -2,11 +2,12 @@
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_core::access::bundle::{BundleVerifier, Header};
 use comity_core::canonical::Hex32;
+use comity_system::file::{self, NewFile};
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
@@ -55,30 +56,25 @@ impl ArchiveFile {
     }
 
     /// Writes a bundle under a temporary name, and verifies the bytes on the disk.
-    pub(super) fn write(&self, bundle: &[u8]) -> io::Result<ReadBack> {
+    pub(super) fn write(&self, bundle: &[u8]) -> io::Result<(NewFile, ReadBack)> {
         fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.folder)?;
-        let mut file = File::options().write(true).create(true).truncate(true).mode(0o600).open(self.part())?;
+        let mut file = NewFile::at(self.folder.join(format!("{}.part", self.stem)), file::PRIVATE)?;
         match self.encoding {
             Encoding::Plain => file.write_all(bundle)?,
             Encoding::Gzip => {
-                let mut encoder = GzEncoder::new(&file, Compression::default());
+                let mut encoder = GzEncoder::new(&mut file, Compression::default());
                 encoder.write_all(bundle)?;
                 encoder.finish()?;
             }
         }
-        file.sync_all()?;
-        self.read_back(&self.part())
+        file.file().sync_all()?;
+        self.read_back(file.path()).map(|read| (file, read))
     }
 
     /// Gives the written file its name.
-    pub(super) fn keep(&self, name: &str) -> io::Result<()> {
-        fs::rename(self.part(), self.folder.join(name))?;
+    pub(super) fn keep(&self, file: NewFile, name: &str) -> io::Result<()> {
+        file.keep(&self.folder.join(name))?;
         self.sync_folder()
-    }
-
-    /// Deletes what was written and not kept, so that a full disk gets its room back.
-    pub(super) fn discard(&self) {
-        fs::remove_file(self.part()).ok();
     }
 
     /// The complete files that earlier attempts have kept, before a crash or before the store failed. They are never deleted: after a
@@ -88,10 +84,6 @@ impl ArchiveFile {
         let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
         let read = |name: String| self.read_back(&self.folder.join(&name)).ok().filter(|read| self.name(read) == name);
         names.filter(|name| name.starts_with(&self.stem)).filter_map(read).collect()
-    }
-
-    fn part(&self) -> PathBuf {
-        self.folder.join(format!("{}.part", self.stem))
     }
 
     /// The folder itself may be new, too.

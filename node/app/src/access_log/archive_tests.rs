@@ -12,7 +12,7 @@ const DAY: Duration = Duration::from_secs(24 * 3_600);
 async fn node_with_leaves(ages: &[i64]) -> TestNode {
     let node = TestNode::new().await;
     for age in ages.iter().chain(&[0]) {
-        let at = Timestamp::from_micros(fresh::now().as_micros() - age * 86_400_000_000).unwrap();
+        let at = Timestamp::from_micros(comity_system::now().as_micros() - age * 86_400_000_000).unwrap();
         node.access_log.stored.append(AccessRecord::new(at, "a test", "GetProposal")).await.unwrap();
     }
     node.access_log.access_checkpoint().await.unwrap();
@@ -53,7 +53,7 @@ async fn a_few_leaves_wait_a_month_for_more_and_the_least_age_holds() {
     node.retain_access_log(Some(Duration::ZERO)).await.unwrap();
     node.retain_access_log(Some(36_500 * DAY)).await.unwrap();
     assert_eq!(node.access_log.stored.archived(), 0);
-    let archived = node.access_log.archive_before(earlier(fresh::now(), 2 * DAY)).await.unwrap();
+    let archived = node.access_log.archive_before(earlier(comity_system::now(), 2 * DAY)).await.unwrap();
     let segment = archived.segment.unwrap();
     assert!(segment.end == 2 && segment.file.ends_with(".bundle"), "{segment:?}");
 }

@@ -10,7 +10,6 @@ use crate::access_log::AccessLog;
 use crate::access_log::unwritten::{Unrecorded, shortened, withheld};
 use crate::boxed::boxed;
 use crate::error::InternalError;
-use crate::fresh;
 
 impl AccessLog {
     /// Writes an access record; returns when it is durable.
@@ -75,7 +74,8 @@ impl AccessLog {
         member: Option<MemberId>,
         touched: Vec<Touched>,
     ) -> Result<(), InternalError> {
-        self.record_access(AccessRecord { member, touched, ..AccessRecord::new(fresh::now(), from, action) }).await
+        self.record_access(AccessRecord { member, touched, ..AccessRecord::new(comity_system::now(), from, action) })
+            .await
     }
 
     /// Writes that records were not released to a partner.
@@ -89,7 +89,7 @@ impl AccessLog {
             outcome: Outcome::Denied,
             reason: Some("NOT_RELEASED".to_owned()),
             touched,
-            ..AccessRecord::new(fresh::now(), "this node", "release")
+            ..AccessRecord::new(comity_system::now(), "this node", "release")
         };
         self.record_access(record).await
     }

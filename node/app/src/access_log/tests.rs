@@ -3,7 +3,6 @@ use comity_core::testing::member;
 use comity_store::access_log::AccessFilter;
 
 use crate::access_log::watch::{LogReader, WATCH_ENDED, WatchRange};
-use crate::fresh;
 use crate::test_node::{TestNode, person};
 
 /// A node whose log has the actions `first`, `second` and `third` of DE, and one of CA between them.
@@ -36,7 +35,7 @@ async fn a_search_gives_each_matching_record_once_and_the_newest_first() {
 #[tokio::test]
 async fn only_counts_of_allowed_calls_are_routine() {
     let node = node_with_accesses().await;
-    let (log, count) = (&node.access_log, AccessRecord::new(fresh::now(), "10.0.0.1", "LineService/Greet"));
+    let (log, count) = (&node.access_log, AccessRecord::new(comity_system::now(), "10.0.0.1", "LineService/Greet"));
     let (size, listed) = (log.access_log_size(), log.listed_leaves().await);
     let mut counts = vec![count.clone(), count.clone()];
     log.record_counts(&mut counts).await.unwrap();
@@ -65,6 +64,6 @@ async fn a_watch_gives_the_oldest_first_and_its_end_is_recorded() {
 #[tokio::test]
 async fn recent_leaves_are_not_archived() {
     let node = node_with_accesses().await;
-    let refused = node.access_log.archive_before(fresh::now()).await.unwrap_err();
+    let refused = node.access_log.archive_before(comity_system::now()).await.unwrap_err();
     assert!(refused.to_string().contains("access_log.archive_after_days"), "{refused}");
 }

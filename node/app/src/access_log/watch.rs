@@ -15,7 +15,6 @@ use crate::access_log::AccessLog;
 use crate::access_log::reading::{SCAN_LEAVES, STEP_LEAVES, parse_record};
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::fresh;
 use crate::watchers::WatchPermit;
 
 /// The action recorded at the end of a watch.
@@ -196,7 +195,7 @@ impl AccessWatch {
             member: Some(self.log.members.member()),
             request_id: Some(reader.request_id),
             touched: vec![Touched::resource(LOG_RESOURCE).by(seen.trim_end())],
-            ..AccessRecord::new(fresh::now(), reader.from, WATCH_ENDED)
+            ..AccessRecord::new(comity_system::now(), reader.from, WATCH_ENDED)
         }
     }
 }

@@ -8,7 +8,6 @@ use comity_store::access_log::WriteProblem;
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::error::InternalError;
-use crate::fresh;
 
 impl AccessLog {
     /// Why the last write to the access log failed, if it did. The text is only for this member's own people.
@@ -26,7 +25,7 @@ impl AccessLog {
     pub async fn wait_for_write_failure(&self) -> (Timestamp, &'static str) {
         let mut problem = self.stored.watch_write_problem();
         let why = problem.wait_for(Option::is_some).await.ok().and_then(|why| *why);
-        (fresh::now(), why.unwrap_or(WriteProblem::Closed).as_str())
+        (comity_system::now(), why.unwrap_or(WriteProblem::Closed).as_str())
     }
 
     /// Tries to record that the access log works again, and when the failure began.
@@ -35,7 +34,7 @@ impl AccessLog {
     /// It still cannot be written.
     #[boxed]
     pub async fn record_log_written_again(&self, since: Timestamp, why: &str) -> Result<(), InternalError> {
-        let now = fresh::now();
+        let now = comity_system::now();
         let seconds = (now.as_micros() - since.as_micros()).max(0) / 1_000_000;
         let not_written =
             Touched::resource("access log").by(format!("not written for {seconds} s from {since} on: {why}"));

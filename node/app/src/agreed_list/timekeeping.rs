@@ -65,7 +65,7 @@ impl AgreedList {
 
 /// INVARIANT: an attested time is in the past, because it is rounded down to whole seconds.
 fn current_second() -> Timestamp {
-    let now = fresh::now();
+    let now = comity_system::now();
     Timestamp::from_micros(now.as_seconds().saturating_mul(1_000_000)).unwrap_or(now)
 }
 

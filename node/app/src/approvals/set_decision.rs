@@ -16,7 +16,6 @@ use crate::approvals::set_view::counts;
 use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::records::notes::Struck;
 
 /// After this time the caller is told that the set is running.
@@ -51,7 +50,7 @@ impl Approvals {
         self.ballots.ensure_decision_key()?;
         self.agreed_list.read_barrier().await?;
         let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
-        self.store.approvals().claim_set(id, approver, decision.struck, fresh::now()).await?;
+        self.store.approvals().claim_set(id, approver, decision.struck, comity_system::now()).await?;
         let work = tokio::spawn(self.clone().run(approver.clone(), id.clone(), set.clone(), people));
         if let Ok(ended) = tokio::time::timeout(ANSWER_AFTER, work).await {
             ended.map_err(|error| InternalError::Stopped(error.to_string()))??;

@@ -12,7 +12,6 @@ use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::ballots::set_items::SetItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 impl Approvals {
     /// Adds the author's own signatures to the items of a set, by their numbers.
@@ -77,7 +76,7 @@ impl Approvals {
         items: &[SetItem],
         signatures: &BTreeMap<usize, EnvelopeSignature>,
     ) -> Result<(), AppError> {
-        let (mut kept, at) = (BTreeMap::new(), fresh::now());
+        let (mut kept, at) = (BTreeMap::new(), comity_system::now());
         for item in items {
             let Some((prepared, signature)) = item.prepared().zip(signatures.get(&item.number)) else { continue };
             let person = self.ballots.ensure_signed_by(who, &prepared.command, signature)?;

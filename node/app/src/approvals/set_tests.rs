@@ -253,7 +253,7 @@ async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struc
     // Item 1 reached the log, item 2 was about to, and item 4 was struck. No result was stored.
     let (stored, action) =
         (node.approvals.store.approvals(), node.approvals.approval(&approver(), &id).await.unwrap().action);
-    stored.claim_set(&id, &approver(), [4].into(), fresh::now()).await.unwrap();
+    stored.claim_set(&id, &approver(), [4].into(), comity_system::now()).await.unwrap();
     stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
     node.ballots.submit(node.ballots.prepare(&action.commands()[0]).await.unwrap(), Vec::new()).await.unwrap();
     stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap();
@@ -272,7 +272,7 @@ async fn a_submitted_draft_that_was_edited_may_still_take_effect_and_an_unsent_o
     let node = TestNode::new().await;
     let ids = drafts(&node, &NAMES[..3]).await;
     let (id, stored) = (waiting_tablings(&node, &ids).await, node.approvals.store.approvals());
-    stored.claim_set(&id, &approver(), [].into(), fresh::now()).await.unwrap();
+    stored.claim_set(&id, &approver(), [].into(), comity_system::now()).await.unwrap();
     stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
     stored.mark_unsent(&id, vec![2]).await.unwrap();
     stored.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
@@ -291,7 +291,7 @@ async fn only_a_set_that_was_begun_can_be_approved_after_it_expired() {
     let (stored, person) = (node.approvals.store.approvals(), approver());
     let late = stored.get(&id).await.unwrap().unwrap().expires;
     assert!(matches!(stored.claim_set(&id, &person, [].into(), late).await, Err(ApprovalError::Expired { .. })));
-    stored.claim_set(&id, &person, [].into(), fresh::now()).await.unwrap();
+    stored.claim_set(&id, &person, [].into(), comity_system::now()).await.unwrap();
     assert!(!stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap().has_expired(late));
     stored.claim_set(&id, &person, [].into(), late).await.unwrap();
 }
@@ -356,7 +356,7 @@ async fn whoever_is_not_cleared_for_one_item_learns_nothing_of_the_set() {
 
     let (approvals, query) = (&node.approvals, ItemQuery { size: 10, ..ItemQuery::default() });
     assert!(approvals.approvals(&approver(), false, Some(&open.to_string()), "", 10).await.unwrap().0.is_empty());
-    assert!(approvals.decidable_by(&approver(), fresh::now()).await.unwrap().is_empty());
+    assert!(approvals.decidable_by(&approver(), comity_system::now()).await.unwrap().is_empty());
     assert!(matches!(approvals.approval_items(&approver(), &id, &query).await, Err(AppError::NotFound("approval"))));
     assert!(matches!(node.approve_with(&id, striking(&[2])).await, Err(AppError::NotFound("approval"))));
     let left = ask_table(&node, &[secret]).await.unwrap().left_out;

@@ -16,7 +16,6 @@ use crate::ballots::Tabled;
 use crate::ballots::commands::Prepared;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// How many different people must sign a deciding command.
 pub(crate) const SIGNATURES_NEEDED: usize = 2;
@@ -114,7 +113,7 @@ impl Approvals {
         let Action::Command(command) = &waiting.action else { return Ok(()) };
         let prepared = self.ballots.prepare(command).await?;
         let person = self.ballots.ensure_signed_by(who, &prepared.command, signature)?;
-        let kept = ApprovalSignature { person, keyid: signature.keyid, sig: signature.sig, at: fresh::now() };
+        let kept = ApprovalSignature { person, keyid: signature.keyid, sig: signature.sig, at: comity_system::now() };
         self.store.approvals().sign(&waiting.approval.id, kept).await?;
         Ok(())
     }

@@ -11,7 +11,6 @@ use futures::future::try_join_all;
 
 use crate::ballots::Ballots;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::records::ensure_not_taken_back;
 
 impl Ballots {
@@ -30,10 +29,10 @@ impl Ballots {
         let leaf = self.submit(prepared, people).await?;
         match action {
             CommandAction::Table { proposal, version, .. } => {
-                self.store.records().mark_tabled(*proposal, *version, ballot, fresh::now()).await?;
+                self.store.records().mark_tabled(*proposal, *version, ballot, comity_system::now()).await?;
             }
             CommandAction::Withdraw { proposal: Some(proposal), .. } => {
-                self.store.records().withdraw(*proposal, fresh::now()).await?;
+                self.store.records().withdraw(*proposal, comity_system::now()).await?;
             }
             _ => {}
         }
@@ -100,7 +99,7 @@ impl Ballots {
             CommandAction::AttachMeasure { entry, measure, .. } => {
                 Outcome::MeasureAttached { not_in_force: not_in_force(&measure), measure: measure.id, entry }
             }
-            CommandAction::EndMeasure { entry, measure, ended, .. } if ended.is_after(fresh::now()) => {
+            CommandAction::EndMeasure { entry, measure, ended, .. } if ended.is_after(comity_system::now()) => {
                 Outcome::MeasureEndsLater { measure, entry, ends: ended }
             }
             CommandAction::EndMeasure { entry, measure, .. } => Outcome::MeasureEnded { measure, entry },
@@ -111,7 +110,7 @@ impl Ballots {
 }
 
 fn not_in_force(measure: &Measure) -> Option<NotInForce> {
-    match measure.standing(None, fresh::now()) {
+    match measure.standing(None, comity_system::now()) {
         MeasureStanding::InForce(_) => None,
         MeasureStanding::Begins(from) => Some(NotInForce::Begins(from)),
         MeasureStanding::Over(last) => Some(NotInForce::Ended(last)),

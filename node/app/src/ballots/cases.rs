@@ -8,7 +8,6 @@ use crate::agreed_list::EntryView;
 use crate::ballots::{BallotView, Ballots, subject_name};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// The most ballots of a case that are shown.
 const BALLOTS_MAX: usize = 200;
@@ -60,7 +59,7 @@ impl Ballots {
     /// The store or the list's storage cannot be read.
     #[boxed]
     pub async fn news(&self, person: &SpiffeId, filter: NewsFilter) -> Result<(Vec<NewsLine>, bool), AppError> {
-        let now = fresh::now();
+        let now = comity_system::now();
         let (mut events, is_incomplete) = self.records.arrivals(person, now).await?;
         events.extend(self.consensus.read(|list| news::decisions(list, now)));
         events.retain(|event| {

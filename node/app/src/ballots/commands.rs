@@ -206,13 +206,12 @@ pub(crate) fn key_command(
     signatures: &[KeySignature],
 ) -> Result<Prepared, AppError> {
     let known = Command::from_payload(payload_type, payload.as_bytes());
-    let command = known
-        .ok_or_else(|| Violations::one("command.payload_type", FieldProblem::Invalid.explained("is no command's")))?;
     let command =
-        command.map_err(|e| Violations::one("command.payload", FieldProblem::Invalid.explained(e.to_string())))?;
+        known.ok_or_else(|| Violations::one("command.payload_type", FieldProblem::invalid("is no command's")))?;
+    let command = command.map_err(|e| Violations::one("command.payload", FieldProblem::invalid(e.to_string())))?;
     if command.to_payload() != payload.as_bytes() {
         let problem = "is not in its one text form: compact JSON, fields in the order of the documents";
-        return Err(Violations::one("command.payload", FieldProblem::Invalid.explained(problem)).into());
+        return Err(Violations::one("command.payload", FieldProblem::invalid(problem)).into());
     }
     let read = |(i, signature): (usize, &KeySignature)| {
         let mut sig = [0; 64];

@@ -26,7 +26,7 @@ impl Ballots {
         signatures: Vec<EnvelopeSignature>,
     ) -> Result<Asked, AppError> {
         let payload = String::from_utf8(payload)
-            .map_err(|_| Violations::one("command.payload", FieldProblem::Invalid.explained("is no JSON")))?;
+            .map_err(|_| Violations::one("command.payload", FieldProblem::invalid("is no JSON")))?;
         let signatures: Vec<KeySignature> = signatures
             .iter()
             .map(|signature| KeySignature { keyid: signature.keyid, sig: hex::encode(signature.sig) })
@@ -69,7 +69,7 @@ impl Ballots {
     pub async fn submit_signed(&self, envelope: Vec<u8>) -> Result<u64, AppError> {
         let submission = Submission { envelope, public_text: None };
         let checked = check_submission(self.members.genesis.federation(), &submission)
-            .map_err(|refusal| Violations::one("envelope", FieldProblem::Invalid.explained(refusal.to_string())))?;
+            .map_err(|refusal| Violations::one("envelope", FieldProblem::invalid(refusal.to_string())))?;
         let command = checked.command();
         let problem = match command {
             Command::ReplaceNode(_) => None,
@@ -83,7 +83,7 @@ impl Ballots {
             )),
         };
         if let Some(problem) = problem {
-            return Err(Violations::one("envelope", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("envelope", FieldProblem::invalid(problem)).into());
         }
         Ok(self.consensus.submit(submission).await?.leaf)
     }
@@ -92,11 +92,11 @@ impl Ballots {
         if command.federation() != self.members.genesis.federation() {
             let (found, expected) = (command.federation(), self.members.genesis.federation());
             let problem = format!("is for federation {found}; this is {expected}");
-            return Err(Violations::one("command.payload.federation", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("command.payload.federation", FieldProblem::invalid(problem)).into());
         }
         if command.member() != self.members.member() {
             let problem = format!("is {}; this is a node of {}", command.member(), self.members.member());
-            return Err(Violations::one("command.payload.member", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("command.payload.member", FieldProblem::invalid(problem)).into());
         }
         Ok(())
     }
@@ -144,7 +144,7 @@ fn about(command: &Command, member: MemberId) -> Result<(String, NewKeys), AppEr
                 "is a command `{}`: expected rotate-keys, change-contact, enroll-person, revoke-person or require-signatures",
                 other.name()
             );
-            return Err(Violations::one("command.payload_type", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("command.payload_type", FieldProblem::invalid(problem)).into());
         }
     })
 }

@@ -108,7 +108,7 @@ impl Ballots {
 
 /// The end of a sentence about a new measure that is not in force today; empty for one that is.
 fn unless_in_force(measure: &Measure) -> String {
-    let standing = measure.standing(None, fresh::now());
+    let standing = measure.standing(None, comity_system::now());
     if standing.is_in_force() { String::new() } else { format!(": {standing}") }
 }
 

@@ -17,12 +17,11 @@ impl Ballots {
     /// The motion is invalid, needs a proposal, or cannot be carried out in the current state.
     #[boxed]
     pub async fn ask_motion(&self, author: &SpiffeId, motion: &[u8], statement: String) -> Result<Asked, AppError> {
-        let motion: Motion = comity_core::canonical::from_slice(motion).map_err(|e| {
-            Violations::one(format!("motion_json.{}", e.path), FieldProblem::Invalid.explained(e.problem))
-        })?;
+        let motion: Motion = comity_core::canonical::from_slice(motion)
+            .map_err(|e| Violations::one(format!("motion_json.{}", e.path), FieldProblem::invalid(e.problem)))?;
         if motion.has_subject() {
             let problem = "a listing or an amendment comes from a proposal: table that";
-            return Err(Violations::one("motion_json", FieldProblem::Invalid.explained(problem)).into());
+            return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
         Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
         self.consensus.read(|list| list.enactable(&motion))?;

@@ -48,7 +48,7 @@ impl Ballots {
             entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
         });
         let set = SetAction::new(items, entry_texts);
-        let set = set.map_err(|error| Violations::one("items", FieldProblem::Invalid.explained(error.to_string())))?;
+        let set = set.map_err(|error| Violations::one("items", FieldProblem::invalid(error.to_string())))?;
         let bytes = canonical::to_vec(&set).len();
         if bytes > SetAction::MAX_BYTES {
             return Err(Violations::one("items", FieldProblem::TooLarge { bytes, max: SetAction::MAX_BYTES }).into());

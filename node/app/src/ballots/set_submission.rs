@@ -15,7 +15,6 @@ use crate::ballots::Ballots;
 use crate::ballots::concurrent::UNDERWAY_MAX;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// How many items are checked, recorded, submitted and stored together.
 const ITEMS_PER_STEP: usize = 2 * UNDERWAY_MAX;
@@ -92,7 +91,7 @@ impl Ballots {
         }
         // The results come last: an item that has one is not looked at again.
         if !tabled.is_empty() {
-            self.store.records().mark_all_tabled(tabled, fresh::now()).await.map_err(InternalError::Store)?;
+            self.store.records().mark_all_tabled(tabled, comity_system::now()).await.map_err(InternalError::Store)?;
         }
         self.store.approvals().finish_items(approval, results).await.map_err(InternalError::Store)?;
         submitted.stopped.map_or(Ok(()), Err)

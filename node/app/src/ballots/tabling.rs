@@ -4,7 +4,7 @@ use comity_core::action::CommandAction;
 use comity_core::document::Document;
 use comity_core::list::{EntryId, Motion, Refusal};
 use comity_core::proposal::Proposal;
-use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations};
+use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
@@ -106,7 +106,7 @@ pub(crate) fn proposal_of(row: &StoredRecord) -> Result<&Proposal, AppError> {
         Document::Proposal(proposal) => Ok(proposal),
         other => Err(Violations::one(
             "id",
-            FieldProblem::Invalid.explained(format!("{} is a {}: expected a proposal", row.id, other.kind())),
+            Cause::RecordKind.explained(format!("{} is a {}: expected a proposal", row.id, other.kind())),
         )
         .into()),
     }

@@ -15,7 +15,6 @@ use crate::boxed::boxed;
 use crate::confirmation::serving_state::WitnessHealth;
 use crate::confirmation::{Confirmation, replace_heads};
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// A head as it is offered to one member.
 #[derive(Debug, Clone)]
@@ -89,7 +88,7 @@ impl Confirmation {
         note.merge(&cosigned);
         let mut witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
         let size = Some(note.checkpoint.size);
-        witnesses.health.insert(member, WitnessHealth { size, at: Some(fresh::now()), problem: None });
+        witnesses.health.insert(member, WitnessHealth { size, at: Some(comity_system::now()), problem: None });
         replace_heads(witnesses.heard.entry(member).or_default(), vec![note.clone()]);
         Ok(())
     }

@@ -17,7 +17,6 @@ use crate::boxed::boxed;
 use crate::confirmation::serving_state::ServingState;
 use crate::confirmation::{Confirmation, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
@@ -161,7 +160,8 @@ impl Confirmation {
         lost.dedup();
         self.ensure_enough_heard()?;
         // INVARIANT: this comes first, so that the node never serves with an approval whose refusal is lost.
-        let ended = store.approvals().end_pending(approver, fresh::now()).await.map_err(InternalError::Store)?;
+        let ended =
+            store.approvals().end_pending(approver, comity_system::now()).await.map_err(InternalError::Store)?;
         // INVARIANT: no origin is used for two histories, even if this store never knew the first.
         let incarnation = self.latest_incarnation().saturating_add(1);
         let leaves = lost.iter().map(|lost| Touched::resource(lost.origin.as_str()).by(range(lost)));
@@ -181,7 +181,7 @@ impl Confirmation {
             member: Some(self.members.member()),
             touched,
             loss: Some(Box::new(loss)),
-            ..AccessRecord::new(fresh::now(), "this node", "declare loss")
+            ..AccessRecord::new(comity_system::now(), "this node", "declare loss")
         };
         let leaf = self.access_log.stored.open_incarnation(record).await.map_err(InternalError::from)?;
         self.decide_serving_state().await?;

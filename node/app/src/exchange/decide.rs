@@ -13,12 +13,11 @@ use comity_store::records::StoredShare;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::fresh;
 
 impl Exchange {
     /// What a party may have of records now.
     pub(super) async fn decide_all(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Decision>, AppError> {
-        let now = fresh::now();
+        let now = comity_system::now();
         let levels: Vec<Level> =
             candidates.iter().map(|candidate| self.policies.level(party, candidate, now)).collect();
         let targets: BTreeSet<RecordId> = candidates

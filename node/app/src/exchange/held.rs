@@ -14,7 +14,6 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::{Decision, shown};
-use crate::fresh;
 
 /// A notice to a partner, sent between pages, that this node's store was restored.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -75,11 +74,11 @@ impl Exchange {
             let _policy_guard = self.policies.lock_pages(partner).await;
             let decisions = self.decide_held(partner, &records).await?;
             let records = records.into_values().collect();
-            let noted = self.store.outbox().note_held(partner, records, decisions, fresh::now());
+            let noted = self.store.outbox().note_held(partner, records, decisions, comity_system::now());
             noted.await.map_err(InternalError::Store)?;
         }
         if is_all {
-            self.store.outbox().note_answered(partner, fresh::now()).await.map_err(InternalError::Store)?;
+            self.store.outbox().note_answered(partner, comity_system::now()).await.map_err(InternalError::Store)?;
         }
         // Earlier recalls of lost records now go to this partner, too.
         self.recalls.notify_recalls();

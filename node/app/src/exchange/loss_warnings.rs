@@ -8,7 +8,6 @@ use comity_core::{MemberId, SpiffeId};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::fresh;
 
 impl Exchange {
     /// Warnings about losses of this node's store and of partners' stores.
@@ -79,7 +78,7 @@ impl Exchange {
     async fn unconfirmed_changes(&self, row: &RosterMember) -> Result<Option<Warning>, AppError> {
         let partner = row.member;
         let since = self.peer_health(partner).last_confirmed.unwrap_or(self.started);
-        let silent_micros = u128::try_from(fresh::now().as_micros() - since.as_micros()).unwrap_or(0);
+        let silent_micros = u128::try_from(comity_system::now().as_micros() - since.as_micros()).unwrap_or(0);
         if silent_micros < self.receipt_timeout.as_micros() {
             return Ok(None);
         }

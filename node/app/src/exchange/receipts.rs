@@ -8,7 +8,6 @@ use comity_store::outbox::{OutboxError, Receipt};
 use crate::error::AppError;
 use crate::exchange::release::SentPage;
 use crate::exchange::{Exchange, outbox_error};
-use crate::fresh;
 
 impl Exchange {
     /// Keeps a partner's receipt for one of the pages that are on their way to it. Returns the number up to which the partner has
@@ -22,8 +21,7 @@ impl Exchange {
         receipt: &[u8],
         underway: impl IntoIterator<Item = SentPage>,
     ) -> Result<u64, AppError> {
-        let refuse =
-            |problem: String| AppError::from(Violations::one("receipt", FieldProblem::Invalid.explained(problem)));
+        let refuse = |problem: String| AppError::from(Violations::one("receipt", FieldProblem::invalid(problem)));
         self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let node_key = self.members.node_key_of(partner)?;
         let envelope = Envelope::from_bytes(receipt).map_err(|e| refuse(e.to_string()))?;
@@ -44,7 +42,7 @@ impl Exchange {
             last_number: statement.last_number,
             root: statement.root,
             envelope: receipt.to_vec(),
-            at: fresh::now(),
+            at: comity_system::now(),
         };
         self.store.outbox().record_receipt(partner, receipt).await.map_err(|error| match error {
             OutboxError::NoSuchNumber { .. } => refuse("names a number that was not given yet".into()),

@@ -11,7 +11,6 @@ use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::fresh;
 
 /// The most copies in one report to their originator.
 const HELD_MAX: usize = view::PAGE_MAX_ITEMS;
@@ -93,8 +92,7 @@ impl Exchange {
         items: Vec<SealedItem>,
         next_cursor: Vec<u8>,
     ) -> Result<VerifiedPage, AppError> {
-        let refuse =
-            |problem: String| AppError::from(Violations::one("page", FieldProblem::Invalid.explained(problem)));
+        let refuse = |problem: String| AppError::from(Violations::one("page", FieldProblem::invalid(problem)));
         self.partner_state(from).ok_or(AppError::NotFound("partner"))?;
         let (node_key, ceiling) = (self.members.node_key_of(from)?, self.members.roster_row().ceiling);
         let envelope = Envelope::from_bytes(&page).map_err(|e| refuse(e.to_string()))?;
@@ -102,7 +100,7 @@ impl Exchange {
         let verified = verify_page(&envelope, &items, &node_key.0, federation, from, self.members.member());
         let view::VerifiedPage { statement, items: read, tree } = verified.map_err(|e| refuse(e.to_string()))?;
         let (mut received, mut touched) = (Vec::with_capacity(items.len()), Vec::with_capacity(items.len()));
-        let now = fresh::now();
+        let now = comity_system::now();
         for ((sealed, (item, discover)), leaf) in items.into_iter().zip(read).zip(0..) {
             if let Some(discover) = &discover {
                 self.ensure_may_hold(discover, ceiling, now).map_err(refuse)?;
@@ -138,12 +136,12 @@ impl Exchange {
             member: Some(from),
             touched,
             page: Some(ExchangedPage { root: statement.root, last_number }),
-            ..AccessRecord::new(fresh::now(), format!("node of {from}"), access::PAGE_RECEIVED)
+            ..AccessRecord::new(comity_system::now(), format!("node of {from}"), access::PAGE_RECEIVED)
         };
         self.access_log.record_access(record).await?;
         self.store.copies().apply_page(page).await.map_err(|error| match error {
             CopyError::Store(error) => AppError::Internal(InternalError::Store(error)),
-            other => Violations::one("page", FieldProblem::Invalid.explained(other.to_string())).into(),
+            other => Violations::one("page", FieldProblem::invalid(other.to_string())).into(),
         })?;
         let receipt = ReceiptStatement {
             federation: statement.federation,
@@ -151,7 +149,7 @@ impl Exchange {
             to: self.members.member(),
             root: statement.root,
             last_number,
-            received_at: fresh::now(),
+            received_at: comity_system::now(),
         };
         Ok(sign_receipt(&receipt, &self.members.keys().node).to_bytes())
     }

@@ -196,7 +196,7 @@ impl Exchange {
             version: candidate.version,
             access: decision.access(),
         });
-        let rows = self.store.outbox().release(party.member, decisions.collect(), room, fresh::now()).await;
+        let rows = self.store.outbox().release(party.member, decisions.collect(), room, comity_system::now()).await;
         let rows = rows.map_err(InternalError::Store)?;
         let mut known: BTreeMap<RecordId, (Candidate, Decision)> =
             decided.into_iter().map(|(c, d)| (c.record, (c, d))).collect();
@@ -238,7 +238,7 @@ impl Exchange {
             first_number,
             count: items.len() as u64,
             root: merkle::root_of(items.iter().map(SealedItem::leaf)),
-            released_at: fresh::now(),
+            released_at: comity_system::now(),
         };
         let envelope = sign_page(&statement, &self.members.keys().node).to_bytes();
         let given = self.store.outbox().released_at(partner, last_number).await.map_err(InternalError::Store)?;

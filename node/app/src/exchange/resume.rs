@@ -9,7 +9,6 @@ use comity_store::outbox::{PartyPosition, Restored, ResumePoint};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::fresh;
 
 /// How far a partner's unproven position may exceed the last number known here. It is limited because a partner that
 /// starts again is sent all these numbers.
@@ -74,7 +73,8 @@ impl Exchange {
         }
         tracing::warn!(%partner, number, "the partner has numbers that this node's store did not give: all is told anew");
         // For a loss that nobody declared, but that the partner's numbers reveal.
-        let undeclared = || Restored { incarnation: self.access_log.stored.incarnation().number, at: fresh::now() };
+        let undeclared =
+            || Restored { incarnation: self.access_log.stored.incarnation().number, at: comity_system::now() };
         let restored = restored.or_else(|| is_lost.then(undeclared));
         let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
         outbox.resume_after_unknown(partner, arrival, restored).await.map_err(InternalError::Store)?;
@@ -120,7 +120,7 @@ impl Exchange {
         self.note_position_unknown(partner, true);
         Err(Violations::one(
             "cursor",
-            FieldProblem::Invalid.explained("not a cursor that this node gave you: begin with an empty one"),
+            FieldProblem::invalid("not a cursor that this node gave you: begin with an empty one"),
         )
         .into())
     }

@@ -7,7 +7,6 @@ use comity_core::{MemberId, Timestamp};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::fresh;
 
 /// The longest sleep, because the clock may be changed or the machine suspended.
 const SLEEP_MAX: Duration = Duration::from_secs(60);
@@ -21,7 +20,7 @@ impl Exchange {
     #[boxed]
     pub async fn requeue_expired(&self, before: Timestamp) -> Result<Duration, AppError> {
         let outbox = self.store.outbox();
-        let now = fresh::now();
+        let now = comity_system::now();
         while outbox.requeue_ended(now).await.map_err(InternalError::Store)? > 0 {}
         let policies = self.policies.in_force.load_full();
         let mut next = outbox.next_end().await.map_err(InternalError::Store)?;
@@ -41,12 +40,7 @@ impl Exchange {
 
     /// The first `before` for [`Self::requeue_expired`], early enough to include what expired while the node was down.
     pub fn expiry_scan_start(&self) -> Timestamp {
-        Timestamp::from_micros(0).unwrap_or_else(fresh::now)
-    }
-
-    /// The instant at which this is called.
-    pub fn now(&self) -> Timestamp {
-        fresh::now()
+        Timestamp::from_micros(0).unwrap_or_else(comity_system::now)
     }
 
     /// Queues all records for every partner if the tiers of national markings have changed since the node last ran.

@@ -9,7 +9,6 @@ use comity_store::outbox::{Candidate, Restored};
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::fresh;
 
 /// For how long administrators are told that this node's store was restored.
 const RESTORE_WARNING_S: i64 = 14 * 86_400;
@@ -24,7 +23,7 @@ impl Exchange {
 
     /// Like [`Self::restored`], but only while administrators, also those of partners, are warned of it.
     pub(super) async fn restored_lately(&self) -> Result<Option<Restored>, AppError> {
-        let since = fresh::now().as_micros() - RESTORE_WARNING_S * 1_000_000;
+        let since = comity_system::now().as_micros() - RESTORE_WARNING_S * 1_000_000;
         Ok(self.restored().await?.filter(|restored| restored.at.as_micros() > since))
     }
 

@@ -6,11 +6,10 @@ use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
 use comity_store::judgements::{Judgement, JudgementError};
 
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 
 /// A new judgement with the current time.
 pub(crate) fn judgement(kind: &'static str, matter: String, document: Vec<u8>, author: &SpiffeId) -> Judgement {
-    Judgement { position: 0, kind, matter, document, author: author.clone(), at: fresh::now() }
+    Judgement { position: 0, kind, matter, document, author: author.clone(), at: comity_system::now() }
 }
 
 /// Parses a judgement's document.

@@ -12,7 +12,6 @@ use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::parse_judgement;
 
@@ -100,7 +99,7 @@ impl OfficialLists {
 
     /// The approvals of measures that are in a state and have not expired.
     async fn measure_approvals(&self, state: ApprovalState) -> Result<Vec<Approval>, AppError> {
-        let (mut found, mut below, now) = (Vec::new(), None, fresh::now());
+        let (mut found, mut below, now) = (Vec::new(), None, comity_system::now());
         let is_valid = |approval: &Approval| state != ApprovalState::Pending || approval.expires > now;
         loop {
             let page = self.store.approvals().list(Some(state), below, STEP_ROWS).await;

@@ -11,7 +11,6 @@ use comity_store::official::Snapshot;
 
 use crate::agreed_list::EntryView;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::official_lists::OfficialLists;
 
 /// Records that are read at a time.
@@ -74,7 +73,7 @@ impl OfficialLists {
 
     async fn profiles_of(&self, snapshot: &Snapshot) -> Result<Vec<Profile>, AppError> {
         let lists = self.store.official_lists();
-        let (days, now) = (self.days_of(&snapshot.list).await?, fresh::now());
+        let (days, now) = (self.days_of(&snapshot.list).await?, comity_system::now());
         let (mut profiles, mut after) = (Vec::new(), String::new());
         loop {
             let found = lists.designations(&snapshot.list, snapshot.number, &after, STEP_ROWS).await;

@@ -9,7 +9,6 @@ use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::policies::Policies;
 use crate::policies::releases::share_of;
 
@@ -59,7 +58,7 @@ impl Policies {
 
     /// Whether the party sees nothing, and no hard rule is the reason.
     fn is_blocked_by_policy(&self, party: &Party, candidate: &Candidate) -> bool {
-        let now = fresh::now();
+        let now = comity_system::now();
         if candidate.taken_back || self.level(party, candidate, now).action.is_some() {
             return false;
         }

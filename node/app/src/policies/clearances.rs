@@ -8,7 +8,6 @@ use comity_policy::Held;
 use comity_store::records::StoredRecord;
 
 use crate::error::AppError;
-use crate::fresh;
 use crate::policies::Policies;
 
 impl Policies {
@@ -51,7 +50,7 @@ impl Policies {
 
     pub(crate) fn may_see(&self, person: &SpiffeId, view: View, header: &RecordHeader, held: Option<Held>) -> bool {
         let clearance = self.clearance(person);
-        let now = fresh::now();
+        let now = comity_system::now();
         comity_policy::decide_local(self.members.member(), person.role(), &clearance, view, header, held.as_ref(), now)
             .allow
     }

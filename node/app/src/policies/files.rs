@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::fs;
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
@@ -11,6 +11,7 @@ use comity_core::clearance::People;
 use comity_policy::{PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
 use comity_store::policies::PolicyVersion;
+use comity_system::file;
 
 use crate::boxed::boxed;
 use crate::error::InternalError;
@@ -115,11 +116,6 @@ pub(super) fn policy_path(folder: &Path, party: MemberId) -> PathBuf {
 
 pub(super) fn write_atomically(path: &Path, text: &str) -> Result<(), InternalError> {
     let fail = |source| InternalError::PolicyFile { path: path.to_owned(), source };
-    let folder = path.parent().unwrap_or(Path::new("."));
-    fs::create_dir_all(folder).map_err(fail)?;
-    let partial = path.with_extension("cedar.new");
-    let mut file = fs::File::create(&partial).map_err(fail)?;
-    file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(fail)?;
-    fs::rename(&partial, path).map_err(fail)?;
-    fs::File::open(folder).and_then(|f| f.sync_all()).map_err(fail)
+    fs::create_dir_all(file::folder_of(path)).map_err(fail)?;
+    file::write(path, text.as_bytes(), file::ORDINARY).map_err(fail)
 }

@@ -13,7 +13,6 @@ use comity_store::outbox::Candidate;
 use comity_store::records::StoredShare;
 
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::policies::Policies;
 
 /// The most denials that are explained.
@@ -52,7 +51,7 @@ impl Policies {
         records: &[RecordId],
         terms: Share,
     ) -> Result<Vec<Reached>, AppError> {
-        let (policies, now) = (self.in_force.load_full(), fresh::now());
+        let (policies, now) = (self.in_force.load_full(), comity_system::now());
         let (mut reached, mut explained) = (Vec::new(), 0);
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
             for (header, sees) in self.seen_by(&party, records, &terms, now).await? {
@@ -83,7 +82,7 @@ impl Policies {
         for (record, party, Share { until, granted }) in shares {
             alike.entry((party, until, granted)).or_default().push(record);
         }
-        let (mut blind, now) = (BTreeMap::new(), fresh::now());
+        let (mut blind, now) = (BTreeMap::new(), comity_system::now());
         for ((member, until, granted), records) in alike {
             blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Denied)));
             let Some(party) = self.members.party(member) else { continue };

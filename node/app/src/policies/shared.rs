@@ -121,7 +121,7 @@ impl Policies {
                 } else {
                     ""
                 };
-                Violations::one("text", FieldProblem::Invalid.explained(format!("{hint}{invalid}")))
+                Violations::one("text", FieldProblem::invalid(format!("{hint}{invalid}")))
             })?);
             // Let other tasks run.
             tokio::task::yield_now().await;

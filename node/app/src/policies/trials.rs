@@ -11,7 +11,6 @@ use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::policies::Policies;
 use crate::policies::releases::share_of;
 
@@ -64,7 +63,7 @@ impl Policies {
             Ok(policies) => policies,
             Err(invalid) => return Ok(Err(invalid)),
         };
-        Ok(Ok(cases.run(&policies, self.members.member(), |member| self.members.party(member), fresh::now())))
+        Ok(Ok(cases.run(&policies, self.members.member(), |member| self.members.party(member), comity_system::now())))
     }
 
     fn policies_with(&self, replaced: Option<(MemberId, &str)>) -> Result<Result<PolicySet, InvalidPolicy>, AppError> {
@@ -92,7 +91,7 @@ impl Policies {
         let header = self.candidate_header(&candidate);
         let share = candidate.share.as_ref().map(share_of);
         let mut explained =
-            self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), fresh::now());
+            self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), comity_system::now());
         if candidate.taken_back {
             explained.missing.insert(0, Obstacle::Withdrawn { record });
         }
@@ -123,7 +122,7 @@ impl Policies {
             let Some(last) = concerned.last().copied() else { return Ok(Ok(simulation)) };
             after = Some(last);
             let candidates = outbox.candidates(party.member, &concerned).await.map_err(InternalError::Store)?;
-            let now = fresh::now();
+            let now = comity_system::now();
             for candidate in candidates {
                 self.simulate(officer, &party, &policies, &candidate, now, &mut simulation);
             }

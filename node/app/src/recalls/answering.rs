@@ -10,7 +10,6 @@ use comity_store::recalls::{NewAnswer, NewReceivedRecall, ReceivedRecall, TakenR
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::recalls::{RECALLS_MAX, Recalls};
 
 /// How often an answer is signed again if the hold on the copy changes meanwhile.
@@ -24,8 +23,7 @@ impl Recalls {
     /// It is not signed by the originator, not about its own record, or the copy could not be deleted.
     #[boxed]
     pub async fn carry_out_recall(&self, origin: MemberId, envelope: &[u8]) -> Result<(), AppError> {
-        let refuse =
-            |problem: String| AppError::from(Violations::one("recall", FieldProblem::Invalid.explained(problem)));
+        let refuse = |problem: String| AppError::from(Violations::one("recall", FieldProblem::invalid(problem)));
         let key = self.members.node_key_of(origin)?;
         let signed = Envelope::from_bytes(envelope).map_err(|e| refuse(e.to_string()))?;
         let statement =
@@ -61,7 +59,7 @@ impl Recalls {
                 }
             };
             let (envelope, marking) = (envelope.clone(), marking.clone());
-            let new = NewReceivedRecall { recall, record, origin, envelope, at: fresh::now(), answer, marking };
+            let new = NewReceivedRecall { recall, record, origin, envelope, at: comity_system::now(), answer, marking };
             if self.store.received_recalls().take(new).await.map_err(InternalError::Store)? == TakenRecall::Taken {
                 self.answered.send_modify(|n| *n = n.wrapping_add(1));
                 return Ok(());
@@ -114,7 +112,7 @@ impl Recalls {
             answer,
             because,
             backup_days: self.backup_days,
-            answered_at: fresh::now(),
+            answered_at: comity_system::now(),
         };
         Ok(sign_answer(&statement, &self.members.keys().node).to_bytes())
     }

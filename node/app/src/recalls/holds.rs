@@ -9,7 +9,6 @@ use comity_store::recalls::CopyHold;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::recalls::{RECALLS_MAX, Recalls};
 
 impl Recalls {
@@ -65,7 +64,8 @@ impl Recalls {
             }
             return Ok(Outcome::CopyNoLongerRetained { record });
         };
-        let hold = CopyHold { record, because, author: author.clone(), approver: approver.clone(), at: fresh::now() };
+        let hold =
+            CopyHold { record, because, author: author.clone(), approver: approver.clone(), at: comity_system::now() };
         recalls.put_hold(hold).await.map_err(InternalError::Store)?;
         Ok(Outcome::CopyRetained { record })
     }

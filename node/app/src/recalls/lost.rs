@@ -79,7 +79,7 @@ impl Recalls {
         reason: String,
     ) -> Result<Asked, AppError> {
         let lost = self.store.lost_records();
-        let until = fresh::now();
+        let until = comity_system::now();
         let summary = match record {
             Some(record) => {
                 let parties = lost.parties(record).await.map_err(InternalError::Store)?;
@@ -144,7 +144,7 @@ impl Recalls {
             version: VersionId::new(version),
             document: Document::Recall(recall),
             author: author.clone(),
-            at: fresh::now(),
+            at: comity_system::now(),
             salts: [Hex32(drawn("read")), Hex32(drawn("sources"))],
             request_id: None,
         }

@@ -4,7 +4,7 @@ use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::{CustodyEvent, Document};
 use comity_core::outcome::Outcome;
-use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};
 
 use crate::action::Asked;
@@ -30,12 +30,12 @@ impl Records {
     ) -> Result<Option<Asked>, AppError> {
         let row = self.own_row(author, id).await?;
         let event: CustodyEvent = canonical::from_slice(event)
-            .map_err(|error| Violations::one("event", FieldProblem::Invalid.explained(error.to_string())))?;
+            .map_err(|error| Violations::one("event", FieldProblem::invalid(error.to_string())))?;
         let document = with_event(&row, &event)?;
         let (version, salts) = (fresh::version()?, [fresh::salt()?, fresh::salt()?]);
         let parties = holders(&row);
         if parties.is_empty() {
-            let revision = Revision { version, document, author: author.clone(), at: fresh::now(), salts };
+            let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
             self.store.records().revise(id, row.version, revision).await?;
             return Ok(None);
         }
@@ -64,7 +64,7 @@ impl Records {
                 return Err(changed(id));
             }
             let document = with_event(&row, event)?;
-            let revision = Revision { version, document, author: author.clone(), at: fresh::now(), salts };
+            let revision = Revision { version, document, author: author.clone(), at: comity_system::now(), salts };
             row = records.revise_for(id, row.version, revision, parties.iter().copied().collect()).await?;
         }
         Ok(Outcome::HandoverAdded { record: id, parties: holders(&row) })
@@ -76,7 +76,7 @@ fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppE
     let Document::Evidence(mut evidence) = row.document.clone() else {
         return Err(Violations::one(
             "id",
-            FieldProblem::Invalid.explained("expected an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W"),
+            Cause::RecordKind.explained("expected an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W"),
         )
         .into());
     };
@@ -88,7 +88,7 @@ fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppE
 
 /// The parties whose shares have not ended, whatever their policies allow now.
 fn holders(row: &StoredRecord) -> Vec<MemberId> {
-    let now = fresh::now();
+    let now = comity_system::now();
     row.shares.iter().filter(|(_, share)| share_of(share).holds(now)).map(|(party, _)| *party).collect()
 }
 

@@ -18,7 +18,6 @@ use jiff::civil::Date;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::policies::releases::{NoAccess, share_of};
 use crate::records::Records;
 use crate::records::view::ReceivedCopy;
@@ -128,7 +127,7 @@ impl Records {
     ) -> Result<DelistingOutcome, AppError> {
         let NewDelistingRequest { entry, received, due, note, from } = new;
         // In another time zone it may already be tomorrow.
-        let today = fresh::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
+        let today = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
         let mut violations = Violations::default();
         if received > today.tomorrow().unwrap_or(today) {
             let description =

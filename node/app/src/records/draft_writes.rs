@@ -76,10 +76,7 @@ impl Records {
                 DraftTarget::After { id, version, is_whole } if ids.insert(id) => {
                     self.check_revision(author, *id, *version, *is_whole, document).await
                 }
-                _ => {
-                    Err(Violations::one("drafts", FieldProblem::Invalid.explained("an earlier item is the same draft"))
-                        .into())
-                }
+                _ => Err(Violations::one("drafts", FieldProblem::invalid("an earlier item is the same draft")).into()),
             };
             match result {
                 Err(error @ AppError::Internal(_)) => return Err(error),
@@ -127,7 +124,7 @@ impl Records {
             }
         }
         let problem = format!("{DRAFTS_OF_KEY_MAX} drafts of this key were withdrawn");
-        Err(Violations::one("key", FieldProblem::Invalid.explained(problem)).into())
+        Err(Violations::one("key", FieldProblem::invalid(problem)).into())
     }
 
     async fn check_revision(

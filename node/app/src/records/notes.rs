@@ -9,7 +9,6 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::records::Records;
 
 /// The document of a stored judgement. Its key is a proposal's id, unless its type names another.
@@ -78,7 +77,7 @@ impl Records {
             matter: key.to_string(),
             document: canonical::to_vec(&note),
             author: author.clone(),
-            at: fresh::now(),
+            at: comity_system::now(),
         };
         let notes = notes.into_iter().map(stored).collect();
         Ok(self.store.judgements().add(notes, None).await?)

@@ -164,7 +164,7 @@ impl Records {
         };
         let row = self.current(author, record, None).await?;
         ensure_not_taken_back(&row)?;
-        if until.is_some_and(|until| until <= fresh::now()) {
+        if until.is_some_and(|until| until <= comity_system::now()) {
             return Err(Violations::one("until", FieldProblem::InPast).into());
         }
         self.members.ensure_in_roster(to, "to")?;
@@ -222,10 +222,20 @@ impl Records {
         let candidate = found.first().ok_or(AppError::NotFound("record"))?;
         let share = Share { until, granted: true };
         let header = self.policies.candidate_header(candidate);
-        let explained =
-            self.policies.in_force.load().explain(self.members.member(), &party, &header, Some(&share), fresh::now());
-        let level =
-            self.policies.in_force.load().level(self.members.member(), &party, &header, Some(&share), fresh::now());
+        let explained = self.policies.in_force.load().explain(
+            self.members.member(),
+            &party,
+            &header,
+            Some(&share),
+            comity_system::now(),
+        );
+        let level = self.policies.in_force.load().level(
+            self.members.member(),
+            &party,
+            &header,
+            Some(&share),
+            comity_system::now(),
+        );
         if level.action.is_some() {
             return Ok(());
         }
@@ -244,7 +254,7 @@ impl Records {
         salts: [Hex32; 2],
     ) -> Result<Outcome, AppError> {
         let (id, version, grant_version) = ids;
-        let now = fresh::now();
+        let now = comity_system::now();
         let document = Document::Grant(grant.clone());
         let new = NewRecord {
             id,
@@ -290,7 +300,7 @@ impl Records {
     /// The store cannot be read.
     #[boxed]
     pub async fn onward_releases(&self, person: &SpiffeId) -> Result<Vec<OnwardView>, AppError> {
-        let now = fresh::now();
+        let now = comity_system::now();
         let grants = self.all(person, RecordKind::Grant).await?;
         let grants: Vec<(RecordId, RecordPosition, Grant)> = grants
             .into_iter()

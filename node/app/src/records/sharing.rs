@@ -10,7 +10,6 @@ use comity_store::records::{NewShare, StoredRecord, StoredShare};
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::fresh;
 use crate::policies::releases::share_of;
 use crate::records::view::OwnRecord;
 use crate::records::{Records, ensure_not_taken_back};
@@ -89,7 +88,7 @@ impl Records {
         if parties.is_empty() {
             violations.push("parties", FieldProblem::Required.explained("name at least one, such as DE"));
         }
-        if until.is_some_and(|until| until <= fresh::now()) {
+        if until.is_some_and(|until| until <= comity_system::now()) {
             violations.push("until", FieldProblem::InPast);
         }
         for (i, party) in parties.iter().enumerate() {
@@ -152,12 +151,12 @@ impl Records {
             records: records.iter().map(|shared| (shared.record, shared.version)).collect(),
             parties: parties.iter().copied().collect(),
             terms: StoredShare { until, onward: None },
-            at: fresh::now(),
+            at: comity_system::now(),
         };
         self.store.records().share(new).await?;
         let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
         let (record, count) = (ids.first().copied().filter(|_| ids.len() == 1), ids.len());
-        if let Some(until) = until.filter(|until| *until <= fresh::now()) {
+        if let Some(until) = until.filter(|until| *until <= comity_system::now()) {
             return Ok(Outcome::ShareExpired { record, count, until });
         }
         let reached = self.policies.reached(parties, &ids, Share { until, granted: false }).await?;

@@ -10,8 +10,6 @@ use comity_core::warning::{ClockEvidence, Warning};
 use comity_core::{MemberId, Timestamp};
 use tokio::time::Instant;
 
-use crate::fresh;
-
 /// If clocks differ by more, two nodes disagree about list time, certificates and expiry times.
 pub(super) const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
 /// How many round trips are kept. The shortest is shown, because the others include queueing. So a connection that has
@@ -60,7 +58,7 @@ pub(super) struct Moment {
 
 impl Moment {
     pub(super) fn now() -> Self {
-        Self { clock: fresh::now(), instant: Instant::now() }
+        Self { clock: comity_system::now(), instant: Instant::now() }
     }
 }
 

@@ -11,8 +11,7 @@ use crate::confirmation::offering::has_cosigned;
 use crate::error::AppError;
 
 pub(super) fn parse(note: &[u8]) -> Result<SignedCheckpoint, AppError> {
-    SignedCheckpoint::from_bytes(note)
-        .map_err(|e| Violations::one("note", FieldProblem::Invalid.explained(e.to_string())).into())
+    SignedCheckpoint::from_bytes(note).map_err(|e| Violations::one("note", FieldProblem::invalid(e.to_string())).into())
 }
 
 /// Checks that a head belongs to the access log of this trust domain, and that one of these keys signed it. Returns
@@ -24,7 +23,7 @@ pub(super) fn verify(
     trust_domain: &TrustDomain,
     keys: &[VerifyingKey],
 ) -> Result<(SignedCheckpoint, u64), AppError> {
-    let refuse = |problem: String| AppError::from(Violations::one("note", FieldProblem::Invalid.explained(problem)));
+    let refuse = |problem: String| AppError::from(Violations::one("note", FieldProblem::invalid(problem)));
     let origin = &note.checkpoint.origin;
     let incarnation = incarnation_of(origin, trust_domain)
         .ok_or_else(|| refuse(format!("is of `{origin}`: expected {trust_domain}/access-log/INCARNATION")))?;

@@ -12,6 +12,7 @@ use comity_core::dsse::PublicKey;
 use comity_core::warning::Warning;
 use comity_identity::with_causes;
 use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
+use comity_system::file::{self, NewFile};
 use zeroize::Zeroizing;
 
 use super::error::BackupError;
@@ -98,17 +99,13 @@ fn make(
         TryLockError::Error(source) => unusable(source),
     })?;
     let partial = folder.join(format!(".comity-{}.partial", config.member));
-    // A crash may have left it.
+    // A crash may have left it, and its room may be needed.
     fs::remove_file(&partial).ok();
-    let written = write(config_path, config, settings, now, &partial).and_then(|(manifest, is_key_known)| {
+    let written = write(config_path, config, settings, now, &partial).and_then(|(file, manifest, is_key_known)| {
         let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
-        let renamed = fs::rename(&partial, &path).and_then(|()| File::open(folder)?.sync_all());
-        renamed.map_err(|source| BackupError::Write { path: path.clone(), source })?;
+        file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
         Ok((path, manifest, is_key_known))
     });
-    if written.is_err() {
-        fs::remove_file(&partial).ok();
-    }
     if let Err(BackupError::Store(OpenError::Store(_))) = &written {
         // The store is too damaged to be opened. An empty file makes the node warn.
         File::options()
@@ -137,7 +134,7 @@ fn write(
     settings: &Backup,
     now: Timestamp,
     path: &Path,
-) -> Result<(Manifest, bool), BackupError> {
+) -> Result<(NewFile, Manifest, bool), BackupError> {
     let genesis = signers::read_genesis(&config.genesis)?;
     let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
     let federation = genesis.federation();
@@ -176,8 +173,8 @@ fn write(
         sums_sha256: Hex32([0; 32]),
     };
     let unwritable = |source| BackupError::Write { path: path.to_owned(), source };
-    let file = File::options().write(true).create_new(true).mode(0o600).open(path).map_err(unwritable)?;
-    let written = writer::write(&file, &settings.parsed_keys(), manifest, &key, |writer| {
+    let file = NewFile::at(path.to_owned(), file::PRIVATE).map_err(unwritable)?;
+    let written = writer::write(file.file(), &settings.parsed_keys(), manifest, &key, |writer| {
         if let Some(snapshot) = snapshot {
             let added =
                 contents::add_database(writer, snapshot, has_room_for_copy.then_some(config.data_dir.as_path()));
@@ -187,7 +184,6 @@ fn write(
         sources.iter().try_for_each(|source| source.add_to(writer))
     });
     let manifest = written.map_err(unwritable)??;
-    file.sync_all().map_err(unwritable)?;
     let is_key_known = signers::node_keys(config, &genesis).contains(&manifest.node_key);
-    Ok((manifest, is_key_known))
+    Ok((file, manifest, is_key_known))
 }

@@ -54,8 +54,8 @@ impl BackupFile {
 }
 
 /// In whole seconds, as in the names.
-pub(super) fn now() -> Timestamp {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+pub(super) fn this_second() -> Timestamp {
+    let now = comity_system::now();
     Timestamp::from_micros(now.as_seconds() * 1_000_000).unwrap_or(now)
 }
 
@@ -89,10 +89,9 @@ pub(crate) fn list(folder: &Path, member: MemberId) -> io::Result<Vec<BackupFile
 
 /// `None` also without `[backup]`.
 pub(crate) fn last_backup(config: &Config) -> io::Result<Option<BackupFile>> {
-    config
-        .backup
-        .as_ref()
-        .map_or(Ok(None), |backup| Ok(list(&backup.dir, config.member)?.into_iter().rfind(|file| file.counts(now()))))
+    config.backup.as_ref().map_or(Ok(None), |backup| {
+        Ok(list(&backup.dir, config.member)?.into_iter().rfind(|file| file.counts(this_second())))
+    })
 }
 
 /// Nothing without `[backup]`. A folder that cannot be read counts as empty.

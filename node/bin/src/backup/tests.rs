@@ -240,9 +240,9 @@ fn damage_is_a_warning_until_it_is_mended() {
 fn an_empty_file_or_one_from_the_future_does_not_count_as_a_backup() {
     let node = Stopped::new();
     node.back_up(36_500).unwrap();
-    let empty = node.at("backups").join(files::name(node.config.member, files::now(), false));
+    let empty = node.at("backups").join(files::name(node.config.member, files::this_second(), false));
     fs::write(&empty, "").unwrap();
-    assert_eq!(files::warnings(&node.config, files::now()), [Warning::BackupOld { last: None }]);
+    assert_eq!(files::warnings(&node.config, files::this_second()), [Warning::BackupOld { last: None }]);
     assert_eq!(files::last_backup(&node.config).unwrap(), None);
     fs::remove_file(empty).unwrap();
     assert_eq!(files::warnings(&node.config, on(0)), [Warning::BackupOld { last: None }]);

@@ -20,8 +20,9 @@ pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: Cance
     let forever = async {
         loop {
             let config = Arc::clone(&config);
-            let warnings =
-                tokio::task::spawn_blocking(move || files::warnings(&config, files::now())).await.unwrap_or_default();
+            let warnings = tokio::task::spawn_blocking(move || files::warnings(&config, files::this_second()))
+                .await
+                .unwrap_or_default();
             for code in ["BACKUP_OLD", "BACKUP_DAMAGED", "BACKUPS_NOT_DELETED"] {
                 node.upkeep.note_setting(code, warnings.iter().find(|warning| warning.code() == code).cloned());
             }

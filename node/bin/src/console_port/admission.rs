@@ -9,7 +9,6 @@ use axum::http::Request;
 use comity_api::InProcess;
 use comity_app::Node;
 use comity_console::{Admission, CALLING, NotAdmitted};
-use comity_core::Timestamp;
 use comity_identity::acceptor::RefusalReporter;
 use comity_identity::browser::{BrowserPeer, PresentedChain, RefusedBrowser};
 use comity_identity::{Peer, SharedTrust};
@@ -25,7 +24,7 @@ pub(super) struct Admitter {
 
 impl Admitter {
     pub(super) fn identify(&self, chain: &PresentedChain) -> Result<BrowserPeer, RefusedBrowser> {
-        chain.identify(self.node.members.member(), &self.trust, Timestamp::from_jiff(jiff::Timestamp::now()))
+        chain.identify(self.node.members.member(), &self.trust, comity_system::now())
     }
 }
 

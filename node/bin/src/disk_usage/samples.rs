@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::io::{self, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io;
 use std::path::Path;
 
 use comity_core::canonical;
 use comity_core::disk_usage::DiskUsage;
+use comity_system::file;
 use serde::{Deserialize, Serialize};
 
 /// In the data folder. If it is lost, the growth is measured again.
@@ -33,10 +33,7 @@ impl Samples {
     }
 
     pub(super) fn write(&self, data_dir: &Path) -> io::Result<()> {
-        let part = data_dir.join(format!("{FILE}.part"));
-        let mut file = fs::File::options().write(true).create(true).truncate(true).mode(0o600).open(&part)?;
-        file.write_all(&canonical::to_vec(self))?;
-        fs::rename(part, data_dir.join(FILE))
+        file::write(&data_dir.join(FILE), &canonical::to_vec(self), file::PRIVATE)
     }
 
     /// Adds the growth and the forecast to disks that were measured just now. Returns whether it has taken a new sample.

@@ -1,9 +1,10 @@
 //! Checks that backups are made, find no damage, and are deleted in time.
 
 use comity_core::warning::Warning;
+use comity_system::now;
 
 use super::finding::Finding;
-use super::installation::{Installation, now};
+use super::installation::Installation;
 use crate::backup::files::{last_backup, warnings};
 
 const CHECK: &str = "backup";

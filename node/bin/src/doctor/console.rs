@@ -1,10 +1,11 @@
 //! Checks the files of `[console]`.
 
 use comity_identity::with_causes;
+use comity_system::now;
 
 use super::credentials::warned_days;
 use super::finding::Finding;
-use super::installation::{Installation, now, quoted};
+use super::installation::{Installation, quoted};
 use crate::console_files::ConsoleFiles;
 
 const CHECK: &str = "console";

@@ -4,9 +4,10 @@ use comity_core::counted;
 use comity_core::warning::WARNED_DAYS;
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{ChainError, RefusedCertificate, with_causes};
+use comity_system::now;
 
 use super::finding::Finding;
-use super::installation::{Installation, READ_LOG, SET_CLOCK, now, quoted};
+use super::installation::{Installation, READ_LOG, SET_CLOCK, quoted};
 use crate::materials::Materials;
 use crate::start_error::StartError;
 

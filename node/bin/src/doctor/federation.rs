@@ -6,7 +6,7 @@ use comity_core::genesis::Genesis;
 use super::finding::Finding;
 use super::installation::SET_CLOCK;
 use super::partners::Partner;
-use crate::local_status::LocalStatus;
+use crate::local_status::{LocalStatus, Standing};
 
 /// The same limit as that of the running node.
 const CLOCKS_APART_MAX_S: u64 = 30;
@@ -48,7 +48,7 @@ pub(super) fn quorum(partners: &[Partner], status: Option<&LocalStatus>) -> Find
         Finding::failed("quorum", format!("only {message}"), fix)
     } else if let Some(warning) = warnings("NOT_AGREED").next() {
         Finding::failed("quorum", &warning.message, fix)
-    } else if status.is_some_and(|status| status.standing == "serving" && status.leader.is_empty()) {
+    } else if status.is_some_and(|status| status.standing == Standing::Serving && status.leader.is_empty()) {
         Finding::failed("quorum", format!("no leader is known, with {message}"), fix)
     } else if reachable < needed {
         Finding::warning("quorum", format!("directly, only {message}"), fix)

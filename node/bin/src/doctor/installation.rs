@@ -2,8 +2,6 @@
 
 use std::path::Path;
 
-use comity_core::Timestamp;
-
 use crate::config::Config;
 use crate::config_file::DEFAULT_PATH;
 
@@ -70,10 +68,6 @@ impl Installation<'_> {
 pub(super) const SET_CLOCK: &str = "timedatectl set-ntp true";
 pub(super) const READ_LOG: &str = "journalctl -u comity-node -n 50";
 pub(super) const RESTORE: &str = "comity-node restore --help";
-
-pub(super) fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
 
 /// A path as one word of a shell's command.
 pub(super) fn quoted(path: &Path) -> String {

@@ -4,8 +4,8 @@ use std::net::TcpListener;
 
 use super::finding::Finding;
 use super::installation::{Installation, READ_LOG};
-use crate::local_status::LocalStatus;
 use crate::local_status::ask::AskError;
+use crate::local_status::{LocalStatus, Standing};
 
 const CHECK: &str = "node";
 /// Warnings of the node that other checks find by themselves.
@@ -62,11 +62,13 @@ fn state(status: &LocalStatus) -> Finding {
             format!("it answers nobody, because the access log cannot be written: {}", status.access_log_problem);
         return Finding::failed(CHECK, message, READ_LOG);
     }
-    match (status.standing.as_str(), status.why_held()) {
-        ("serving", _) => Finding::ok(CHECK, format!("serving, version {}", status.version)),
-        ("waiting", Some(why)) => Finding::failed(CHECK, format!("it serves nothing: {why}"), "comity node status"),
+    match (status.standing, status.why_held()) {
+        (Standing::Serving, _) => Finding::ok(CHECK, format!("serving, version {}", status.version)),
+        (Standing::Waiting, Some(why)) => {
+            Finding::failed(CHECK, format!("it serves nothing: {why}"), "comity node status")
+        }
         (_, Some(why)) => Finding::failed(CHECK, format!("it serves nothing: {why}"), "comity node restore --help"),
-        ("starting", None) => {
+        (Standing::Starting, None) => {
             Finding::failed(CHECK, format!("it is starting, and waits for {}", status.waits_for), READ_LOG)
         }
         (standing, None) => Finding::failed(CHECK, format!("it is {standing}"), READ_LOG),
@@ -106,15 +108,17 @@ mod tests {
         let config: Config = toml::from_str(GOOD).unwrap();
         let installation = Installation { path: "node.toml".as_ref(), config: &config, user: "comity".into() };
         let last = |change: &dyn Fn(&mut LocalStatus)| {
-            let mut status = LocalStatus::of("FR", "serving");
+            let mut status = LocalStatus::of("FR", Standing::Serving);
             change(&mut status);
             check(&installation, &Ok(status)).pop().unwrap()
         };
         assert_eq!(last(&|_| {}).verdict, Verdict::Ok);
         assert_eq!(last(&|status| status.version = "0.1.0".into()).verdict, Verdict::Warning);
         assert_eq!(last(&|status| status.access_log_problem = "the disk is full".into()).verdict, Verdict::Failed);
-        for standing in ["starting", "waiting", "behind", "put-back", "stopping"] {
-            assert_eq!(last(&|status| status.standing = standing.into()).verdict, Verdict::Failed, "{standing}");
+        for standing in
+            [Standing::Starting, Standing::Waiting, Standing::Behind, Standing::ConsensusRolledBack, Standing::Stopping]
+        {
+            assert_eq!(last(&|status| status.standing = standing).verdict, Verdict::Failed, "{standing}");
         }
     }
 }

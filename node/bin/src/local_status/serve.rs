@@ -12,7 +12,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::watch;
 
-use super::{LocalStatus, address, own_user};
+use super::{LocalStatus, Standing, address, own_user};
 use crate::config::Config;
 
 /// How long a client may take to read an answer.
@@ -53,15 +53,16 @@ pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
         };
         let now = phase.borrow().clone();
         let status = match &now {
-            Phase::Starting(waits_for) => {
-                LocalStatus { waits_for: waits_for.clone(), ..LocalStatus::of(config.member.as_str(), "starting") }
-            }
+            Phase::Starting(waits_for) => LocalStatus {
+                waits_for: waits_for.clone(),
+                ..LocalStatus::of(config.member.as_str(), Standing::Starting)
+            },
             Phase::Node(node, credentials, asked) => {
                 asked.count(user);
                 let chain_expires = node.upkeep.expiries().get(&comity_app::Ends::Certificate).copied();
                 LocalStatus::of_node(node, chain_expires.unwrap_or_else(|| credentials.load().not_after()))
             }
-            Phase::Stopping => LocalStatus::of(config.member.as_str(), "stopping"),
+            Phase::Stopping => LocalStatus::of(config.member.as_str(), Standing::Stopping),
         };
         // A client that does not read is dropped.
         let _ = tokio::time::timeout(READ_WITHIN, answer(stream, &status)).await;

@@ -9,6 +9,7 @@ use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_identity::key_file::{FILE_MAX_BYTES, KeyFileError};
 use comity_identity::pki::Request;
 use comity_identity::{ChainError, Credentials, CredentialsError, PkiError, RefusedCertificate, SharedTrust};
+use comity_system::now;
 
 use crate::certificate_files::Replacement;
 use crate::config::{Renewal, Tls};
@@ -139,10 +140,6 @@ impl Fetcher {
 pub(super) fn due_at(credentials: &Credentials, trust: &SharedTrust) -> Timestamp {
     let (begin, end) = (credentials.not_before(), credentials.valid_until(trust));
     Timestamp::from_micros(begin.as_micros().midpoint(end.as_micros())).unwrap_or(begin)
-}
-
-pub(super) fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
 }
 
 async fn blocking<T: Send + 'static>(

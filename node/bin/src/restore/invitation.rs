@@ -9,10 +9,10 @@ use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
 use comity_core::export::{InvitationHeader, Known, ListExport, TemporaryFile};
 use comity_core::genesis::Genesis;
+use comity_system::gzip::unpacked;
 
 use super::error::{RestoreError, at};
 use crate::backup::manifest::Manifest;
-use crate::bootstrap::unpacked;
 
 /// Checks that one of the member's nodes in this federation signed the backup. The setup then compares the federation with the name that
 /// the person gives, and checks that known voters cosigned the invitation. Returns the number of the member's present node.

@@ -2,10 +2,11 @@
 
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, Read};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_store::{KeyFile, RESTORED_FILE, merge_erasures};
+use comity_system::file::{NewFile, PRIVATE, rename};
 
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
@@ -118,20 +119,8 @@ pub(super) fn text(path: &Path) -> Result<Option<String>, RestoreError> {
 
 /// Writes a private file, completely or not at all.
 pub(super) fn write(path: &Path, mut content: impl Read) -> Result<(), RestoreError> {
-    let partial = path.with_file_name(".restore.new");
-    let mut write = || {
-        unless_missing(fs::remove_file(&partial))?;
-        let mut file = File::options().write(true).create_new(true).mode(0o600).open(&partial)?;
-        io::copy(&mut content, &mut file)?;
-        file.sync_all()?;
-        rename(&partial, path)
-    };
-    write().inspect_err(|_| drop(fs::remove_file(&partial))).map_err(at(path))
-}
-
-fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    fs::rename(from, to)?;
-    File::open(to.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new(".")))?.sync_all()
+    let mut file = NewFile::at(path.with_file_name(".restore.new"), PRIVATE).map_err(at(path))?;
+    io::copy(&mut content, &mut file).and_then(|_| file.keep(path)).map_err(at(path))
 }
 
 fn create_folder(path: &Path) -> Result<(), RestoreError> {

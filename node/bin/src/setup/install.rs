@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use comity_client::known_lists::compared_file;
 use comity_identity::key_file::{read_private, read_public, write_private};
+use comity_system::file::rename;
 
 use super::error::{SetupError, at};
 use super::layout::Layout;
@@ -114,9 +115,4 @@ pub(super) fn config(
         let _ = fs::remove_file(&unchecked);
     }
     written
-}
-
-fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    fs::rename(from, to)?;
-    File::open(to.parent().unwrap_or(to))?.sync_all()
 }

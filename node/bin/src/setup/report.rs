@@ -8,8 +8,8 @@ use comity_core::genesis::RosterMember;
 use comity_core::{MemberId, Role, SpiffeId};
 
 use super::layout::Layout;
-use super::service::Status;
 use crate::config::Config;
+use crate::local_status::{LocalStatus, Standing};
 
 pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
     let member = row.member;
@@ -80,11 +80,13 @@ fn row_fields(row: &RosterMember) {
     field("vote", if row.voting { "yes" } else { "no: it is a recipient" });
 }
 
-pub(super) fn status(status: Option<&Status>) {
-    let text = match status.map(|status| (status.standing.as_str(), status.waits_for.as_str())) {
-        None | Some(("starting", "")) => "is still starting; `comity-node status` shows when it serves".to_owned(),
-        Some(("waiting", _)) => "runs, and serves once enough other members' nodes answer it".to_owned(),
-        Some(("behind", _)) => "runs, and serves once two people have declared the loss".to_owned(),
+pub(super) fn status(status: Option<&LocalStatus>) {
+    let text = match status.map(|status| (status.standing, status.waits_for.as_str())) {
+        None | Some((Standing::Starting, "")) => {
+            "is still starting; `comity-node status` shows when it serves".to_owned()
+        }
+        Some((Standing::Waiting, _)) => "runs, and serves once enough other members' nodes answer it".to_owned(),
+        Some((Standing::Behind, _)) => "runs, and serves once two people have declared the loss".to_owned(),
         Some((standing, "")) => format!("is {standing}"),
         Some((_, waits_for)) => format!("runs, and waits for {waits_for}"),
     };

@@ -3,11 +3,10 @@
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use serde::Deserialize;
-
 use super::error::SetupError;
 use crate::config::Config;
 use crate::local_status::ask::ask;
+use crate::local_status::{LocalStatus, Standing};
 
 const NODE: &str = "comity-node.service";
 /// A first start replays the invitation, which can take longer. Then the person is told how to look again.
@@ -16,22 +15,14 @@ const OPEN_WITHIN: Duration = Duration::from_secs(120);
 const SERVE_WITHIN: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(250);
 
-/// The part of `comity-node status --json` that is needed here.
-#[derive(Debug, Deserialize)]
-pub(super) struct Status {
-    pub(super) standing: String,
-    pub(super) waits_for: String,
-}
-
 /// `None` if the node does not answer.
-pub(super) fn status(config: &Config) -> Option<Status> {
+pub(super) fn status(config: &Config) -> Option<LocalStatus> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
-    let status = runtime.block_on(ask(config)).ok()?;
-    serde_json::from_slice(&comity_core::canonical::to_vec(&status)).ok()
+    runtime.block_on(ask(config)).ok()
 }
 
 /// Enables and starts the node and the backups. Returns `None` if the node has not answered yet.
-pub(super) fn start(config: &Config) -> Result<Option<Status>, SetupError> {
+pub(super) fn start(config: &Config) -> Result<Option<LocalStatus>, SetupError> {
     // It fails for a unit that was never loaded.
     succeeds(&["reset-failed", NODE]);
     systemctl(&["enable", "--quiet", NODE])?;
@@ -47,10 +38,12 @@ pub(super) fn start(config: &Config) -> Result<Option<Status>, SetupError> {
             return Err(SetupError::Stopped);
         }
         let is_done = match &found {
-            Some(Status { standing, waits_for }) if standing == "waiting" || !waits_for.is_empty() => {
+            Some(LocalStatus { standing, waits_for, .. })
+                if *standing == Standing::Waiting || !waits_for.is_empty() =>
+            {
                 opened.get_or_insert_with(Instant::now).elapsed() > SERVE_WITHIN
             }
-            Some(Status { standing, .. }) => standing != "starting" && standing != "stopping",
+            Some(LocalStatus { standing, .. }) => *standing != Standing::Starting && *standing != Standing::Stopping,
             None => false,
         };
         if is_done || started.elapsed() > OPEN_WITHIN {

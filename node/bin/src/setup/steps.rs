@@ -20,6 +20,7 @@ use super::settings::Prepared;
 use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
+use crate::local_status::Standing;
 
 #[derive(Debug)]
 pub(crate) struct Setup {
@@ -158,12 +159,12 @@ impl Setup {
             return Ok(());
         }
         let status = service::start(config)?;
-        let standing = status.as_ref().map_or("starting", |status| status.standing.as_str());
-        if standing == "put-back" {
+        let standing = status.as_ref().map_or(Standing::Starting, |status| status.standing);
+        if standing == Standing::ConsensusRolledBack {
             return Err(SetupError::RolledBack);
         }
         // A backup of a store that is behind would be newer than the one that it came from, and have less.
-        let is_whole = standing == "serving" || (standing == "waiting" && config.incarnation == 1);
+        let is_whole = standing == Standing::Serving || (standing == Standing::Waiting && config.incarnation == 1);
         if is_whole && config.backup.is_some() && matches!(backup::files::last_backup(config), Ok(None)) {
             service::back_up();
         }
@@ -194,7 +195,8 @@ impl Setup {
 
     /// Only a node that is stopped or was rolled back is replaced. So a setup that has succeeded does nothing when it is repeated.
     pub(super) fn may_replace_installed(&self) -> bool {
-        let works = |config| service::status(config).is_some_and(|status| status.standing != "put-back");
+        let works =
+            |config| service::status(config).is_some_and(|status| status.standing != Standing::ConsensusRolledBack);
         self.options.same_machine && !self.installed.as_ref().is_some_and(works)
     }
 }

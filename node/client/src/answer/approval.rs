@@ -4,7 +4,6 @@ mod calls;
 mod counts;
 
 use comity_core::action::{Act, ActKind};
-use comity_core::action_name::ActionName;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
@@ -259,7 +258,7 @@ fn read_details(json: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<De
 
 fn read_act(act: v1::ApprovalAct) -> Option<Act> {
     Some(Act {
-        kind: ActKind::from_parts(ActionName::from_text(&act.kind)?, &act.word)?,
+        kind: ActKind::from_parts(act.kind.parse().ok()?, &act.word)?,
         parties: parse_all("parties", &act.parties).ok()?,
         entry: parse_optional("entry", &act.entry).ok()?,
         motion: (!act.motion.is_empty()).then(|| canonical::from_slice(&act.motion)).transpose().ok()?,

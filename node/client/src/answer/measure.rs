@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{self, EntryId, MeasureId, MeasureStanding};
 use comity_core::subject::Slug;
-use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use serde::{Serialize, Serializer};
 
@@ -44,7 +44,7 @@ pub struct Measure {
 impl Measure {
     /// A measure from a verified list.
     pub fn of(member: MemberId, measure: &list::Measure, ended: Option<PartialDate>) -> Self {
-        let status = measure.standing(ended, Timestamp::from_jiff(jiff::Timestamp::now()));
+        let status = measure.standing(ended, comity_system::now());
         let list::Measure { id, programme, legal_act, reference, imposes, from, until } = measure.clone();
         Self { member, id, programme, legal_act, reference, imposes, from, until, ended, status }
     }

@@ -86,7 +86,7 @@ impl LeftOut {
         Self {
             id: wire.id,
             name: wire.name,
-            reason: Reason::from_code(&raw_reason),
+            reason: raw_reason.parse().ok(),
             raw_reason,
             problem: Coded::read(wire.problem, String::new()).code,
             message: wire.message,

@@ -7,10 +7,11 @@ use comity_core::Timestamp;
 use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::merkle::{leaf_hash, root_of};
 use comity_core::testing::member;
+use comity_system::now;
 use comity_testkit::{Need, need, wait_until};
 use sqlx::{ConnectOptions as _, Connection as _};
 
-use crate::support::{Node, World, now, same_everywhere, start_all};
+use crate::support::{Node, World, same_everywhere, start_all};
 
 /// Adds commands to the log of a stopped node, as entries of its last term. That is much faster than submitting them.
 async fn append(folder: &Path, envelopes: &[Vec<u8>]) {

@@ -5,7 +5,7 @@ use crate::document::content::{Content, Named};
 use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::record::{RecordId, RecordKind};
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, Violations};
 
 impl DelistingRequest {
     pub(super) fn read_body(&self) -> Self {
@@ -59,7 +59,7 @@ impl Content for DelistingRefusal {
         check_about(self.about, violations);
         if self.request.kind() != RecordKind::DelistingRequest.base() {
             let description = "expected a delisting request, such as DE-O-8K3M9QXT2V4N6R7W";
-            violations.push("request", FieldProblem::Invalid.explained(description));
+            violations.push("request", Cause::RecordKind.explained(description));
         }
         check_reason("reason", &self.reason, violations);
     }
@@ -67,6 +67,6 @@ impl Content for DelistingRefusal {
 
 fn check_about(about: RecordId, violations: &mut Violations) {
     if about.kind() != RecordKind::Proposal {
-        violations.push("about", FieldProblem::Invalid.explained("expected a proposal, such as FR-P-8K3M9QXT2V4N6R7W"));
+        violations.push("about", Cause::RecordKind.explained("expected a proposal, such as FR-P-8K3M9QXT2V4N6R7W"));
     }
 }

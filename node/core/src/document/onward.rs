@@ -12,7 +12,7 @@ use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
 use crate::subject::check_prose;
 use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A request to the originator to release a record to another party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,7 +90,7 @@ impl Content for Request {
         check_prose(violations, "purpose", &self.purpose, Proposal::PROSE_MAX_CHARS);
         check_releasable(self.about, violations);
         if self.to == self.about.originator() {
-            violations.push("to", FieldProblem::Invalid.explained(format!("{} is whose record it is", self.to)));
+            violations.push("to", Cause::Originator.explained(format!("{} is whose record it is", self.to)));
         }
     }
 }
@@ -125,7 +125,7 @@ impl Content for Grant {
         check_releasable(self.about, violations);
         if self.request.is_some_and(|request| request.kind() != RecordKind::Request) {
             violations
-                .push("request", FieldProblem::Invalid.explained("expected a request, such as DE-Q-8K3M9QXT2V4N6R7W"));
+                .push("request", Cause::RecordKind.explained("expected a request, such as DE-Q-8K3M9QXT2V4N6R7W"));
         }
         if self.decision == GrantDecision::Refused && self.until.is_some() {
             violations.push("until", FieldProblem::NotAllowed.explained("a refusal has no end"));
@@ -147,7 +147,7 @@ fn check_releasable(about: RecordId, violations: &mut Violations) {
     if !is_about_the_case {
         violations.push(
             "about",
-            FieldProblem::Invalid
+            Cause::RecordKind
                 .explained("expected a proposal, an incident or an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W"),
         );
     }

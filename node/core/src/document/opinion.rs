@@ -9,7 +9,7 @@ use crate::marking::Marking;
 use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
 use crate::subject::check_prose;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A partner's answer to a shared proposal. It has no legal effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,8 +48,7 @@ impl Content for Opinion {
 
     fn check(&self, violations: &mut Violations) {
         if self.about.kind() != RecordKind::Proposal {
-            violations
-                .push("about", FieldProblem::Invalid.explained("expected a proposal, such as FR-P-8K3M9QXT2V4N6R7W"));
+            violations.push("about", Cause::RecordKind.explained("expected a proposal, such as FR-P-8K3M9QXT2V4N6R7W"));
         }
         match &self.text {
             Some(text) => check_prose(violations, "text", text, Proposal::PROSE_MAX_CHARS),

@@ -40,56 +40,22 @@ impl Gap {
     }
 }
 
-macro_rules! kinds {
-    ($($(#[$doc:meta])* $kind:ident = $name:literal,)*) => {
-        /// The kinds of gaps.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum GapKind { $($(#[$doc])* $kind,)* }
-
-        impl GapKind {
-            /// In the order of a report.
-            pub const ALL: &[Self] = &[$(Self::$kind,)*];
-
-            /// The name on the command line.
-            pub const fn as_str(self) -> &'static str {
-                match self { $(Self::$kind => $name,)* }
-            }
-        }
-    };
-}
-
-kinds! {
-    /// A sanctioned subject is in scope, and there is no entry for it.
-    MissingEntry = "missing_entry",
-    /// A member sanctions the subject of an entry, but no measure by this member is in force on the entry.
-    MissingMeasure = "missing_measure",
-    /// A source has a detail about the subject of an entry that its text lacks.
-    MissingDetail = "missing_detail",
-    /// An authority removed the subject of an entry from its list. But the member's measure is still in force, or the entry is now
-    /// without that list.
-    DelistedAtSource = "delisted_at_source",
-    /// A member has neither proposed an entry nor attached a measure.
-    NoContribution = "no_contribution",
-    /// An entry must be reviewed.
-    ReviewDue = "review_due",
-}
-
-impl fmt::Display for GapKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
-    }
-}
-
-/// A text is not a kind of gap.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("expected one of {}", GapKind::ALL.iter().map(|kind| kind.as_str()).collect::<Vec<_>>().join(", "))]
-pub struct InvalidGapKind;
-
-impl FromStr for GapKind {
-    type Err = InvalidGapKind;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Self::ALL.iter().copied().find(|kind| kind.as_str() == text).ok_or(InvalidGapKind)
+crate::words! {
+    /// The kinds of gaps, in the order of a report.
+    pub enum GapKind {
+        /// A sanctioned subject is in scope, and there is no entry for it.
+        MissingEntry = "missing_entry",
+        /// A member sanctions the subject of an entry, but no measure by this member is in force on the entry.
+        MissingMeasure = "missing_measure",
+        /// A source has a detail about the subject of an entry that its text lacks.
+        MissingDetail = "missing_detail",
+        /// An authority removed the subject of an entry from its list. But the member's measure is still in force, or the entry is now
+        /// without that list.
+        DelistedAtSource = "delisted_at_source",
+        /// A member has neither proposed an entry nor attached a measure.
+        NoContribution = "no_contribution",
+        /// An entry must be reviewed.
+        ReviewDue = "review_due",
     }
 }
 

@@ -342,7 +342,7 @@ commands! {
 }
 
 impl Command {
-    /// Whether the decision key must sign. Otherwise the node key or the recovery key does.
+    /// Whether it needs a decision key that is not revoked. `apply/authorize.rs` says which keys must sign.
     pub fn is_deciding(&self) -> bool {
         !matches!(self, Self::AttestTime(_) | Self::RevokeKeys(_) | Self::ReplaceNode(_))
     }

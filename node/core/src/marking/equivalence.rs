@@ -65,7 +65,7 @@ impl Equivalences {
         let document: Document = canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         if document.format != Self::FORMAT {
-            violations.push("format", FieldProblem::Invalid.explained(format!("expected {}", Self::FORMAT)));
+            violations.push("format", FieldProblem::invalid(format!("expected {}", Self::FORMAT)));
         }
         let mut lines = Vec::with_capacity(document.equivalences.len());
         for (i, line) in document.equivalences.into_iter().enumerate() {
@@ -73,15 +73,12 @@ impl Equivalences {
             if wording.is_empty() || line.wording.chars().count() > Marking::NATIONAL_MAX_CHARS {
                 violations.push(
                     format!("equivalences[{i}].wording"),
-                    FieldProblem::Invalid
-                        .explained(format!("expected 1 to {} characters", Marking::NATIONAL_MAX_CHARS)),
+                    FieldProblem::invalid(format!("expected 1 to {} characters", Marking::NATIONAL_MAX_CHARS)),
                 );
             }
             if line.from.zip(line.until).is_some_and(|(from, until)| from >= until) {
-                violations.push(
-                    format!("equivalences[{i}].until"),
-                    FieldProblem::Invalid.explained("expected later than `from`"),
-                );
+                violations
+                    .push(format!("equivalences[{i}].until"), FieldProblem::invalid("expected later than `from`"));
             }
             lines.push((wording, line));
         }

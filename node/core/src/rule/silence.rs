@@ -56,16 +56,10 @@ impl Silence {
         }
         // INVARIANT: notice ends before the period does. So when a period has ended, it is known who is absent.
         if !(1..=self.period_days).contains(&self.notice_days) {
-            v.push(
-                format!("{field}.notice_days"),
-                FieldProblem::Invalid.explained("expected 1 to period_days working days"),
-            );
+            v.push(format!("{field}.notice_days"), FieldProblem::invalid("expected 1 to period_days working days"));
         }
         if !self.presence.is_valid() {
-            v.push(
-                format!("{field}.presence"),
-                FieldProblem::Invalid.explained("expected 0 < numerator/denominator <= 1"),
-            );
+            v.push(format!("{field}.presence"), FieldProblem::invalid("expected 0 < numerator/denominator <= 1"));
         }
         if self.closing_hour > 23 {
             v.push(

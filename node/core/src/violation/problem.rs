@@ -9,7 +9,7 @@ crate::code::codes! {
     pub enum FieldProblem {
         /// It does not have the form or the value that the field needs, and no other code says more.
         #[error("is invalid")]
-        Invalid = "INVALID",
+        Invalid = "INVALID" { cause: Option<Cause> },
         #[error("is missing")]
         Required = "REQUIRED",
         #[error("is empty")]
@@ -87,6 +87,30 @@ crate::code::codes! {
     }
 }
 
+crate::words! {
+    /// The common causes of [`FieldProblem::Invalid`]. Most name what was expected.
+    #[derive(serde::Deserialize)]
+    pub enum Cause {
+        Email = "email",
+        WebAddress = "web_address",
+        PostalAddress = "postal_address",
+        Date = "date",
+        Member = "member",
+        PersonName = "person_name",
+        Choice = "choice",
+        MeasureKind = "measure_kind",
+        RecordKind = "record_kind",
+        Originator = "originator",
+        AnswerToOthers = "answer_to_others",
+    }
+}
+
+impl Cause {
+    pub fn explained(self, description: impl Into<String>) -> Explained {
+        FieldProblem::Invalid { cause: Some(self) }.explained(description)
+    }
+}
+
 /// A problem with its English description.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Explained {
@@ -95,6 +119,11 @@ pub struct Explained {
 }
 
 impl FieldProblem {
+    /// For a cause that only its English description names.
+    pub fn invalid(description: impl Into<String>) -> Explained {
+        Self::Invalid { cause: None }.explained(description)
+    }
+
     /// With a description that says more than the code's own.
     pub fn explained(self, description: impl Into<String>) -> Explained {
         Explained { problem: self, description: description.into() }

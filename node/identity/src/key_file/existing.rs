@@ -5,11 +5,10 @@ use std::fs::{File, Metadata};
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
+use comity_system::file::folder_of;
+
 use super::error::{FILE_MAX_BYTES, KeyFileError};
-#[cfg(not(unix))]
-use super::portable as system;
-#[cfg(unix)]
-use super::unix as system;
+use super::unix;
 
 pub(super) const PRIVATE_MODE: u32 = 0o600;
 pub(super) const PUBLIC_MODE: u32 = 0o644;
@@ -18,7 +17,7 @@ pub(super) const PUBLIC_MODE: u32 = 0o644;
 #[derive(Debug)]
 pub struct ExistingFile {
     path: PathBuf,
-    folder: system::Folder,
+    folder: unix::Folder,
     metadata: Metadata,
     mode: u32,
 }
@@ -29,7 +28,7 @@ impl ExistingFile {
     /// # Errors
     /// It is missing or not a regular file. Or this is root, and another user could have made a link on the way to it.
     pub fn open(path: &Path) -> Result<Self, KeyFileError> {
-        let folder = system::Folder::open(folder_of(path))?;
+        let folder = unix::Folder::open(folder_of(path))?;
         let (_, metadata) = open_regular(&folder, path)?;
         Ok(Self { path: path.to_owned(), folder, metadata, mode: PUBLIC_MODE })
     }
@@ -61,7 +60,7 @@ impl ExistingFile {
 
     /// Whether this configuration may name a file to replace. One that another user owns may name only that user's files.
     pub fn may_name(&self, file: &Self) -> bool {
-        system::may_name(&self.metadata, &file.metadata)
+        unix::may_name(&self.metadata, &file.metadata)
     }
 
     /// Writes all new contents under temporary names, and then renames them in order. So a full disk changes no file. Each keeps its
@@ -90,30 +89,26 @@ impl ExistingFile {
         let name = temporary_name(&self.path);
         // It was left by a run that was interrupted.
         self.folder.remove(&name);
-        fill(self.folder.create(&name)?, bytes, self.mode, Some(&self.metadata))
+        fill(&self.folder.create(&name)?, bytes, self.mode, Some(&self.metadata))
     }
 }
 
-fn open_regular(folder: &system::Folder, path: &Path) -> Result<(File, Metadata), KeyFileError> {
+fn open_regular(folder: &unix::Folder, path: &Path) -> Result<(File, Metadata), KeyFileError> {
     let file = folder.open_file(path)?;
     let metadata = file.metadata().map_err(|e| KeyFileError::reading(path, e))?;
     if metadata.is_file() { Ok((file, metadata)) } else { Err(KeyFileError::NotAFile { path: path.to_owned() }) }
 }
 
 /// Writes and syncs a new file, with the owner and mode of the one that it replaces.
-pub(super) fn fill(mut file: File, bytes: &[u8], mode: u32, former: Option<&Metadata>) -> io::Result<()> {
+pub(super) fn fill(mut file: &File, bytes: &[u8], mode: u32, former: Option<&Metadata>) -> io::Result<()> {
     if let Some(former) = former {
-        system::copy_owner_and_mode(former, &file, mode == PRIVATE_MODE)?;
+        unix::copy_owner_and_mode(former, file, mode == PRIVATE_MODE)?;
     }
     file.write_all(bytes)?;
     file.sync_all()
 }
 
-pub(super) fn folder_of(path: &Path) -> &Path {
-    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
-}
-
-pub(super) fn temporary_name(path: &Path) -> OsString {
+fn temporary_name(path: &Path) -> OsString {
     let mut name = path.file_name().unwrap_or_default().to_owned();
     name.push(".new");
     name

@@ -1,11 +1,12 @@
 //! The file with the store's key. It is outside the database.
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write as _};
-use std::os::unix::fs::{OpenOptionsExt as _, PermissionsExt as _};
+use std::fs;
+use std::io;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_core::sha256;
+use comity_system::file;
 use zeroize::{Zeroize as _, Zeroizing};
 
 pub(crate) const KEY_BYTES: usize = 32;
@@ -139,15 +140,7 @@ impl KeyFile {
             text.push_str(&Zeroizing::new(hex::encode(key.key.as_slice())));
             text.push('\n');
         }
-        let mut partial = self.path.as_os_str().to_owned();
-        partial.push(".new");
-        let partial = PathBuf::from(partial);
-        let folder = self.path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let mut file = OpenOptions::new();
-        let mut file = file.write(true).create(true).truncate(true).mode(0o600).open(&partial).map_err(failed)?;
-        file.write_all(text.as_bytes()).and_then(|()| file.sync_all()).map_err(failed)?;
-        fs::rename(&partial, &self.path).map_err(failed)?;
-        File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)
+        file::write(&self.path, text.as_bytes(), file::PRIVATE).map_err(failed)
     }
 }
 

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use comity_core::Role;
 use comity_core::list::ListState;
-use comity_core::{Role, Timestamp};
 use comity_demo::federation::{Federation, Host};
 use comity_demo::runner::CommandRunner;
 use comity_node::config::{AccessLog, List};
@@ -113,7 +113,7 @@ async fn witness_all(federation: &Federation, monitors: &[Monitor]) -> Result<()
 async fn attest_all(federation: &Federation) -> Result<(), Problem> {
     let (authors, mut random) = (Authors::of(federation)?, SeededRandom::fresh()?);
     let connection = NodeConnection::to(federation, leader(federation).await?)?;
-    let (now, mut calls) = (Timestamp::from_jiff(jiff::Timestamp::now()), JoinSet::new());
+    let (now, mut calls) = (comity_system::now(), JoinSet::new());
     let permits = Arc::new(Semaphore::new(ATTESTATIONS_AT_ONCE));
     for member in 0..authors.count() {
         let attestation = authors.attest(member, now, ListState::SUPPORTED_RULES, &mut random).ok_or("no members")?;

@@ -1,7 +1,7 @@
 //! The access records that the benchmark appends.
 
+use comity_core::MemberId;
 use comity_core::access::{AccessRecord, Touched};
-use comity_core::{MemberId, Timestamp};
 
 use crate::Problem;
 
@@ -21,10 +21,6 @@ pub(super) fn record(n: u64) -> Result<AccessRecord, Problem> {
         member: Some(member()?),
         touched: vec![touched],
         request_id: Some(format!("{n:032x}")),
-        ..AccessRecord::new(
-            Timestamp::from_jiff(jiff::Timestamp::now()),
-            "10.20.30.40:50607",
-            "RecordService/GetRecord",
-        )
+        ..AccessRecord::new(comity_system::now(), "10.20.30.40:50607", "RecordService/GetRecord")
     })
 }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use comity_core::{Role, Timestamp};
+use comity_core::Role;
 use comity_demo::federation::{Federation, Host};
 use comity_identity::Authority;
 use comity_identity::pki::days;
@@ -17,7 +17,7 @@ use crate::node_console::ConsoleClient;
 
 /// Issues a certificate to each of so many operators.
 pub(super) fn people(host: &Host, count: u16) -> Result<Vec<ConsoleClient>, Problem> {
-    let (authority, now) = (Authority::load(&host.folder)?, Timestamp::from_jiff(jiff::Timestamp::now()));
+    let (authority, now) = (Authority::load(&host.folder)?, comity_system::now());
     let person = |number| -> Result<ConsoleClient, Problem> {
         let files =
             authority.issue(Role::Operator, &format!("person-{number}"), now, days(7))?.save(&host.folder, false)?;

@@ -52,7 +52,7 @@ pub(super) fn run(seconds: u64) -> Result<(Vec<Row>, String), Problem> {
         PartnerPolicy::parse(partner.party.member, &partner.text).map_err(|invalid| invalid.to_string())
     });
     let files = files.collect::<Result<Vec<_>, _>>()?;
-    let at = Timestamp::from_jiff(jiff::Timestamp::now());
+    let at = comity_system::now();
     let bare = Bare::new(&partners)?;
     bare.ensure_same(own, &partners, &Policies::new(files.clone()), at)?;
 

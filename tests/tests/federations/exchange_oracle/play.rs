@@ -81,7 +81,7 @@ struct Play {
 }
 
 fn now() -> i64 {
-    Timestamp::from_jiff(jiff::Timestamp::now()).as_micros()
+    comity_system::now().as_micros()
 }
 
 fn instant(micros: i64) -> Timestamp {

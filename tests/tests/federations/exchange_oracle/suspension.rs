@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
+use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::dsse::Envelope;
 use comity_core::export::{ExportedCommands, ExportedPublication, ExportedText, ListExport};
 use comity_core::genesis::Genesis;
 use comity_core::list::{Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote};
-use comity_core::{MemberId, Timestamp};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use ed25519_dalek::SigningKey;
@@ -51,7 +51,7 @@ pub fn list_without(federation: &Federation, genesis: &Arc<Genesis>, target: Mem
         let mut note = SignedCheckpoint::unsigned(Checkpoint { origin, size, root });
         for member in &others {
             let name = Genesis::cosigner_name(&genesis.member(*member).unwrap().trust_domain);
-            note.cosign(&name, &key(federation, *member, "node"), Timestamp::from_jiff(jiff::Timestamp::now()));
+            note.cosign(&name, &key(federation, *member, "node"), comity_system::now());
         }
         String::from_utf8(note.to_bytes()).unwrap()
     };

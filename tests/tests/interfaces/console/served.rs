@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Admin, Approver, Auditor, Operator};
-use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use comity_demo::federation::{Host, PEOPLE};
 use comity_identity::Authority;
@@ -38,7 +37,7 @@ async fn served() -> (Setup, Host) {
 
 /// A browser with a new certificate of an operator.
 fn desk_of(host: &Host, name: &str, valid: Duration) -> ConsoleClient {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     Authority::load(&host.folder).unwrap().issue(Operator, name, now, valid).unwrap().save(&host.folder, true).unwrap();
     ConsoleClient::new(host, Some(&host.folder.join(format!("operator-{name}")))).unwrap()
 }

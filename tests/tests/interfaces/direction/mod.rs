@@ -13,17 +13,22 @@ const TESTKIT: &str = "comity-testkit";
 const ALLOWED: &[(&str, &[&str])] = &[
     ("comity-core", &[]),
     ("comity-proto", &[]),
+    ("comity-system", &["comity-core"]),
     ("comity-design", &[]),
     ("comity-names", &["comity-core"]),
     ("comity-policy", &["comity-core"]),
-    ("comity-identity", &["comity-core"]),
-    ("comity-store", &["comity-core", "comity-policy"]),
-    ("comity-consensus", &["comity-core", "comity-policy", "comity-store", "comity-identity", "comity-proto"]),
-    ("comity-app", &["comity-core", "comity-policy", "comity-store", "comity-consensus"]),
+    ("comity-identity", &["comity-core", "comity-system"]),
+    ("comity-store", &["comity-core", "comity-system", "comity-policy"]),
+    (
+        "comity-consensus",
+        &["comity-core", "comity-system", "comity-policy", "comity-store", "comity-identity", "comity-proto"],
+    ),
+    ("comity-app", &["comity-core", "comity-system", "comity-policy", "comity-store", "comity-consensus"]),
     (
         "comity-api",
         &[
             "comity-core",
+            "comity-system",
             "comity-policy",
             "comity-store",
             "comity-consensus",
@@ -36,6 +41,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "comity-node",
         &[
             "comity-core",
+            "comity-system",
             "comity-policy",
             "comity-store",
             "comity-consensus",
@@ -46,15 +52,16 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-console",
         ],
     ),
-    ("comity-import", &["comity-core"]),
+    ("comity-import", &["comity-core", "comity-system"]),
     ("comity-publish", &["comity-core", "comity-design"]),
     ("comity-screen", &["comity-core", "comity-names", "comity-import", "comity-publish"]),
-    ("comity-client", &["comity-core", "comity-identity", "comity-proto"]),
-    ("comity-console", &["comity-core", "comity-client", "comity-design"]),
+    ("comity-client", &["comity-core", "comity-system", "comity-identity", "comity-proto"]),
+    ("comity-console", &["comity-core", "comity-system", "comity-client", "comity-design"]),
     (
         "comity-cli",
         &[
             "comity-core",
+            "comity-system",
             "comity-identity",
             "comity-import",
             "comity-publish",
@@ -68,6 +75,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "comity-demo",
         &[
             "comity-core",
+            "comity-system",
             "comity-identity",
             "comity-import",
             "comity-proto",
@@ -83,6 +91,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "comity-tests",
         &[
             "comity-core",
+            "comity-system",
             "comity-policy",
             "comity-identity",
             "comity-import",

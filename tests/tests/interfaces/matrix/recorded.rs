@@ -26,7 +26,7 @@ pub const NODE: &str = "matrix-1";
 
 /// Gives every party a certificate for the node of this name.
 pub fn issue_node_certificates(federation: &Federation) {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now());
+    let now = comity_system::now();
     for host in &federation.hosts {
         let authority = Authority::load(&host.folder).unwrap();
         let day = Duration::from_secs(24 * 3600);
@@ -55,7 +55,7 @@ pub struct Journal {
 
 impl Journal {
     pub fn begin() -> Self {
-        Self { begun: Timestamp::from_jiff(jiff::Timestamp::now()), calls: Mutex::default(), pages: Mutex::default() }
+        Self { begun: comity_system::now(), calls: Mutex::default(), pages: Mutex::default() }
     }
 
     /// Notes a call by a person or node of `of` to the node of `at`, and its answer.

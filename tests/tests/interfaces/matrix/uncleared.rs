@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_api::table::{Listener, RPCS};
+use comity_core::MemberId;
 use comity_core::Role::{self, Operator, Policy};
 use comity_core::access::Outcome;
-use comity_core::{MemberId, Timestamp};
 use comity_identity::Authority;
 use comity_proto::v1;
 use comity_testkit::{Need, need};
@@ -35,7 +35,7 @@ fn id(value: &Value) -> String {
 /// Issues a certificate in each role for a member's uncleared person, and gives that person a low clearance.
 async fn add_uncleared_person(fixture: &Fixture, member: &str) {
     let host = fixture.setup.federation.host(member).unwrap();
-    let (authority, now) = (Authority::load(&host.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
+    let (authority, now) = (Authority::load(&host.folder).unwrap(), comity_system::now());
     for (role, _) in PEOPLE {
         let day = Duration::from_secs(24 * 3600);
         authority.issue(role, UNCLEARED, now, day).unwrap().save(&host.folder, false).unwrap();

@@ -185,7 +185,7 @@ async fn rows(data: &Path) -> BTreeMap<(&'static str, String), Vec<String>> {
 }
 
 fn in_minutes(minutes: i64) -> Timestamp {
-    let now = Timestamp::from_jiff(jiff::Timestamp::now()).as_seconds();
+    let now = comity_system::now().as_seconds();
     Timestamp::from_micros((now + minutes * 60) * 1_000_000).unwrap()
 }
 

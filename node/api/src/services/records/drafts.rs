@@ -30,7 +30,7 @@ pub(super) async fn page(
     check_count("ids", request.ids.len())?;
     if request.export.chars().count() > KEY_MAX_CHARS || request.export.contains(char::is_control) {
         let problem = format!("has more than {KEY_MAX_CHARS} characters, or a control character");
-        return Err(status::field("export", FieldProblem::Invalid.explained(problem)));
+        return Err(status::field("export", FieldProblem::invalid(problem)));
     }
     let ids = request.ids.iter().enumerate().map(|(i, id)| parse(&format!("ids[{i}]"), id));
     let mut ids = Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?);

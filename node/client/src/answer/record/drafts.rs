@@ -189,7 +189,7 @@ async fn call(node: &Node, drafts: Vec<v1::DraftWrite>, check_only: bool) -> Res
         return Err(CallError::InvalidAnswer { field: "drafts" });
     }
     let read = |draft: v1::DraftWritten| match draft.refusal {
-        Some(code) => Ok(DraftWritten::Refused { reason: Reason::from_code(&code.code), message: draft.message }),
+        Some(code) => Ok(DraftWritten::Refused { reason: code.code.parse().ok(), message: draft.message }),
         None if draft.is_existing => parse("drafts.id", &draft.id).map(DraftWritten::Existing),
         None if answer.is_stored => parse("drafts.id", &draft.id).map(DraftWritten::Stored),
         None => Ok(DraftWritten::Valid),

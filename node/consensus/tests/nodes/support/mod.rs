@@ -16,7 +16,7 @@ use comity_core::canonical::Hex32;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::list::{BallotState, Choice, ListState, Motion, ReplacedKeys, Submission};
 use comity_core::testing::{Federation, MemberKeys, members, roster_member};
-use comity_core::{MemberId, Role, Timestamp};
+use comity_core::{MemberId, Role};
 use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, days};
 use comity_identity::tls::server_config;
 use comity_identity::{
@@ -24,6 +24,7 @@ use comity_identity::{
     SharedCredentials, SharedTrust, TrustStore,
 };
 use comity_proto::v1::consensus_service_server::{ConsensusService, ConsensusServiceServer};
+use comity_system::now;
 use comity_testkit::wait_until;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::{TcpListener, TcpSocket};
@@ -32,10 +33,6 @@ use tokio_stream::StreamExt as _;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::server::Connected;
 use tonic::transport::{Channel, Endpoint, Server};
-
-pub(crate) fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
 
 /// A federation whose members have authorities, folders and ports.
 pub(crate) struct World {

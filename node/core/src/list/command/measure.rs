@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::edtf::{DateRange, PartialDate};
 use crate::subject::{Slug, Subject, check_text};
 use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::violation::{Cause, FieldProblem, Violations};
 
 /// The id of a measure, chosen by its member. The member never uses it again.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -202,7 +202,7 @@ impl Measure {
         for (i, imposed) in imposes.iter().enumerate().filter(|(_, imposed)| !Self::is_kind(imposed)) {
             let known = "expected one such as asset_freeze or travel_ban";
             let problem = format!("`{imposed}` is no known kind of measure: {known}");
-            v.push(format!("{field}.imposes[{i}]"), FieldProblem::Invalid.explained(problem));
+            v.push(format!("{field}.imposes[{i}]"), Cause::MeasureKind.explained(problem));
         }
     }
 
@@ -212,7 +212,7 @@ impl Measure {
         if !self.imposes.iter().any(Self::is_kind) {
             v.push(
                 format!("{field}.imposes"),
-                FieldProblem::Invalid.explained("names nothing that a measure can impose, such as asset_freeze"),
+                Cause::MeasureKind.explained("names nothing that a measure can impose, such as asset_freeze"),
             );
         }
         self.check_until(field, v);

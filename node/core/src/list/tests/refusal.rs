@@ -268,7 +268,7 @@ fn every_refusal_has_a_reason_of_its_own() {
         Refusal::NothingToReplace(id),
         Refusal::NotTheProposer { ballot: hash, proposer: fr() },
         Refusal::TooSoon { member: fr(), last: Timestamp::from_micros(0).unwrap(), minimum_seconds: 1 },
-        Refusal::Field { field: text(), code: crate::FieldProblem::Invalid, problem: text() },
+        Refusal::Field { field: text(), code: crate::FieldProblem::Invalid { cause: None }, problem: text() },
         Refusal::Suspended(fr()),
         Refusal::Expelled(fr()),
         Refusal::KeyRevoked { member: fr(), which: "node" },

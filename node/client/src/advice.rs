@@ -1,9 +1,9 @@
-//! The command that fixes a warning of the node, or shows more about it.
+//! The command that fixes a warning of the node, or shows more about it: for `comity`, and for the node's log and local status.
 
 use comity_core::warning::{ClockEvidence, UnreportedCause, Warning};
 
 /// `None` if the text of the warning says all that can be done.
-pub(super) fn of(warning: &Warning) -> Option<&'static str> {
+pub fn next_step(warning: &Warning) -> Option<&'static str> {
     Some(match warning {
         Warning::CertificateExpires { .. } => "comity pki renew",
         Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => "comity pki issue --role node",
@@ -24,7 +24,9 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         }
         Warning::ChangesNotConfirmed { partner_is_recipient: true, .. }
         | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "comity member invite",
-        Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } => "see the partner's row in the table",
+        Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } | Warning::NotAgreed { .. } => {
+            "see the table of partners in  comity node status"
+        }
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
         Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
         Warning::BackupDamaged { .. } => {
@@ -42,7 +44,6 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         | Warning::PartnerTooFar { .. }
         | Warning::TimingDiffers { .. }
         | Warning::TimingUnfit { .. }
-        | Warning::NotAgreed { .. }
         | Warning::ListTimeAhead { .. }
         | Warning::ListStopped { .. }
         | Warning::DiskFullSoon { .. }

@@ -1,0 +1,11 @@
+//! What the core must not touch, and most other crates need: the clock and files. It uses only the core. All functions block.
+
+pub mod file;
+pub mod gzip;
+
+use comity_core::Timestamp;
+
+/// By this machine's clock.
+pub fn now() -> Timestamp {
+    Timestamp::from_jiff(jiff::Timestamp::now())
+}
