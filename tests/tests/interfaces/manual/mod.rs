@@ -97,6 +97,17 @@ fn links_lead_to_existing_files_and_headings() {
 }
 
 #[test]
+fn the_first_page_of_the_manual_links_to_every_page() {
+    let docs = checkout().join("docs");
+    let contents = fs::read_to_string(docs.join("README.md")).unwrap();
+    let names = docs.read_dir().unwrap().map(|page| page.unwrap().file_name().into_string().unwrap());
+    let mut unlisted: Vec<String> = names.filter(|name| name.ends_with(".md") && !contents.contains(&format!("({name})"))).collect();
+    unlisted.sort();
+    // Released programs print the addresses of the other two.
+    assert_eq!(unlisted, ["README.md", "renewal-command.md", "rules.md"]);
+}
+
+#[test]
 fn commands_that_are_not_run_have_existing_verbs_and_options() {
     let programs = Programs::new();
     let mut unknown = Vec::new();
