@@ -11,7 +11,7 @@ mod view;
 use clap::{Args, ValueEnum};
 use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};
 use comity_client::{Node, StatusCode};
-use comity_core::document::Document;
+use comity_core::document::{Document, LinkTarget};
 use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use serde::Serialize;
@@ -193,7 +193,7 @@ async fn statuses(format: Format, node: &Node, records: &[Record]) -> Result<Vec
 async fn list(
     session: &mut Session<'_>,
     kind: RecordKind,
-    about: Option<RecordId>,
+    about: Option<LinkTarget>,
     options: &ListOptions,
 ) -> Result<(), Failure> {
     let node = &session.node().await?;

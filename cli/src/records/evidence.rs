@@ -8,7 +8,7 @@ use clap::{Args, Subcommand};
 use comity_client::StatusCode;
 use comity_client::answer::{Record, RecordChange};
 use comity_core::canonical::{Hex32, SafeInt};
-use comity_core::document::{CustodyEvent, Document, Evidence, SourcesBody};
+use comity_core::document::{CustodyEvent, Document, Evidence, LinkTarget, SourcesBody};
 use comity_core::{RecordId, RecordKind, VersionId};
 
 use super::editing::{self, Replaced};
@@ -88,7 +88,13 @@ pub(crate) enum EvidenceCommand {
         document: bool,
     },
     /// List this member's references and those that partners released, newest first
-    List(ListOptions),
+    List {
+        /// Only those on this proposal or incident, or on this entry and its proposals
+        #[arg(long, value_name = "ID")]
+        about: Option<LinkTarget>,
+        #[command(flatten)]
+        options: ListOptions,
+    },
     /// Share references with partners; another person must approve
     Share(ShareOptions),
     /// Withdraw a reference, so that partners no longer have it
@@ -150,7 +156,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         EvidenceCommand::Check { id, material } => check(session, id, &material).await,
         EvidenceCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         EvidenceCommand::Show { id, document: false } => super::show(session, KIND, id).await,
-        EvidenceCommand::List(options) => super::list(session, KIND, None, &options).await,
+        EvidenceCommand::List { about, options } => super::list(session, KIND, about, &options).await,
         EvidenceCommand::Share(options) => super::share(session, KIND, options).await,
         EvidenceCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }

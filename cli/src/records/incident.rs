@@ -1,6 +1,7 @@
 //! `comity incident`: this member's records of attacks, and those that partners released.
 
 use clap::Subcommand;
+use comity_core::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 
 use super::editing::{self, Replaced};
@@ -53,7 +54,13 @@ pub(crate) enum IncidentCommand {
         document: bool,
     },
     /// List this member's incidents and those that partners released, newest first
-    List(ListOptions),
+    List {
+        /// Only those that evidence on this proposal or entry links to
+        #[arg(long, value_name = "ID")]
+        about: Option<LinkTarget>,
+        #[command(flatten)]
+        options: ListOptions,
+    },
     /// Share incidents with partners; another person must approve
     Share(ShareOptions),
     /// Withdraw an incident, so that partners no longer have it
@@ -83,7 +90,7 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
         }
         IncidentCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         IncidentCommand::Show { id, document: false } => super::show(session, KIND, id).await,
-        IncidentCommand::List(options) => super::list(session, KIND, None, &options).await,
+        IncidentCommand::List { about, options } => super::list(session, KIND, about, &options).await,
         IncidentCommand::Share(options) => super::share(session, KIND, options).await,
         IncidentCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }

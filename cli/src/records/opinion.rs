@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 use comity_client::answer::Record;
-use comity_core::document::Stance;
+use comity_core::document::{LinkTarget, Stance};
 use comity_core::{RecordId, RecordKind};
 
 use super::{ListOptions, asked};
@@ -67,7 +67,7 @@ pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> R
             approve::deferred(session, &node, approval, |_| false).await
         }
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,
-        OpinionCommand::List { on, options } => super::list(session, KIND, on, &options).await,
+        OpinionCommand::List { on, options } => super::list(session, KIND, on.map(LinkTarget::Record), &options).await,
         OpinionCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }
 }

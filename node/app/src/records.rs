@@ -14,6 +14,7 @@ pub(crate) mod notes;
 pub(crate) mod onward;
 mod opinions;
 mod questions;
+mod related;
 mod sets;
 pub(crate) mod sharing;
 pub(crate) mod titles;
@@ -259,7 +260,7 @@ impl Records {
         token: &str,
         size: usize,
     ) -> Result<RecordPage, AppError> {
-        let RecordFilter { kind, about, .. } = *filter;
+        let (kind, about) = (filter.kind, filter.about.as_ref());
         let list =
             format!("{}/{}", kind.map_or("", RecordKind::as_str), about.map(|a| a.to_string()).unwrap_or_default());
         let mut place = match token {
@@ -270,9 +271,9 @@ impl Records {
                 .map(Position::of)
                 .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
         };
-        let may_know = match about {
-            Some(about) => self.may_know(person, about).await?,
-            None => false,
+        let related = match about {
+            Some(about) => Some(self.related(person, about, kind).await?),
+            None => None,
         };
         let mut records = Vec::new();
         let next = |place: Position| self.tokens.seal(&list, person.name(), place.number());
@@ -280,7 +281,10 @@ impl Records {
             let rows = self.rows_from(kind.map(RecordKind::base), place).await?;
             let last = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
-                if self.may_see_view(person, &record) && filter.wants(&record, may_know) {
+                if self.may_see_view(person, &record)
+                    && filter.wants(&record)
+                    && related.as_ref().is_none_or(|it| it.has(&record))
+                {
                     // A further visible record shows that there is another page.
                     if records.len() >= size {
                         return Ok(RecordPage { records, next: next(place) });

@@ -12,7 +12,7 @@ use crate::rule::BallotKind;
 use crate::timestamp::Timestamp;
 
 /// For how long an event is news.
-pub const NEWS_DAYS: i64 = 30;
+pub const NEWS_DAYS: i64 = 14;
 /// How much longer a ballot is news, because it may have closed that long after the last time that is known of it.
 const BALLOT_OPEN_DAYS: i64 = 60;
 pub const DAY_MICROS: i64 = 24 * 3600 * 1_000_000;

@@ -56,7 +56,7 @@ pub struct Approval {
     /// For example A-7K3M9QXT.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
-    /// share, table, vote, withdraw, policy, motion, hold, extend_hold, lift_hold, object, measure, review, keys, grant, recall or restore.
+    /// share, table, vote, withdraw, policy, motion, hold, extend_hold, lift_hold, object, measure, review, keys, grant, recall, restore or dossier.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(enumeration = "ApprovalState", tag = "3")]
@@ -1147,6 +1147,8 @@ pub struct ListRecordsRequest {
     #[prost(enumeration = "RecordKind", tag = "3")]
     pub kind: i32,
     /// Only records that answer this one, and evidence that is relevant to it. Empty for all.
+    /// From 0.4.0 on it can be an entry: evidence on it, its proposals and entries that were merged into it.
+    /// With the kind INCIDENT: the incidents that such evidence links to.
     #[prost(string, tag = "4")]
     pub about: ::prost::alloc::string::String,
     /// Only records whose id, or its last part, begins like this, for example FR-P-8K3M or 8K3M.
@@ -6676,7 +6678,7 @@ pub mod case_service_client {
                 .insert(GrpcMethod::new("comity.v1.CaseService", "GetCase"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// What partners have sent and what the states have decided in the last 30 days, the newest first. It reads this node's own copy of the list.
+        /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
         pub async fn get_news(
             &mut self,
             request: impl tonic::IntoRequest<super::GetNewsRequest>,
@@ -6721,7 +6723,7 @@ pub mod case_service_server {
             &self,
             request: tonic::Request<super::GetCaseRequest>,
         ) -> std::result::Result<tonic::Response<super::Case>, tonic::Status>;
-        /// What partners have sent and what the states have decided in the last 30 days, the newest first. It reads this node's own copy of the list.
+        /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
         async fn get_news(
             &self,
             request: tonic::Request<super::GetNewsRequest>,
@@ -9343,6 +9345,449 @@ pub mod delisting_service_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "comity.v1.DelistingService";
     impl<T> tonic::server::NamedService for DelistingServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RequestDossierRequest {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// Who gets it. At most 120 characters.
+    #[prost(string, tag = "2")]
+    pub authority: ::prost::alloc::string::String,
+    /// The authority's reference. At most 120 characters.
+    #[prost(string, tag = "3")]
+    pub case: ::prost::alloc::string::String,
+    /// lead or proceedings.
+    #[prost(string, tag = "4")]
+    pub intended_use: ::prost::alloc::string::String,
+    /// The records whose source fields go in.
+    #[prost(string, repeated, tag = "5")]
+    pub with_sources: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, repeated, tag = "6")]
+    pub leave_out: ::prost::alloc::vec::Vec<DossierOmission>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "7")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DossierOmission {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// For the approver.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExportDossierRequest {
+    #[prost(string, tag = "1")]
+    pub approval: ::prost::alloc::string::String,
+    /// The SHA-256 of the public export that the caller encloses as proof.json, in hex.
+    #[prost(string, tag = "2")]
+    pub proof_sha256: ::prost::alloc::string::String,
+    /// How many publications that has. If the list has more by now, the call fails with NOTHING_AGREED: export it again.
+    #[prost(uint64, tag = "3")]
+    pub proof_size: u64,
+    /// The material that the caller encloses.
+    #[prost(message, repeated, tag = "4")]
+    pub material: ::prost::alloc::vec::Vec<DossierMaterial>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DossierMaterial {
+    /// The number of an exhibit that was approved with its sources, from 1.
+    #[prost(uint32, tag = "1")]
+    pub exhibit: u32,
+    /// `/` for a folder. For a file: empty, or a dot and at most 8 letters and digits.
+    #[prost(string, tag = "2")]
+    pub ending: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ExportDossierResponse {
+    /// All but the proof and the material.
+    #[prost(message, repeated, tag = "1")]
+    pub files: ::prost::alloc::vec::Vec<DossierFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DossierFile {
+    /// Its path below `data`.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub contents: ::prost::alloc::vec::Vec<u8>,
+}
+/// Generated client implementations.
+pub mod dossier_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// This member's evidence on an entry, for an authority that has no node. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct DossierServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl DossierServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> DossierServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> DossierServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            DossierServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Asks for a dossier with all own evidence on an entry that the caller is cleared for, and its incidents. Waits for another person.
+        pub async fn request_dossier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RequestDossierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.DossierService/RequestDossier",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.DossierService", "RequestDossier"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The signed files of an approved dossier, for its requester only. The access log records each exhibit with the authority.
+        pub async fn export_dossier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExportDossierRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportDossierResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.DossierService/ExportDossier",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.DossierService", "ExportDossier"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod dossier_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with DossierServiceServer.
+    #[async_trait]
+    pub trait DossierService: std::marker::Send + std::marker::Sync + 'static {
+        /// Asks for a dossier with all own evidence on an entry that the caller is cleared for, and its incidents. Waits for another person.
+        async fn request_dossier(
+            &self,
+            request: tonic::Request<super::RequestDossierRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// The signed files of an approved dossier, for its requester only. The access log records each exhibit with the authority.
+        async fn export_dossier(
+            &self,
+            request: tonic::Request<super::ExportDossierRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ExportDossierResponse>,
+            tonic::Status,
+        >;
+    }
+    /// This member's evidence on an entry, for an authority that has no node. Operator port.
+    #[derive(Debug)]
+    pub struct DossierServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> DossierServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for DossierServiceServer<T>
+    where
+        T: DossierService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.DossierService/RequestDossier" => {
+                    #[allow(non_camel_case_types)]
+                    struct RequestDossierSvc<T: DossierService>(pub Arc<T>);
+                    impl<
+                        T: DossierService,
+                    > tonic::server::UnaryService<super::RequestDossierRequest>
+                    for RequestDossierSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::RequestDossierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as DossierService>::request_dossier(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RequestDossierSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.DossierService/ExportDossier" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExportDossierSvc<T: DossierService>(pub Arc<T>);
+                    impl<
+                        T: DossierService,
+                    > tonic::server::UnaryService<super::ExportDossierRequest>
+                    for ExportDossierSvc<T> {
+                        type Response = super::ExportDossierResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExportDossierRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as DossierService>::export_dossier(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExportDossierSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for DossierServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.DossierService";
+    impl<T> tonic::server::NamedService for DossierServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -17519,6 +17964,16 @@ pub struct Recall {
     /// Everybody who has received any version of it.
     #[prost(message, repeated, tag = "6")]
     pub parties: ::prost::alloc::vec::Vec<RecallParty>,
+    /// Those for whom it was approved in a dossier. They have no node, so people must tell them.
+    #[prost(message, repeated, tag = "7")]
+    pub dossiers: ::prost::alloc::vec::Vec<DossierAddressee>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DossierAddressee {
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub case: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecallParty {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use comity_app::{Node, RecordFilter, RecordView, Withdrawal};
 use comity_core::access::Touched;
+use comity_core::document::LinkTarget;
 use comity_core::document::Stance;
 use comity_core::list::EntryId;
 use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
@@ -172,7 +173,10 @@ impl v1::record_service_server::RecordService for Records {
         let size = convert::page_size(request.page_size)?;
         let filter = RecordFilter {
             kind: convert::kind("kind", request.kind)?,
-            about: parse_optional::<RecordId>("about", &request.about)?,
+            about: match request.about.parse() {
+                Ok(entry) => Some(LinkTarget::Entry(entry)),
+                Err(_) => parse_optional("about", &request.about)?.map(LinkTarget::Record),
+            },
             id_begins: request.id_begins.to_ascii_uppercase(),
             title: request.title,
             standing: convert::standing("state", request.state)?,

@@ -121,7 +121,11 @@ impl Records {
         Ok(())
     }
 
-    async fn hidden_among(&self, person: &SpiffeId, links: &[LinkTarget]) -> Result<BTreeSet<LinkTarget>, AppError> {
+    pub(super) async fn hidden_among(
+        &self,
+        person: &SpiffeId,
+        links: &[LinkTarget],
+    ) -> Result<BTreeSet<LinkTarget>, AppError> {
         let mut hidden = BTreeSet::new();
         for link in links {
             if let LinkTarget::Record(record) = link

@@ -91,8 +91,8 @@ pub enum RecordStanding {
 pub struct RecordFilter {
     /// Of this kind or base kind.
     pub kind: Option<RecordKind>,
-    /// Responses to this record, and evidence about it.
-    pub about: Option<RecordId>,
+    /// Responses to this record, evidence about it or this entry, or the incidents of that evidence.
+    pub about: Option<LinkTarget>,
     /// A prefix of the id, or of its last part.
     pub id_begins: String,
     /// A part of the title, in any letter case.
@@ -102,15 +102,13 @@ pub struct RecordFilter {
 }
 
 impl RecordFilter {
-    /// `may_know`: whether the caller may know of the record in `about`. If not, links to it do not match.
-    pub(super) fn wants(&self, record: &RecordView, may_know: bool) -> bool {
+    /// By all but `about`.
+    pub(super) fn wants(&self, record: &RecordView) -> bool {
         let id = record.id().to_string();
         let begins = |text: &str| text.starts_with(&self.id_begins);
         let has_text = |title: String| title.to_lowercase().contains(&self.title.to_lowercase());
         let title = || has_text(record.title()) || record.title_code().is_some_and(|title| has_text(title.to_string()));
-        let is_about = |about| record.about() == Some(about) || (may_know && record.bears_on(about));
         self.kind.is_none_or(|kind| kind == record.id().kind() || kind == record.upgraded_kind())
-            && self.about.is_none_or(is_about)
             && (begins(&id) || id.rsplit_once('-').is_some_and(|(_, digits)| begins(digits)))
             && (self.title.is_empty() || title())
             && self.standing.is_none_or(|standing| record.standing() == standing)
@@ -198,17 +196,24 @@ impl RecordView {
         }
     }
 
-    /// Whether it is evidence on a record, as far as that is shown.
-    fn bears_on(&self, record: RecordId) -> bool {
-        let is_it = |link: &LinkTarget| *link == LinkTarget::Record(record);
+    /// The incidents that it links to.
+    pub(super) fn incidents(&self) -> impl Iterator<Item = RecordId> + use<> {
+        self.links().into_iter().filter_map(|link| match link {
+            LinkTarget::Record(id) => (id.kind() == RecordKind::Incident).then_some(id),
+            LinkTarget::Entry(_) => None,
+        })
+    }
+
+    /// What it is evidence on, as far as that was released.
+    pub(super) fn links(&self) -> Vec<LinkTarget> {
         match self {
-            Self::Own(own) => own.row.document.links().iter().any(is_it),
+            Self::Own(own) => own.row.document.links().to_vec(),
             Self::Received(copy) => {
                 let links = copy.documents.iter().filter(|document| document.view == ViewName::Links);
                 let read = |document: &ItemDocument| {
                     comity_core::canonical::from_slice::<LinksView>(document.text.as_bytes()).ok()
                 };
-                links.filter_map(read).any(|view| view.links.iter().any(is_it))
+                links.filter_map(read).flat_map(|view| view.links).collect()
             }
         }
     }

@@ -1,4 +1,4 @@
-//! News: what partners have sent and what the states have decided in the last 30 days.
+//! News: what partners have sent and what the states have decided in the last 14 days.
 
 mod sentence;
 
@@ -29,11 +29,11 @@ const PAGES: &[Page] = &[Page {
 
 texts! { pub(super) struct Words {
     title: "News", "Actualités";
-    caption: "News from the last 30 days", "Actualités des 30 derniers jours";
+    caption: "News from the last 14 days", "Actualités des 14 derniers jours";
     what: "Event", "Événement";
     when: "Date", "Date";
     tabled: "tabled on {}", "dépôt le {}";
-    nothing: "There has been no news in the last 30 days.", "Aucune actualité au cours des 30 derniers jours.";
+    nothing: "There has been no news in the last 14 days.", "Aucune actualité au cours des 14 derniers jours.";
     all: "View all news", "Voir toutes les actualités";
     incomplete: "There is more news than can be shown. Older items are left out, and some totals may be too low.", "Les actualités sont trop nombreuses pour être toutes affichées. Les plus anciennes sont omises et certains totaux peuvent être sous-estimés.";
     old_node: "Your ministry’s node does not provide news. Ask your administrator to upgrade it.", "Le nœud de votre ministère ne fournit pas d’actualités. Demandez à votre administrateur de le mettre à niveau.";

@@ -1,10 +1,12 @@
 //! Finds the entry and the ballots that belong to one subject.
 
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Motion};
+use crate::list::entry::EntryStatus;
 use crate::list::entry_id::EntryId;
 use crate::list::state::ListState;
 use crate::record::{RecordId, RecordKind};
@@ -71,6 +73,20 @@ impl CaseId {
         ballots.sort_unstable_by_key(|ballot| ballot.number);
         (entry.map(|entry| entry.id.clone()), ballots)
     }
+}
+
+/// An entry with those that were merged into it, and every proposal that was tabled for one of them.
+pub fn origins(list: &ListState, entry: &EntryId) -> (BTreeSet<EntryId>, BTreeSet<RecordId>) {
+    let merged_into = |id: &EntryId| match &list.entry(id)?.status {
+        EntryStatus::Merged { into, .. } => Some(into),
+        EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
+    };
+    let leads_there = |id: &&EntryId| std::iter::successors(Some(*id), |id| merged_into(id)).any(|id| id == entry);
+    let entries: BTreeSet<EntryId> =
+        list.entries_after(None).map(|it| &it.id).filter(leads_there).chain([entry]).cloned().collect();
+    let ballots = list.ballots().filter(|ballot| entry_of_ballot(ballot).is_some_and(|id| entries.contains(id)));
+    let proposals = ballots.filter_map(Ballot::proposal).collect();
+    (entries, proposals)
 }
 
 fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {

@@ -5,7 +5,7 @@ use comity_testkit::{Need, need, wait_until};
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
-use crate::console::visitor::Visitor;
+use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
 
 const TITLE: &str = "The quiet title";
@@ -30,6 +30,64 @@ fn summary(page: &str) -> (&str, &str) {
 fn assert_summary(page: &str, stage: &str, step: &str) {
     let found = summary(page);
     assert!(found.0 == stage && found.1.contains(step), "{found:?}");
+}
+
+/// Both states see what is linked to the entry or its proposal. Without the clearance, nothing of the secret tape shows. Then
+/// France approves a dossier of them.
+async fn evidence_and_incidents(setup: &Setup, visitor: &Visitor, entry: &str, proposal: &str) {
+    let add = async |noun: &str, title: &str, tier: &str, rest: &str| {
+        let text = format!("title: {title}\nmarking: {{tier: {tier}, releasable_to: [DE]}}\n{rest}");
+        let added = setup.ok("FR", Operator, &[noun, "add", "-f", &setup.file("record.yaml", &text)]).await;
+        let id = added["id"].as_str().unwrap().to_owned();
+        setup.approved("FR", Operator, &[noun, "share", &id, "--with", "DE"]).await;
+        id
+    };
+    let mut ids = Vec::new();
+    for (title, tier, on, place) in [
+        ("Photo", "restricted", proposal, "Tellban"),
+        ("Tape", "secret", entry, "Orvat"),
+        ("Stray", "restricted", "CW-2020-0099", "Elsewhere"),
+    ] {
+        let incident = add("incident", place, "restricted", "date: 2017-04-04\nplace: A village").await;
+        ids.push(add("evidence", title, tier, &format!("material: audio\nlinks: [{on}, {incident}]")).await);
+    }
+    let page = format!("/list/{entry}");
+    let titles = |text: String| {
+        ["Photo", "Tellban", "Tape", "Orvat", "Stray", "Elsewhere"]
+            .into_iter()
+            .filter(|it| text.contains(it))
+            .collect::<Vec<_>>()
+    };
+    for person in ["fr-operator-desk-1", "de-operator-desk-1"] {
+        visitor.act_as(person);
+        shown(visitor, &page, "Orvat").await;
+        assert_eq!(titles(visitor.get(&page).text), ["Photo", "Tellban", "Tape", "Orvat"]);
+    }
+    assert_eq!(titles(setup.read("DE", Operator, &["evidence", "list", "--about", entry]).await), ["Photo", "Tape"]);
+    let table = setup.file("people.yaml", "default: {tier: secret}\npeople: {desk-1: {tier: confidential}}");
+    setup.approved("DE", Policy, &["policy", "people", "--apply", &table]).await;
+    let text = visitor.get(&page).text;
+    assert!(!text.contains("SECRET"), "{text}");
+    assert_eq!(titles(text), ["Photo", "Tellban"]);
+    setup
+        .approved("DE", Policy, &["policy", "people", "--apply", &setup.file("people.yaml", "default: {tier: secret}")])
+        .await;
+
+    let make = ["dossier", "make", entry, "--for", "The <prosecutor>", "--case", "17/26", "--use", "lead"];
+    let left_out = format!("{}=The witness is in danger.", ids[1]);
+    let asked =
+        setup.ok("FR", Operator, &[&make[..], &["--with-sources", &ids[0], "--leave-out", &left_out]].concat()).await;
+    visitor.act_as("fr-approver-desk-2");
+    let approval = format!("/approvals/{}", asked["id"].as_str().unwrap());
+    let text = visitor.get(&approval).text;
+    for words in
+        ["prosecutor&", "With its sources", "Without its sources", "reason: The witness is in danger.", "SECRET"]
+    {
+        assert!(text.contains(words), "{words}: {text}");
+    }
+    assert_eq!(titles(text), ["Photo", "Tellban", "Tape"]);
+    visitor.send(&approval, "approve=yes");
+    shown(visitor, &approval, "can export the dossier within 14 days").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -72,6 +130,29 @@ async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
     visitor.act_as("fr-operator-desk-1");
     assert_summary(&shown(&visitor, &of_ballot, "Not adopted by the states").await, "Ballot", "Revise the proposal");
 
+    let copy = format!("/proposals/new?copy={proposal}");
+    assert!(visitor.get(&case).text.contains(&copy));
+    let fields = format!("copy={proposal}&subject.kind=person&primary_name=DOE,+Ada&marking.tier=restricted");
+    let sent = visitor.ask(
+        "POST",
+        "/proposals/new",
+        &format!("{}&{fields}", keys(&visitor.get(&copy).text, "/proposals/new")),
+    );
+    let copy = sent.goes_on.expect(&sent.text).split('/').nth(2).unwrap().to_owned();
+    let document = async |id: &str| setup.ok("FR", Operator, &["proposal", "show", id]).await["document"].clone();
+    assert_ne!(copy, proposal);
+    assert_eq!(document(&copy).await, document(&proposal).await);
+
+    // A ballot that its proposer withdraws.
+    let withdrawn = setup.table("FR", &copy).await;
+    let asked = visitor.send(&format!("/ballots/{withdrawn}"), "choice=withdraw");
+    assert_eq!(asked.status, 200, "{}", asked.text);
+    let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
+    visitor.act_as("fr-approver-desk-2");
+    visitor.send(&format!("/approvals/{}", waiting["approvals"][0]["id"].as_str().unwrap()), "approve=yes");
+    setup.ballot("DE", &withdrawn, |ballot| ballot["state"] == "withdrawn").await;
+    visitor.act_as("fr-operator-desk-1");
+
     let adopted = setup.table("FR", &proposal).await;
     for member in ["FR", "DE"] {
         setup.vote(member, &adopted).await;
@@ -88,6 +169,7 @@ async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
         assert!(text.contains(TITLE), "{page}: {text}");
     }
     shown(&visitor, "/", &format!("adopted: DOE, Ada ({entry})")).await;
+    evidence_and_incidents(&setup, &visitor, entry, &proposal).await;
     visitor.act_as(&setup.context("FR", Auditor));
     let public = visitor.get(&of_entry).text;
     assert!(public.contains("DOE, Ada") && !public.contains(TITLE) && !public.contains("/ballots/"), "{public}");

@@ -101,7 +101,8 @@ fn the_first_page_of_the_manual_links_to_every_page() {
     let docs = checkout().join("docs");
     let contents = fs::read_to_string(docs.join("README.md")).unwrap();
     let names = docs.read_dir().unwrap().map(|page| page.unwrap().file_name().into_string().unwrap());
-    let mut unlisted: Vec<String> = names.filter(|name| name.ends_with(".md") && !contents.contains(&format!("({name})"))).collect();
+    let mut unlisted: Vec<String> =
+        names.filter(|name| name.ends_with(".md") && !contents.contains(&format!("({name})"))).collect();
     unlisted.sort();
     // Released programs print the addresses of the other two.
     assert_eq!(unlisted, ["README.md", "renewal-command.md", "rules.md"]);

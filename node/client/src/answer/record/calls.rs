@@ -1,6 +1,6 @@
 //! The calls of `RecordService`, except those that share.
 
-use comity_core::document::{CustodyEvent, Document, Stance};
+use comity_core::document::{CustodyEvent, Document, LinkTarget, Stance};
 use comity_core::list::EntryId;
 use comity_core::{RecordId, RecordKind, VersionId, canonical};
 use comity_proto::v1;
@@ -17,8 +17,9 @@ use crate::wire::text_or_empty;
 pub struct RecordFilter {
     /// Opinions include delisting requests and their answers.
     pub kind: Option<RecordKind>,
-    /// Only records that answer this one, and evidence that is relevant to it.
-    pub about: Option<RecordId>,
+    /// Only records that answer this one, and evidence that is relevant to it, or the incidents of that evidence. Nodes before 0.4.0
+    /// refuse an entry.
+    pub about: Option<LinkTarget>,
     /// A prefix of the id, or of its last part.
     pub id_prefix: String,
     /// A part of the title, in any letter case.
@@ -38,7 +39,7 @@ impl RecordFilter {
             page_size,
             page_token,
             kind: self.kind.map(wire_kind).unwrap_or_default(),
-            about: text_or_empty(self.about),
+            about: text_or_empty(self.about.as_ref()),
             id_begins: self.id_prefix.clone(),
             title: self.title.clone(),
             state: self.state.map(v1::RecordState::from).unwrap_or_default().into(),

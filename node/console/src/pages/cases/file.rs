@@ -4,6 +4,7 @@ use comity_client::CallError;
 use comity_client::answer::{
     Ballot, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, RecordFilter, Titles,
 };
+use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, Role};
@@ -13,8 +14,8 @@ use crate::marking::HighestMarking;
 use crate::problem::Problem;
 use crate::visit::Visit;
 
-/// How many evidence references, and how many opinions, a case shows.
-const RECORDS_MAX: usize = 100;
+/// How many records of each kind a case shows.
+const RECORDS_MAX: usize = 1_000;
 
 /// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.
 #[derive(Default)]
@@ -24,11 +25,13 @@ pub(super) struct CaseFile {
     pub(super) entry: Option<Entry>,
     /// The oldest first.
     pub(super) ballots: Vec<Ballot>,
-    /// The proposal that the evidence and the opinions are about.
+    /// The proposal that the opinions are about.
     pub(super) proposal: Option<RecordId>,
     /// Those of the case's proposals.
     pub(super) titles: Titles,
     pub(super) evidence: Vec<Record>,
+    /// Those that the evidence links to.
+    pub(super) incidents: Vec<Record>,
     /// The oldest first.
     pub(super) opinions: Vec<Record>,
     pub(super) requests: Vec<DelistingRequest>,
@@ -77,12 +80,36 @@ impl CaseFile {
             (record, status)
         });
         (file.evidence, file.opinions, file.requests) = try_join!(
-            Box::pin(about(visit, held, RecordKind::Evidence)),
-            Box::pin(about(visit, held, RecordKind::Opinion)),
+            Box::pin(file.related(visit, held, RecordKind::Evidence)),
+            Box::pin(about(visit, held.map(LinkTarget::Record), RecordKind::Opinion)),
             Box::pin(requests(visit, file.entry.as_ref()))
         )?;
+        if !file.evidence.is_empty() {
+            file.incidents = Box::pin(file.related(visit, held, RecordKind::Incident)).await?;
+        }
         file.opinions.sort_by_key(Record::write_time);
         Ok(file)
+    }
+
+    /// The records on the entry, and on the proposal. The entry's include those on its tabled proposals.
+    async fn related(
+        &self,
+        visit: &Visit,
+        proposal: Option<RecordId>,
+        kind: RecordKind,
+    ) -> Result<Vec<Record>, CallError> {
+        let entry = self.entry.as_ref().map(|entry| LinkTarget::Entry(entry.id.clone()));
+        let is_included = entry.is_some() && self.ballots.iter().any(|ballot| ballot.proposal == proposal);
+        let mut records = match about(visit, entry, kind).await {
+            // A released node knows only records here.
+            Err(error) if error.reason() == Some(Reason::FieldInvalid) => Vec::new(),
+            records if is_included => return records,
+            records => records?,
+        };
+        let mut more = about(visit, proposal.map(LinkTarget::Record), kind).await?;
+        more.retain(|record| records.iter().all(|known| known.id != record.id));
+        records.extend(more);
+        Ok(records)
     }
 
     pub(super) fn open_ballot(&self) -> Option<&Ballot> {
@@ -102,7 +129,8 @@ impl CaseFile {
 
     /// Of the records that are only named.
     pub(super) fn marking(&self) -> HighestMarking {
-        let records = self.evidence.iter().chain(&self.opinions).map(|record| record.banner.as_str());
+        let records =
+            self.evidence.iter().chain(&self.incidents).chain(&self.opinions).map(|record| record.banner.as_str());
         let requests = self.requests.iter().map(|request| request.banner.as_str());
         HighestMarking::of(records.chain(requests).chain(self.titles.banners()))
     }
@@ -135,18 +163,18 @@ async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<
     Ok(CaseOutline { entry, ballots: vec![ballot] })
 }
 
-async fn about(visit: &Visit, proposal: Option<RecordId>, kind: RecordKind) -> Result<Vec<Record>, Problem> {
-    if proposal.is_none() {
+async fn about(visit: &Visit, about: Option<LinkTarget>, kind: RecordKind) -> Result<Vec<Record>, CallError> {
+    if about.is_none() {
         return Ok(Vec::new());
     }
-    let filter = RecordFilter { about: proposal, ..RecordFilter::of_kind(kind) };
+    let filter = RecordFilter { about, ..RecordFilter::of_kind(kind) };
     let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
     // The recall of evidence is followed from its own page.
     records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
     Ok(records)
 }
 
-async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, Problem> {
+async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {
     let Some(entry) = entry else { return Ok(Vec::new()) };
     let mut requests = DelistingRequest::all(visit.node()).await?;
     requests.retain(|request| request.entry == entry.id);

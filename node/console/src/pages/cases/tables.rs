@@ -1,10 +1,11 @@
-//! The proposals, evidence, ballots and delisting requests of a case. Each is named, and leads to its own page.
+//! The proposals, evidence, incidents, ballots and delisting requests of a case. Each is named, and leads to its own page.
 
 use comity_client::answer::{Record, RecordState};
 
 use super::file::CaseFile;
 use crate::motion::kind_name;
 use crate::pages::ballots::{next, position};
+use crate::pages::record_page::page_of;
 use crate::pages::requests;
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::texts;
@@ -17,6 +18,7 @@ texts! { struct Words {
     originator: "Originator", "État d’origine";
     marking: "Marking", "Marquage";
     evidence: "Evidence", "Preuves";
+    incidents: "Incidents that the evidence concerns", "Incidents auxquels les preuves se rapportent";
     item: "Item", "Pièce";
     shared: "Shared with", "Destinataires";
     nobody: "Not shared", "Aucun";
@@ -35,7 +37,14 @@ texts! { struct Words {
 
 /// Empty tables are left out.
 pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
-    let tables = [proposals(visit, file), evidence(visit, file), ballots(visit, file), delisting_requests(visit, file)];
+    let words = Words::of(visit.language);
+    let tables = [
+        proposals(visit, file),
+        records(visit, words.evidence, &file.evidence),
+        records(visit, words.incidents, &file.incidents),
+        ballots(visit, file),
+        delisting_requests(visit, file),
+    ];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
 }
 
@@ -56,7 +65,7 @@ fn proposals(visit: &Visit, file: &CaseFile) -> Table {
     Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
 }
 
-fn evidence(visit: &Visit, file: &CaseFile) -> Table {
+fn records(visit: &Visit, caption: &str, records: &[Record]) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let row = |record: &Record| {
         let is_gone = record.is_withdrawn_or_recalled();
@@ -69,14 +78,14 @@ fn evidence(visit: &Visit, file: &CaseFile) -> Table {
             parties => Cell::from(parties.join(", ")),
         };
         vec![
-            Cell::link(title.unwrap_or_else(|| record.id.to_string()), format!("/evidence/{}", record.id)),
+            Cell::link(title.unwrap_or_else(|| record.id.to_string()), page_of(record)),
             Cell::from(language.member(record.originator.as_str())),
             Cell::marking(&record.banner),
             shared,
         ]
     };
     let columns = [words.item, words.originator, words.marking, words.shared];
-    Table::new(language, words.evidence, &columns, file.evidence.iter().map(row).collect())
+    Table::new(language, caption, &columns, records.iter().map(row).collect())
 }
 
 fn ballots(visit: &Visit, file: &CaseFile) -> Table {

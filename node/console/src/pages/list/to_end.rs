@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Entry, EntryStatus};
 use comity_core::Role;
+use jiff::{SignedDuration, Timestamp};
 
 use super::entry::{is_annulled, name, status};
 use super::measures::imposes;
@@ -51,7 +52,8 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         return Ok(Vec::new());
     }
     let words = Words::of(visit.language);
-    let entries = Entry::delisted_with_own_measure(visit.node()).await?;
+    let mut entries = Entry::delisted_with_own_measure(visit.node()).await?;
+    entries.retain(|entry| is_task(is_annulled(entry), entry.end_time, Timestamp::now()));
     // A measure on somebody who should never have been listed is overdue from the annulment.
     let due = |entry: &Entry| entry.end_time.filter(|_| is_annulled(entry));
     if entries.len() > TASKS_MAX {
@@ -71,6 +73,11 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         banner: String::new(),
     };
     Ok(entries.iter().map(task).collect())
+}
+
+/// A state may keep its measure after a mere delisting, so that task ends after 14 days.
+fn is_task(is_annulled: bool, delisted: Option<Timestamp>, now: Timestamp) -> bool {
+    is_annulled || delisted.is_none_or(|at| now.duration_since(at) <= SignedDuration::from_hours(14 * 24))
 }
 
 /// An annulled entry has no name, so the legal act and the national reference identify the measure.
@@ -104,4 +111,17 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     columns.extend((visit.person.role == Role::Operator).then_some(words.action));
     let page = List { words, entries: visit.listing(Table::new(language, words.caption, &columns, rows.collect())) };
     PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_annulment_is_a_task_for_longer_than_14_days() {
+        let day = |day: u8| format!("2026-03-{day:02}T12:00:00Z").parse::<Timestamp>().unwrap();
+        let tasks =
+            [(false, 15), (false, 16), (true, 16)].map(|(annulled, now)| is_task(annulled, Some(day(1)), day(now)));
+        assert_eq!(tasks, [true, false, true]);
+    }
 }

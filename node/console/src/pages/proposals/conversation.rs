@@ -4,7 +4,7 @@
 
 use askama::Template;
 use comity_client::answer::{AccessLevel, Reached, Record, RecordFilter, ShareRequest};
-use comity_core::document::{Document, Opinion, ReadBody, Stance};
+use comity_core::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
 use comity_core::marking::Marking;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use futures::future::try_join_all;
@@ -89,7 +89,8 @@ struct Page {
 }
 
 pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Conversation, Problem> {
-    let filter = RecordFilter { about: Some(proposal.id), ..RecordFilter::of_kind(RecordKind::Opinion) };
+    let filter =
+        RecordFilter { about: Some(LinkTarget::Record(proposal.id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
     let (words, is_all) = (Words::of(visit.language), visit.asked("messages") == "all");
     let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
     let (mut found, has_more) = Record::list(visit.node(), &filter, limit).await?;

@@ -1,4 +1,4 @@
-//! Writes a proposal: the page that creates it, empty or from an entry or an official list, its task list, and the pages of that.
+//! Writes a proposal: the page that creates it, empty or from an entry, an official list or another proposal, its task list, and the pages of that.
 
 use comity_client::answer::{Entry, Record};
 use comity_core::Role;
@@ -11,6 +11,7 @@ use comity_core::subject::{Subject, SubjectKind};
 use super::form::{incidents, names, statement};
 use super::official;
 use super::record::own_proposal;
+use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
@@ -29,6 +30,8 @@ texts! { struct Words {
     amend_intro: "The draft starts with the entry’s current text, which you can then edit one section at a time. Before the ballot, you and the other states will see both texts side by side.", "Le projet reprend le texte actuel de l’inscription, que vous modifierez ensuite rubrique par rubrique. Avant le scrutin, les deux textes seront présentés côte à côte, à vous comme aux autres États.";
     official: "New proposal from official lists", "Nouvelle proposition à partir de listes officielles";
     official_intro: "The draft starts with the details from these official lists: {}. You can then check them and write the statement of case.", "Le projet reprend les informations des listes officielles suivantes : {}. Vous pourrez ensuite les vérifier et rédiger l’exposé des motifs.";
+    copy: "Copy into a new draft", "Copier dans un nouveau projet";
+    copy_intro: "The new draft has the text, assessment, sources and marking of the proposal. Its evidence and sharing are not copied, and the proposal remains unchanged.", "Le nouveau projet reprend le texte, l’évaluation, les sources et le marquage de la proposition. Ses preuves et ses partages ne sont pas copiés, et la proposition reste inchangée.";
     preview: "See who will read what", "Voir qui lira quoi";
     evidence: "Add evidence", "Ajouter un élément de preuve";
     share: "Share with partners", "Partager avec des partenaires";
@@ -40,11 +43,24 @@ struct Beginning {
     proposal: Proposal,
     title: String,
     intro: String,
+    /// The proposal that is copied.
+    original: Option<Record>,
 }
 
-/// Reads the beginning from the address or the hidden fields: empty, the text of an entry, or the data of official lists.
+/// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
 async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     let words = Words::of(visit.language);
+    let copy = began_with(visit, "copy");
+    if !copy.is_empty() {
+        let record = Record::get(visit.node(), copy.parse().map_err(|_| Problem::Missing)?).await?;
+        let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
+        return Ok(Beginning {
+            proposal,
+            title: words.copy.to_owned(),
+            intro: words.copy_intro.to_owned(),
+            original: Some(record),
+        });
+    }
     let record = began_with(visit, "record");
     let marking = Marking::originator_only(Tier::Restricted);
     if !record.is_empty() {
@@ -56,6 +72,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
             title: words.official.to_owned(),
             intro: fill(words.official_intro, &[&lists.into_iter().collect::<Vec<_>>().join(", ")]),
             proposal,
+            original: None,
         });
     }
     let proposal = Proposal {
@@ -70,7 +87,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         sources: Vec::new(),
     };
     let Some(entry) = amended_entry(visit)? else {
-        return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned() });
+        return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned(), original: None });
     };
     let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?;
     let proposal = Proposal {
@@ -82,7 +99,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         ..proposal
     };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
-    Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned() })
+    Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned(), original: None })
 }
 
 fn amended_entry(visit: &Visit) -> Result<Option<EntryId>, Problem> {
@@ -98,22 +115,26 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let Beginning { proposal, title, intro } = beginning(visit).await?;
+    let Beginning { proposal, title, intro, original } = beginning(visit).await?;
     let mut inputs = names::primary_inputs(visit.language, &proposal.subject);
-    inputs.push(marking::tier_input(visit.language, proposal.marking.tier));
+    inputs.extend(original.is_none().then(|| marking::tier_input(visit.language, proposal.marking.tier)));
     let mut form = StepForm::first(visit, intro, vec![Group::plain(inputs)]);
-    form.hidden.extend(["entry", "record"].map(|name| (name, began_with(visit, name).to_owned())));
-    PageContent::new(title, marking::chosen(visit), &form)
+    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, began_with(visit, name).to_owned())));
+    let marking = original.map_or_else(|| marking::chosen(visit), |it| HighestMarking::of([it.banner.as_str()]));
+    PageContent::new(title, marking, &form)
 }
 
 pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
-    let mut proposal = beginning(visit).await?.proposal;
+    let Beginning { mut proposal, original, .. } = beginning(visit).await?;
     let mut reader = Reader::new(visit.language, visit.typed.clone());
     names::read_primary(&mut reader, &mut proposal.subject);
-    marking::read_tier(&mut reader, &mut proposal.marking);
+    if original.is_none() {
+        marking::read_tier(&mut reader, &mut proposal.marking);
+        proposal.title = names::default_title(&proposal.subject);
+    }
     reader.check()?;
-    proposal.title = names::default_title(&proposal.subject);
-    let record = Record::create(visit.node(), &proposal.into_document(), amended_entry(visit)?.as_ref()).await?;
+    let amends = original.and_then(|it| it.amends).or(amended_entry(visit)?);
+    let record = Record::create(visit.node(), &proposal.into_document(), amends.as_ref()).await?;
     Ok(created::<Proposal>(visit, &record))
 }
 

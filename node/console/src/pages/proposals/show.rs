@@ -29,6 +29,7 @@ texts! { struct Words {
     share: "Share with partners", "Partager avec des partenaires";
     table: "Table for decision by all states", "Déposer pour décision de tous les États";
     table_again: "Table it again", "La déposer de nouveau";
+    copy: "Copy into a new draft", "Copier dans un nouveau projet";
     everybody: "All states receive the public part as soon as you table it. It is published if they adopt it.", "Tous les États reçoivent la partie publique dès son dépôt. Elle est publiée s’ils l’adoptent.";
     was_tabled: "The public part was tabled, so all states have received it. It is published only if they adopt it.", "La partie publique a été déposée : tous les États l’ont reçue. Elle n’est publiée que s’ils l’adoptent.";
     was_adopted: "The states adopted the public part, and it was published.", "Les États ont adopté la partie publique, qui a été publiée.";
@@ -130,9 +131,11 @@ fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
     if visit.person.role != Role::Operator || record.originator != visit.person.member {
         return Vec::new();
     }
+    let mut copy = None;
     let (can_edit, table) = match status {
         ProposalStatus::Draft | ProposalStatus::Shared => (true, Some(words.table)),
         ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
+            copy = Some(Cell::link(words.copy, format!("/proposals/new?copy={}", record.id)));
             (true, Some(words.table_again))
         }
         ProposalStatus::Tabled { .. } | ProposalStatus::Adopted { .. } => (false, None),
@@ -148,7 +151,7 @@ fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
         (table.unwrap_or_default(), "lay", table.is_some() && visit.node().row().voting),
     ];
     let pages = pages.into_iter().filter(|(.., can)| *can);
-    pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
+    pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).chain(copy).collect()
 }
 
 fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {

@@ -1,0 +1,81 @@
+//! The evidence and the incidents that belong to a record or an entry.
+
+use std::collections::BTreeSet;
+
+use comity_core::document::LinkTarget;
+use comity_core::{RecordId, RecordKind, SpiffeId};
+
+use crate::error::AppError;
+use crate::records::view::{RecordStanding, RecordView};
+use crate::records::{Position, ROWS_PER_PAGE, Records};
+
+/// INVARIANT: nothing belongs through a record that the person may not know of.
+#[derive(Debug)]
+pub(super) struct Related {
+    about: LinkTarget,
+    /// Evidence belongs if it links to one of these.
+    targets: BTreeSet<LinkTarget>,
+    incidents: BTreeSet<RecordId>,
+}
+
+impl Related {
+    pub(super) fn has(&self, record: &RecordView) -> bool {
+        record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
+            || self.incidents.contains(&record.id())
+            || record.links().iter().any(|link| self.targets.contains(link))
+    }
+}
+
+impl Records {
+    /// Incidents are found only if `kind` asks for them, because all evidence must be read for that.
+    pub(super) async fn related(
+        &self,
+        person: &SpiffeId,
+        about: &LinkTarget,
+        kind: Option<RecordKind>,
+    ) -> Result<Related, AppError> {
+        let targets = match about {
+            LinkTarget::Record(_) => vec![about.clone()],
+            LinkTarget::Entry(entry) => {
+                let (entries, proposals) = self.consensus.read(|list| comity_core::list::origins(list, entry));
+                entries
+                    .into_iter()
+                    .map(LinkTarget::Entry)
+                    .chain(proposals.into_iter().map(LinkTarget::Record))
+                    .collect()
+            }
+        };
+        let hidden = self.hidden_among(person, &targets).await?;
+        let targets = targets.into_iter().filter(|target| !hidden.contains(target)).collect();
+        let mut related = Related { about: about.clone(), targets, incidents: BTreeSet::new() };
+        if kind == Some(RecordKind::Incident) {
+            for place in [Position::OWN, Position::RECEIVED] {
+                let evidence = self.evidence_of(person, &related, place).await?;
+                related.incidents.extend(evidence.iter().flat_map(RecordView::incidents));
+            }
+        }
+        Ok(related)
+    }
+
+    /// Own or received evidence that belongs, that the person may see, and that was not taken back.
+    pub(super) async fn evidence_of(
+        &self,
+        person: &SpiffeId,
+        related: &Related,
+        mut place: Position,
+    ) -> Result<Vec<RecordView>, AppError> {
+        let mut found = Vec::new();
+        loop {
+            let rows = self.rows_from(Some(RecordKind::Evidence), place).await?;
+            place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
+            found.extend(rows.into_iter().map(|(_, record)| record).filter(|record| {
+                !matches!(record.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled)
+                    && related.has(record)
+                    && self.may_see_view(person, record)
+            }));
+            if place.below.is_none() {
+                return Ok(found);
+            }
+        }
+    }
+}
