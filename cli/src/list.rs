@@ -1,5 +1,6 @@
 //! `comity list`: the agreed list, its history, and its proof.
 
+mod catalog;
 mod diff;
 mod editions;
 mod entries;
@@ -70,6 +71,13 @@ pub(crate) enum ListCommand {
         after_long_help = "Examples:\n  comity list network CW-2026-0001 --steps 2\n  comity list network CW-2026-0001 --from list.json --genesis genesis.json --dot > network.dot"
     )]
     Network(network::NetworkOptions),
+    /// Print a catalog from which yente loads a published folder; needs no node
+    ///
+    /// Save it outside the folder, and print it again after each publication. This does not verify the folder.
+    #[command(
+        after_long_help = "Examples:\n  comity list catalog /var/www/list --url https://example.org/list > /var/www/catalog.json"
+    )]
+    Catalog(catalog::CatalogOptions),
     /// Show how much of the list is agreed, and which members have cosigned it
     Status,
     /// Compare two versions of the list: entries added, amended, delisted or merged, and measures attached or ended
@@ -230,6 +238,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         }
         ListCommand::History { entry } => history::run(session, &entry).await,
         ListCommand::Network(options) => network::run(session, options).await,
+        ListCommand::Catalog(options) => catalog::run(session, &options),
         ListCommand::Status => status(session).await,
         ListCommand::Diff { a, b, genesis, exit_code } => diff::run(session, &a, &b, genesis, exit_code).await,
         ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {

@@ -6,9 +6,12 @@ import struct
 import zlib
 from datetime import datetime, timezone
 
+from published_links import Links
+
 SCHEMA_SHA256 = "5feb48925ef55a9788f6553d826c2a1e57d6e2318bcc2d30dc3578aa42a5f3d1"
 OLDER_SCHEMA_SHA256 = "41012a5658eef81a10c82b0785c894df82c026fa3e72a5867f4b87dfdf77ab83"
 SEPARATORS = "\v\f\r\x1c\x1d\x1e\x85\u2028\u2029"
+ANNULLING = ("court_annulment", "mistaken_identity")
 INVOLVEMENTS = "develops produces acquires stockpiles transfers uses assists associated".split()
 MEASURES = (
     "aircraft_movement_restriction arms_embargo asset_freeze broadcasting_ban closure_of_representative_offices "
@@ -137,6 +140,8 @@ def check(folder, proven, read_json, need):
         "list.xlsx": workbook(proven),
         "feed.atom": feed(proven),
     }
+    if proven.edition >= 7:
+        made["links.csv"] = links_table(proven)
     if proven.contacts:
         made["contacts.json"] = pretty([{"member": member, **contact} for member, contact in proven.contacts])
     files, deltas = [], []
@@ -298,8 +303,8 @@ class Entity:
             "schema": self.schema,
             "referents": self.referents,
             "datasets": [proven.genesis["entry_prefix"].lower()],
-            "first_seen": entry["listed"][:19],
-            "last_change": entry["changed"][:19],
+            "first_seen": entry and entry["listed"][:19],
+            "last_change": entry and entry["changed"][:19],
         }
         fields = {name: value for name, value in fields.items() if value}
         return {**fields, "target": self.target, "properties": dict(sorted(self.properties.items()))}
@@ -310,7 +315,8 @@ def compact(value):
 
 
 def entities_file(proven):
-    return json_lines(proven, (compact(entity) for entry in proven.listed() for entity in entities(proven, entry)))
+    links = Links(proven, proven.size)
+    return json_lines(proven, (compact(entity) for entry in proven.listed() for entity in entities(proven, links, entry)))
 
 
 def json_lines(proven, lines):
@@ -320,7 +326,10 @@ def json_lines(proven, lines):
 def delta(proven, start, end):
     """What changed between two positions, and how much."""
     lines, counts = [], {"added": 0, "modified": 0, "deleted": 0}
-    for entry in proven.touched(start, end):
+    old, new = Links(proven, start), Links(proven, end)
+    linked = new.had_links if proven.edition >= 7 else set()
+    annuls = any(p["event"] == "delisted" and p["about"]["ground"] in ANNULLING for p in proven.history[start:end])
+    for entry in sorted(linked.union(proven.touched(start, end)), key=number):
         was, stands = proven.was_listed(entry, start), proven.was_listed(entry, end)
         if was and not stands:
             counts["deleted"] += 1
@@ -329,25 +338,33 @@ def delta(proven, start, end):
         now, before = proven.standing(entry, end), proven.standing(entry, start) if was else None
         if now is None:
             continue
-        now, before = entities(proven, now), entities(proven, before) if before else None
-        if now == before:
+        now, before = entities(proven, new, now), entities(proven, old, before) if before else None
+        if now == before and not (annuls and entry in linked):
             continue
         counts["modified" if was else "added"] += 1
         lines.append(compact({"op": "MOD" if was else "ADD", "entity": now[0], "adjacent": now[1:]}))
     return json_lines(proven, lines), counts
 
 
-def entities(proven, entry):
+def entities(proven, links, entry):
     part = entry["part"]
     if proven.edition >= 6:
         members = {"Agreed by": entry["consents"], "No objection from": not_objecting(entry)}
     else:
         members = {"Agreed by": entry["consents"] + entry["silent"]}
     made = subject(proven, entry["id"], part["subject"])
+    stubs = {}
+    for edge in links.edges(entry["id"]) if proven.edition >= 7 else []:
+        made.append(Entity(edge.id, edge.schema))
+        made[-1].properties = {name: [value] for name, value in edge.properties.items()}
+        if edge.end.status != "listed":
+            stub = stubs[edge.end.id] = Entity(edge.end.id, SCHEMAS.get(edge.end.kind, "LegalEntity"), edge.end.name)
+            stub.referents = edge.end.referents
+            stub.add("name", edge.end.name[:384])
     made.append(decision(entry["id"], proven.genesis["name"], members, entry["listed"][:10], part))
     made += incidents(entry["id"], part)
     made += [measure(entry["id"], one, status(proven, one, entry["changed"])) for one in entry["measures"]]
-    return [entity.as_json(proven, entry) for entity in made]
+    return [entity.as_json(proven, entry) for entity in made] + [stub.as_json(proven, None) for stub in stubs.values()]
 
 
 def subject(proven, name, of):
@@ -411,7 +428,7 @@ def subject(proven, name, of):
         main.add(one["kind"], value) if fits.get(one["kind"]) and not is_craft else note(one["kind"], value)
     for one in of.get("programmes", []):
         main.add("program", f"{one['authority']}: {one['code']}")
-    for one in of.get("links", []):
+    for one in of.get("links", []) if proven.edition < 7 else []:
         tie = other("UnknownLink", "link", "")
         end = Entity(f"{tie.id}-subject", "LegalEntity", one["name"])
         others.append(end)
@@ -563,6 +580,18 @@ def table(proven):
     columns = "id schema name aliases birth_date countries addresses identifiers sanctions phones emails dataset first_seen last_seen last_change"
     columns += " program_ids" if proven.edition >= 5 else ""
     rows = [columns.split()] + [table_row(proven, entry) for entry in proven.listed()]
+    return csv_file(proven, rows)
+
+
+def links_table(proven: Proven) -> bytes:
+    links, rows = Links(proven, proven.size), ["source_id source_name relation target_id target_name target_status schema id".split()]
+    for entry in proven.listed():
+        own = [entry["id"], primary_name(entry["part"]["subject"])]
+        rows += [[*own, e.relation, e.end.id, e.end.name, e.end.status, e.schema, e.id] for e in links.edges(entry["id"])]
+    return "\ufeff".encode() + csv_file(proven, [[guarded(cell) for cell in row] for row in rows])
+
+
+def csv_file(proven: Proven, rows: list[list[str]]) -> bytes:
     text = "".join(",".join('"' + cell.replace('"', '""') + '"' for cell in row) + "\n" for row in rows)
     return proven.unsplit(text, " ").encode()
 

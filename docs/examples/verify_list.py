@@ -23,7 +23,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 import published_files
 
 KINDS = "list amend delist merge admit suspend expel replace_keys change_rule raise_version".split()
-ANNULLING = ("court_annulment", "mistaken_identity")
+ANNULLING = published_files.ANNULLING
 CHANGING_KEYS = ("decision_key", "node_key")
 RULES_VERSION = 3
 

@@ -16,7 +16,8 @@ use crate::parallel::map_in_parallel;
 use crate::proven::Proven;
 use crate::site::Site;
 
-pub(crate) const INDEX_MAX_BYTES: u64 = 64 * 1024 * 1024;
+/// The largest index that is read.
+pub const INDEX_MAX_BYTES: u64 = 64 * 1024 * 1024;
 
 /// The contents of a folder before it is replaced.
 #[derive(Debug)]

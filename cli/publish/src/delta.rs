@@ -8,6 +8,7 @@ use serde::Serialize;
 
 use crate::ftm::entities;
 use crate::lines::write_json;
+use crate::link_history::Links;
 use crate::proven::Proven;
 
 /// An added or changed entry, with its lines of the full file: `entity`, then `adjacent`.
@@ -40,7 +41,7 @@ pub struct Tally {
     pub deleted: u64,
 }
 
-/// Writes the changes between two positions. Reads only the publications between them, and the entries that these concern.
+/// Writes the changes between two positions. Reads only the publications between them, and the entries that these concern or that link to those.
 ///
 /// An entry that was annulled later appears only in the line that deletes it, even in old deltas.
 ///
@@ -48,15 +49,19 @@ pub struct Tally {
 /// Writing to `out` fails.
 pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> io::Result<Tally> {
     let mut tally = Tally::default();
-    for id in proven.touched(from, to) {
+    let history = proven.link_history();
+    let (before, after, repeated) = (history.at(from), history.at(to), history.to_repeat(from, to));
+    let mut touched = proven.touched(from, to);
+    touched.extend(history.relinked(from, to).union(&repeated).copied().cloned());
+    for id in touched {
         let (was, is) = (proven.was_listed(&id, from), proven.was_listed(&id, to));
         if was && !is {
             tally.deleted += 1;
             write_json(out, &Deleted { op: "DEL", entity: DeletedEntity { id: id.to_string() } }, proven.edition())?;
             continue;
         }
-        let Some(now) = line(proven, &id, to, if was { "MOD" } else { "ADD" }) else { continue };
-        if was && line(proven, &id, from, "MOD").as_ref() == Some(&now) {
+        let Some(now) = line(proven, &id, &after, if was { "MOD" } else { "ADD" }) else { continue };
+        if was && !repeated.contains(&id) && line(proven, &id, &before, "MOD").as_ref() == Some(&now) {
             continue;
         }
         if was {
@@ -69,9 +74,9 @@ pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> 
     Ok(tally)
 }
 
-fn line(proven: &Proven, id: &EntryId, size: u64, op: &'static str) -> Option<Line> {
-    let standing = proven.standing(id, size)?;
-    let mut adjacent = entities(proven, &standing);
+fn line(proven: &Proven, id: &EntryId, links: &Links<'_>, op: &'static str) -> Option<Line> {
+    let standing = proven.standing(id, links.size)?;
+    let mut adjacent = entities(proven, links, &standing);
     let entity = adjacent.remove(0);
     Some(Line { op, entity, adjacent })
 }

@@ -22,7 +22,7 @@ pub(crate) enum Edition {
     Fifth = 5,
     /// Only members that voted yes are named as agreeing. Forged documents are called so. A text never splits a line.
     Sixth = 6,
-    /// Not released yet. The site has the design of the console.
+    /// Not released yet. The site has the design of the console. Links are typed edges that end at entries, and are in `links.csv`.
     Seventh = 7,
 }
 

@@ -3,9 +3,10 @@
 use std::io::{self, Write};
 
 use crate::delta::{Tally, write_delta};
+use crate::edition::Edition;
 use crate::pieces::{Out, Pieces};
 use crate::proven::Proven;
-use crate::{contacts, csv, feed, ftm, names, xlsx, xml};
+use crate::{contacts, csv, edges, feed, ftm, names, xlsx, xml};
 
 /// The file that lists all other files.
 pub const INDEX: &str = "index.json";
@@ -23,7 +24,7 @@ pub(crate) struct Rendered {
     pub(crate) write: fn(&Proven, &mut Out<'_>) -> io::Result<()>,
 }
 
-/// All files except the index, the deltas and [`CONTACTS_FILE`].
+/// The files that every folder has, except the index and the deltas.
 const FILES: &[Rendered] = &[
     Rendered {
         name: PROOF,
@@ -60,6 +61,13 @@ const FILES: &[Rendered] = &[
     },
 ];
 
+static LINKS_FILE: Rendered = Rendered {
+    name: "links.csv",
+    title: "One row for each link",
+    media_type: "text/csv",
+    write: |proven, out| edges::write_csv(proven, out),
+};
+
 static CONTACTS_FILE: Rendered = Rendered {
     name: CONTACTS,
     title: "Where the public writes to each member",
@@ -67,7 +75,7 @@ static CONTACTS_FILE: Rendered = Rendered {
     write: |proven, out| contacts::write(proven, out),
 };
 
-/// A file that the index names: one of [`FILES`], [`CONTACTS_FILE`], or the delta of that number between two positions.
+/// A file that the index names: one about the whole list, or the delta of that number between two positions.
 pub(crate) enum Part {
     File(&'static Rendered),
     Delta(usize, (u64, u64)),
@@ -80,7 +88,8 @@ impl Part {
         let from = std::iter::once(0).chain(positions.iter().copied());
         let deltas = (1..).zip(from.zip(positions.iter().copied())).map(|(number, span)| Self::Delta(number, span));
         let contacts = Some(&CONTACTS_FILE).filter(|_| !proven.contacts().is_empty());
-        FILES.iter().chain(contacts).map(Self::File).chain(deltas).collect()
+        let links = Some(&LINKS_FILE).filter(|_| proven.edition() >= Edition::Seventh);
+        FILES.iter().chain(links).chain(contacts).map(Self::File).chain(deltas).collect()
     }
 
     pub(crate) fn name(&self) -> String {

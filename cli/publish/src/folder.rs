@@ -126,7 +126,10 @@ pub(crate) fn replace(
         known.and(before.as_ref()).filter(withholds_same).and_then(|before| Since::new(proven, before.index.size));
     let earlier = since.as_ref().zip(known).zip(before.as_ref()).map(|((since, known), before)| {
         let entries = proven.list().list.entries();
-        ReusableFolder::new(&dir, &known.pieces, before.index.updated, entries, |entry| since.concerns(entry))
+        let relinked = proven.link_history().relinked(before.index.size, proven.list().size);
+        ReusableFolder::new(&dir, &known.pieces, before.index.updated, entries, |entry| {
+            since.concerns(entry) || relinked.contains(&entry.id)
+        })
     });
 
     let pages_before = before.as_ref().and_then(|before| before.pages.as_ref()).filter(|_| has_pages);

@@ -6,27 +6,38 @@ use comity_core::Timestamp;
 use comity_core::ftm::{self, Entity, ForgedDocuments};
 
 use crate::agreement::not_objecting;
+use crate::edges;
 use crate::edition::Edition;
 use crate::lines::write_json;
+use crate::link_history::Links;
 use crate::pieces::Out;
 use crate::proven::{Proven, Standing};
 
 pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
+    let links = proven.link_history().at(proven.list().size);
     out.entries(&proven.entries(), |entry, text| {
         let Some(standing) = proven.now(entry) else { return Ok(()) };
-        entities(proven, &standing).iter().try_for_each(|entity| write_json(text, entity, standing.edition))
+        entities(proven, &links, &standing).iter().try_for_each(|entity| write_json(text, entity, standing.edition))
     })
 }
 
 /// All entities of one entry, the subject's own first.
-pub(crate) fn entities(proven: &Proven, standing: &Standing<'_>) -> Vec<Entity> {
+pub(crate) fn entities(proven: &Proven, links: &Links<'_>, standing: &Standing<'_>) -> Vec<Entity> {
     let id = standing.id.to_string();
     let (agreeing, others, forged) = if standing.edition >= Edition::Sixth {
         (standing.consents.to_vec(), not_objecting(standing), ForgedDocuments::Marked)
     } else {
         ([standing.consents, standing.silent].concat(), Vec::new(), ForgedDocuments::Unmarked)
     };
-    let mut entities = ftm::subject(&id, &standing.part.subject, forged);
+    let (mut entities, edges) = match standing.edition >= Edition::Seventh {
+        true => (ftm::subject_without_links(&id, &standing.part.subject), edges::of(proven, links, standing)),
+        false => (ftm::subject(&id, &standing.part.subject, forged), Vec::new()),
+    };
+    let mut stubs: Vec<Entity> = Vec::new();
+    for edge in edges {
+        entities.push(edge.entity);
+        stubs.extend(edge.stub.filter(|stub| !stubs.contains(stub)));
+    }
     entities.push(ftm::decision(&id, proven.name(), &agreeing, &others, &day(standing.listed), &standing.part));
     entities.extend(ftm::incidents(&id, &standing.part));
     entities.extend(standing.measures.iter().map(|one| {
@@ -39,6 +50,8 @@ pub(crate) fn entities(proven: &Proven, standing: &Standing<'_>) -> Vec<Entity> 
         entity.first_seen = Some(second(standing.listed));
         entity.last_change = Some(second(standing.changed));
     }
+    // A stub has no times, so that it is the same line with each entry.
+    entities.extend(stubs.into_iter().map(|stub| Entity { datasets: vec![dataset.clone()], ..stub }));
     entities
 }
 

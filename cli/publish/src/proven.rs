@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::thread;
 
 use comity_core::canonical::Hex32;
@@ -17,6 +17,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};
 
 use crate::edition::{Edition, MemberMeasure};
+use crate::link_history::LinkHistory;
 use crate::newer::NewerExport;
 
 /// A list export that was verified against the genesis. All published files are made from it.
@@ -28,6 +29,7 @@ pub struct Proven {
     list: VerifiedList,
     genesis: Arc<Genesis>,
     edition: Edition,
+    link_history: OnceLock<LinkHistory>,
 }
 
 /// The state of a listed entry at some position.
@@ -88,7 +90,8 @@ impl Proven {
             (list, bytes.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
         });
         let (list, genesis, log) = (list?, Arc::clone(genesis), MerkleLog::default());
-        let mut proven = Self { export, bytes, log, list, genesis, edition: Edition::NEWEST };
+        let mut proven =
+            Self { export, bytes, log, list, genesis, edition: Edition::NEWEST, link_history: OnceLock::new() };
         proven.append_to_log(0);
         Ok(proven)
     }
@@ -111,6 +114,7 @@ impl Proven {
         (self.export.checkpoint, self.bytes) = (newer.checkpoint, newer.bytes);
         self.list = self.export.prove_beyond(&self.genesis, known, self.list)?;
         self.append_to_log(before);
+        self.link_history.take();
         Ok(self)
     }
 
@@ -127,12 +131,20 @@ impl Proven {
 
     /// The same list, to be written in another edition.
     pub(crate) fn with_edition(self, edition: Edition) -> Self {
-        Self { edition, ..self }
+        Self { edition, link_history: OnceLock::new(), ..self }
     }
 
     /// The edition in which it is written.
     pub(crate) fn edition(&self) -> Edition {
         self.edition
+    }
+
+    /// Empty for the editions that do not resolve links.
+    pub(crate) fn link_history(&self) -> &LinkHistory {
+        self.link_history.get_or_init(|| match self.edition >= Edition::Seventh {
+            true => LinkHistory::new(&self.list.list, |entry| self.earlier_texts(entry)),
+            false => LinkHistory::default(),
+        })
     }
 
     /// The verified list.

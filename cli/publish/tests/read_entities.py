@@ -9,8 +9,8 @@ from followthemoney.entity import ValueEntity
 entities = [json.loads(line) for line in open(sys.argv[1], encoding="utf-8")]
 schemata = {entity["id"]: model.get(entity["schema"]) for entity in entities}
 problems = []
-if len(schemata) != len(entities):
-    problems.append("an id stands twice")
+if len(schemata) != len({json.dumps(entity) for entity in entities}):
+    problems.append("an id stands for two entities")
 for entity in entities:
     schema, said = schemata[entity["id"]], entity["properties"]
     if schema is None:

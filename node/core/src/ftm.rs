@@ -4,15 +4,17 @@
 //! A subject is an entity. Its addresses, documents, sanctions, links and attacks are entities of their own that refer to it, or that it
 //! refers to. Nothing is lost in either direction: what has no field on the other side is put into the notes.
 
+mod edge;
 mod entity;
 mod identifier;
 mod link;
 mod read;
 mod write;
 
+pub use self::edge::{edge, implied_kind, stub};
 pub use self::entity::{Entity, kind_of, schema_of};
 pub use self::read::{Described, NotASubject, Sanction, read};
-pub use self::write::{ForgedDocuments, decision, incidents, measure, subject};
+pub use self::write::{ForgedDocuments, decision, incidents, measure, subject, subject_without_links};
 
 #[cfg(test)]
 mod tests;

@@ -190,16 +190,9 @@ impl Network {
         Some(End { status, name, entry: Some(id.clone()) })
     }
 
-    /// Where a link leads: by its number, or by an official record that only one entry has. Listed entries count before former ones.
+    /// Where a link leads: by its number, or by an official record that only one entry has.
     pub fn end_of(&self, link: &Link) -> End {
-        let by_record = || {
-            let holders = self.holders.get(link.record.as_ref()?)?;
-            let mut listed = holders.iter().filter(|id| self.is_listed(id));
-            match (listed.next(), listed.next()) {
-                (Some(only), None) => Some(only.clone()),
-                _ => holders.first().filter(|_| holders.len() == 1).cloned(),
-            }
-        };
+        let by_record = || only_holder(self.holders.get(link.record.as_ref()?)?, |id| self.is_listed(id));
         let found = link.number().or_else(by_record).and_then(|entry| self.end(&entry));
         found.unwrap_or_else(|| End { status: EndStatus::NameOnly, name: link.name.clone(), entry: None })
     }
@@ -251,6 +244,15 @@ impl Network {
             id = into;
         }
         Some(id)
+    }
+}
+
+/// The one that a link means, of the entries that have its official record. Listed entries count before former ones.
+pub fn only_holder(holders: &BTreeSet<EntryId>, is_listed: impl Fn(&EntryId) -> bool) -> Option<EntryId> {
+    let mut listed = holders.iter().filter(|id| is_listed(id));
+    match (listed.next(), listed.next()) {
+        (Some(only), None) => Some(only.clone()),
+        _ => holders.first().filter(|_| holders.len() == 1).cloned(),
     }
 }
 

@@ -23,6 +23,10 @@ fn followthemoney_reads_every_entity_unchanged() {
         coalition.list(&with_forged_documents(kind));
     }
     coalition.publish(&dir);
+    assert_read(&python, &dir);
+}
+
+pub(crate) fn assert_read(python: &str, dir: &std::path::Path) {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/read_entities.py");
     let output = Command::new(python).arg(script).arg(dir.join("entities.ftm.json")).output().unwrap();
     assert!(

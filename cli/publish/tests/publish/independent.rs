@@ -27,6 +27,14 @@ pub(crate) fn verify(python: &str, dir: &Path, genesis: &Path) -> (bool, String)
     verify_knowing(python, dir, genesis, None)
 }
 
+pub(crate) fn assert_accepted(coalition: &Coalition, dir: &Path) {
+    let Some(python) = need(Need::Python) else { return };
+    let genesis = dir.with_file_name("genesis.json");
+    fs::write(&genesis, &coalition.history.federation.bytes).unwrap();
+    let (is_accepted, said) = verify(&python, dir, &genesis);
+    assert!(is_accepted, "{said}");
+}
+
 fn verify_knowing(python: &str, dir: &Path, genesis: &Path, digest: Option<String>) -> (bool, String) {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/examples/verify_list.py");
     // Without -B, Python would leave its compiled files in the source tree.

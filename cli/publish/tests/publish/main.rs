@@ -3,6 +3,7 @@
 
 mod addresses;
 mod agreement;
+mod edges;
 mod folder;
 mod followthemoney;
 mod forged;

@@ -1,5 +1,5 @@
-//! Tests with random histories. Applying the deltas gives the list. A delta never changes, except that annulled entries
-//! are erased. An incrementally updated folder has the same bytes as a new one.
+//! Tests with random histories. Applying the deltas gives the list. A delta never changes, except by an
+//! annulment. An incrementally updated folder has the same bytes as a new one.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -55,8 +55,10 @@ struct World {
     /// Measures in force, and on which entry.
     measures: Vec<(EntryId, String)>,
     held: BTreeMap<EntryId, Vec<String>>,
-    /// The deltas as they first appeared.
+    /// The deltas as they last appeared.
     deltas: Vec<String>,
+    /// Whether an entry was annulled since then.
+    has_annulled: bool,
 }
 
 const DAY_SECONDS: i64 = 24 * 3600;
@@ -69,6 +71,7 @@ impl World {
             measures: Vec::new(),
             held: BTreeMap::new(),
             deltas: Vec::new(),
+            has_annulled: false,
         }
     }
 
@@ -89,6 +92,7 @@ impl World {
             Step::Delist(entry, ground) => {
                 let Some(entry) = of(*entry, &self.listed) else { return };
                 self.coalition.delist(&entry, Ground::ALL[ground % Ground::ALL.len()]);
+                self.has_annulled |= self.coalition.history.state.is_annulled(&entry);
                 self.listed.retain(|listed| *listed != entry);
             }
             Step::Merge(entry, into) => {
@@ -139,26 +143,24 @@ impl World {
         let index = self.coalition.publish(dir);
         assert_eq!(self.coalition.problem(dir), None);
         assert_eq!(replayed(dir, &index), full(dir));
-        for (delta, before) in index.deltas.iter().zip(&self.deltas) {
-            let now = fs::read_to_string(dir.join(&delta.name)).unwrap();
-            assert_eq!(now, self.without_annulled(before), "{}", delta.name);
+        let has_annulled = std::mem::take(&mut self.has_annulled);
+        for (at, before) in self.deltas.clone().iter().enumerate() {
+            let now = fs::read_to_string(dir.join(&index.deltas[at].name)).unwrap();
+            assert!(has_annulled || now == *before, "{now}{before}");
+            let named = now.lines().filter(|line| !line.contains("\"DEL\"")).flat_map(|line| line.split('"'));
+            assert!(
+                named.filter_map(|word| word.parse().ok()).all(|id| !self.coalition.history.state.is_annulled(&id)),
+                "{now}"
+            );
+            self.deltas[at] = now;
         }
         if index.deltas.len() > self.deltas.len() {
             let newest = fs::read_to_string(dir.join(&index.deltas[self.deltas.len()].name)).unwrap();
-            apply(&newest, &mut self.held);
+            assert!(apply(&newest, &mut self.held) == 0 || has_annulled, "only an annulment repeats entries: {newest}");
             self.deltas.push(newest);
         }
         let held: String = self.held.values().flatten().map(|line| format!("{line}\n")).collect();
         assert_eq!(held, full(dir));
-    }
-
-    fn without_annulled(&self, delta: &str) -> String {
-        let stays = |line: &&str| {
-            let line: Value = serde_json::from_str(line).unwrap();
-            let id: EntryId = line["entity"]["id"].as_str().unwrap().parse().unwrap();
-            line["op"] == "DEL" || !self.coalition.history.state.is_annulled(&id)
-        };
-        delta.lines().filter(stays).map(|line| format!("{line}\n")).collect()
     }
 }
 
@@ -170,7 +172,7 @@ fn somebody(number: usize) -> Value {
     let record = |id: usize| json!({ "list": "us-ofac-sdn", "id": (id % 5).to_string() });
     part["subject"]["source_records"] = json!([record(number)]);
     let links = [
-        json!({ "relation": "front_for", "name": "Another", "record": record(number / 2) }),
+        json!({ "relation": (["front_for", "employed_by"][number / 4 % 2]), "name": format!("Another {number}"), "record": record(number / 2) }),
         json!({ "relation": "feeds", "name": format!("CW-2026-000{}", 1 + number % 4) }),
     ];
     part["subject"]["links"] = links[..number % 3].into();
@@ -242,5 +244,6 @@ proptest! {
             world.step(number, step, &dir);
         }
         world.publish(&dir);
+        crate::independent::assert_accepted(&world.coalition, &dir);
     }
 }

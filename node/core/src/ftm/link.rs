@@ -9,7 +9,7 @@ pub(super) struct Tie {
     pub(super) relations: (&'static str, &'static str),
 }
 
-/// The schema for links that are written. Their `role` is the relation.
+/// The schema for links that no other fits. Their `role` is the relation.
 pub(super) const UNKNOWN: &str = "UnknownLink";
 
 const TIES: &[Tie] = &[

@@ -2,8 +2,9 @@
 
 use crate::edtf::{DateRange, PartialDate};
 use crate::ftm::entity::{Entity, kind_of};
-use crate::ftm::{identifier, link};
+use crate::ftm::{edge, identifier, link};
 use crate::member::MemberId;
+use crate::network::Relation;
 use crate::proposal::IncidentMention;
 use crate::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, SourceRecord,
@@ -273,8 +274,17 @@ impl Reader<'_> {
                     _ => return,
                 };
                 fields.read.extend([tie.source, tie.target]);
-                let said =
-                    if schema == link::UNKNOWN { fields.take_as("role", |role| role.parse().ok()) } else { None };
+                let said = fields.take_as("role", |role| {
+                    let inverse = Relation::of(role).inverse();
+                    let is_ours = schema == link::UNKNOWN || edge::has_role(schema, role);
+                    // A role says what the source is to the target.
+                    let code = if end == tie.target {
+                        Some(role)
+                    } else {
+                        (!inverse.is_reversed).then_some(inverse.code.as_str())
+                    };
+                    code.filter(|_| is_ours)?.parse().ok()
+                });
                 let Some(relation) = said.or_else(|| relation.parse::<Slug>().ok()) else { return };
                 for end_id in other.values(end) {
                     match self.around.iter().find(|entity| entity.id == *end_id) {

@@ -6,7 +6,9 @@ use crate::ftm::{identifier, link};
 use crate::list::Measure;
 use crate::member::MemberId;
 use crate::proposal::{IncidentMention, PublicPart};
-use crate::subject::{Address, Contact, Identifier, Link, Name, NameKind, NameQuality, Subject, SubjectKind};
+use crate::subject::{
+    Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
+};
 
 /// The longest values that FtM's tools accept, in characters. They cut or discard longer ones.
 const NAME_MAX_CHARS: usize = 384;
@@ -25,6 +27,23 @@ pub enum ForgedDocuments {
 /// The entities for a subject. Its own entity with the given id comes first, followed by those for addresses, documents and links, whose
 /// ids begin with the same id.
 pub fn subject(id: &str, subject: &Subject, forged: ForgedDocuments) -> Vec<Entity> {
+    with_links(id, subject, &subject.links, forged)
+}
+
+/// For a writer that knows where the links lead, and makes an edge of each.
+pub fn subject_without_links(id: &str, subject: &Subject) -> Vec<Entity> {
+    with_links(id, subject, &[], ForgedDocuments::Marked)
+}
+
+/// Describes somebody of whom only a link is known.
+pub(super) fn unlisted(mut entity: Entity, name: &str, record: Option<&SourceRecord>) -> Entity {
+    name.clone_into(&mut entity.caption);
+    entity.add("name", cut(name, NAME_MAX_CHARS));
+    entity.referents.extend(record.map(|record| format!("{}:{}", record.list, record.id)));
+    entity
+}
+
+fn with_links(id: &str, subject: &Subject, links: &[Link], forged: ForgedDocuments) -> Vec<Entity> {
     let mut main = Entity::new(id.to_owned(), schema_of(subject.kind));
     subject.primary_name().clone_into(&mut main.caption);
     main.target = true;
@@ -42,7 +61,7 @@ pub fn subject(id: &str, subject: &Subject, forged: ForgedDocuments) -> Vec<Enti
     subject.addresses.iter().for_each(|address| writer.address(address));
     subject.contacts.iter().for_each(|contact| writer.contact(contact));
     subject.programmes.iter().for_each(|p| writer.main.add("program", format!("{}: {}", p.authority, p.code)));
-    subject.links.iter().for_each(|link| writer.link(link));
+    links.iter().for_each(|link| writer.link(link));
     writer.craft(subject);
     subject.notes.iter().for_each(|note| writer.main.add("notes", note));
     writer.others.insert(0, writer.main);
@@ -304,10 +323,8 @@ impl Writer {
 
     fn link(&mut self, link: &Link) {
         let mut tie = self.other(link::UNKNOWN, "link");
-        let mut other = Entity::new(format!("{}-subject", tie.id), "LegalEntity");
-        other.caption.clone_from(&link.name);
-        other.add("name", cut(&link.name, NAME_MAX_CHARS));
-        other.referents = link.record.iter().map(|record| format!("{}:{}", record.list, record.id)).collect();
+        let other =
+            unlisted(Entity::new(format!("{}-subject", tie.id), "LegalEntity"), &link.name, link.record.as_ref());
         tie.add("subject", self.main.id.clone());
         tie.add("object", other.id.clone());
         tie.add("role", link.relation.as_str());

@@ -6,6 +6,8 @@ use serde::Serialize;
 type Term = (&'static str, [&'static str; 3]);
 
 /// Each relation and its inverse. The last two are what OFAC and the United Kingdom say.
+///
+/// INVARIANT: published edges follow from these pairs and the synonyms. A change that affects them needs a new edition.
 #[rustfmt::skip]
 pub const VOCABULARY: [[Term; 2]; 13] = [
     [("commands", ["Commands", "Commande", "يقود"]), ("commanded_by", ["Commanded by", "Sous le commandement de", "تحت قيادة"])],

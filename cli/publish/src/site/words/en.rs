@@ -342,6 +342,7 @@ const FILES: &[(&str, &str)] = &[
     ("entities.ftm.json", "Entities of FollowTheMoney, one a line, for investigation tools"),
     ("list.xml", "All that the list says, for programs of banks and authorities"),
     ("list.xsd", "The schema of list.xml"),
+    ("links.csv", "One row for each link"),
     ("names.txt", "Every name, one a line"),
     ("en/changes.atom", "The last hundred changes, in words and with links to the entries"),
     ("feed.atom", "The last hundred changes, for feed readers"),

@@ -342,6 +342,7 @@ const FILES: &[(&str, &str)] = &[
     ("entities.ftm.json", "Entités FollowTheMoney, une par ligne, pour les outils d’enquête"),
     ("list.xml", "Tout ce que dit la liste, pour les programmes des banques et des autorités"),
     ("list.xsd", "Le schéma de list.xml"),
+    ("links.csv", "Une ligne par lien"),
     ("names.txt", "Tous les noms, un par ligne"),
     ("fr/changes.atom", "Les cent dernières modifications, en toutes lettres et avec des liens vers les inscriptions"),
     ("feed.atom", "Les cent dernières modifications, pour les lecteurs de flux"),
