@@ -13,8 +13,8 @@ use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, console, context, delisting, gaps, importing, list, matching, measure, member, node_status,
-    pki, policy, recall, records, release, screen, typed,
+    approve, audit, ballot, console, context, delisting, gaps, importing, intake, list, matching, measure, member,
+    node_status, pki, policy, recall, records, release, screen, typed,
 };
 
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
@@ -66,6 +66,9 @@ pub(crate) enum Noun {
     /// References to evidence that is kept outside the node: hash, custody, links
     #[command(subcommand)]
     Evidence(records::evidence::EvidenceCommand),
+    /// Check a delivery of evidence, or pack one; needs no node
+    #[command(subcommand)]
+    Intake(intake::IntakeCommand),
     /// Onward release: ask a record's originator, grant, refuse
     #[command(subcommand)]
     Release(release::ReleaseCommand),
@@ -175,6 +178,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Ballot(command) => Box::pin(ballot::run(command, session)).await,
         Noun::Delisting(command) => Box::pin(delisting::run(command, session)).await,
         Noun::List(command) => Box::pin(list::run(command, session)).await,
+        Noun::Intake(command) => intake::run(&command, session.output),
         Noun::Screen(options) => screen::run(&options, session),
         Noun::Policy(command) => Box::pin(policy::run(command, session)).await,
         Noun::Audit(command) => Box::pin(audit::run(command, session)).await,

@@ -4,7 +4,7 @@
 pub(crate) const NEXT: &str = "next:  ";
 const COMMAND: &str = "comity ";
 /// Commands that call no node, or that another state's people type.
-const LOCAL: [&str; 5] = ["screen ", "pki ", "demo", "list verify ", "member join "];
+const LOCAL: [&str; 6] = ["intake ", "screen ", "pki ", "demo", "list verify ", "member join "];
 /// Phrases that mark a command as one for another person, who has another context.
 const OTHER_PERSON_MARKERS: [&str; 5] =
     ["--context", "with a context", "another person", "another member", "an auditor"];

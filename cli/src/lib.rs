@@ -26,6 +26,7 @@ mod gaps;
 mod hints;
 mod id_file;
 mod importing;
+mod intake;
 mod known_voters;
 mod links;
 mod list;

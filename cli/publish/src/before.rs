@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::{self, Hex32};
+use comity_system::parallel::map_in_parallel;
 
 use crate::error::{PublishError, at};
 use crate::files::{INDEX, PROOF};
@@ -12,7 +13,6 @@ use crate::index::Index;
 use crate::known::{KnownFolder, Time, modified};
 use crate::measured::sha256_of;
 use crate::pages::{PAGES, PAGES_MAX_BYTES, SitePages};
-use crate::parallel::map_in_parallel;
 use crate::proven::Proven;
 use crate::site::Site;
 

@@ -9,13 +9,13 @@ use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
 use comity_core::export::PublishedStatus;
 use comity_core::list::EntryId;
+use comity_system::parallel::on_threads;
 use serde::{Deserialize, Serialize};
 
 use crate::delta::Tally;
 use crate::edition::Edition;
 use crate::files::{INDEX, Part};
 use crate::measured::Written;
-use crate::parallel::on_threads;
 use crate::proven::Proven;
 
 /// How many files are written in parallel, so that one is made while another waits for the disk.

@@ -7,12 +7,12 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
 use comity_core::canonical::Hex32;
+use comity_system::parallel::map_in_parallel;
 use serde::{Deserialize, Serialize};
 
 use crate::files::INDEX;
 use crate::index::Index;
 use crate::pages::{PAGES, SitePages};
-use crate::parallel::map_in_parallel;
 use crate::pieces::PiecesOfFiles;
 
 /// How many files one task checks.

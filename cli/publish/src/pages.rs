@@ -7,9 +7,9 @@ use std::io;
 use std::path::Path;
 
 use comity_core::canonical::Hex32;
+use comity_system::parallel::map_in_parallel;
 
 use crate::edition::Edition;
-use crate::parallel::map_in_parallel;
 use crate::pieces::Pieces;
 use crate::proven::Proven;
 use crate::site::{Since, Site};

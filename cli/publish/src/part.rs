@@ -7,8 +7,9 @@ use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::{Path, PathBuf};
 
+use comity_system::parallel::on_threads;
+
 use crate::error::PublishError;
-use crate::parallel::on_threads;
 
 /// How many files of an old folder are removed at a time.
 const REMOVED_AT_A_TIME: usize = 16;

@@ -6,11 +6,11 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::Hex32;
+use comity_system::parallel::map_in_parallel;
 
 use crate::error::PublishError;
 use crate::known::{folders_of, state};
 use crate::pages::SitePages;
-use crate::parallel::map_in_parallel;
 use crate::part::Part;
 
 /// The second folder. It is removed when dropped.

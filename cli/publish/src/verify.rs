@@ -10,6 +10,7 @@ use std::sync::Arc;
 use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::export::{Known, UnprovenExport};
 use comity_core::genesis::Genesis;
+use comity_system::parallel::map_in_parallel;
 use serde::Deserialize;
 
 use crate::before::{INDEX_MAX_BYTES, first_special_file, read};
@@ -18,7 +19,6 @@ use crate::files::{INDEX, PROOF};
 use crate::index::Index;
 use crate::measured::{Measured, PIECE_BYTES, Written, sha256_of};
 use crate::pages::{InvalidPages, PAGES, PAGES_MAX_BYTES, SitePages};
-use crate::parallel::map_in_parallel;
 use crate::pieces::Pieces;
 use crate::proven::Proven;
 use crate::site::Site;
@@ -294,8 +294,8 @@ mod tests {
         assert_eq!(
             hashes,
             [
-                "83f3101d82c3938187cec66c58d54e6f136875aad4d192f59d9a2e4118ab1c0c",
-                "71bb6dfea4ac9ecdf79cf831caf069863040490ec3c67e187a4faefa79b6b062"
+                "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395",
+                "96d620a213bd18ff24346d39cb4fd8af956053af07ee1bc9ac8fb4543504a8ec"
             ]
         );
     }

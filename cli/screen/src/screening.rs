@@ -6,7 +6,7 @@ use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
 use comity_import::{ImportError, StreamedRow};
 use comity_names::Screener;
-use comity_publish::map_in_parallel;
+use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, Unchecked};
 use crate::customer_field::CustomerField;

@@ -22,6 +22,9 @@ use crate::when::When;
 
 const KIND: RecordKind = RecordKind::Evidence;
 
+/// The hash and the size that a reference has.
+type Expected = (Option<Hex32>, Option<SafeInt>);
+
 /// The verbs of `comity evidence`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum EvidenceCommand {
@@ -32,7 +35,7 @@ pub(crate) enum EvidenceCommand {
         after_long_help = "Examples:\n  comity evidence add --example > tape.yaml\n  comity evidence add tape.wav -f tape.yaml\n  comity evidence add --sha256 3f79bb7b435b05321651daefd374cdc681dc06faa65e374e38337b88ca046dea -f tape.yaml"
     )]
     Add {
-        /// The file with the material; leave it out if the file is on another network
+        /// The file, or the folder of a delivery; leave it out if it is on another network
         #[arg(value_name = "MATERIAL", conflicts_with = "sha256")]
         material: Option<PathBuf>,
         /// The material's SHA-256, computed where it is kept: 64 hexadecimal digits
@@ -71,7 +74,7 @@ pub(crate) enum EvidenceCommand {
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
     },
-    /// Check that a file is the material of a reference: this member's, or one that a partner released with its sources
+    /// Check that a file or a delivery is the material of a reference: this member's, or one that a partner released with its sources
     #[command(after_long_help = "Examples:\n  comity evidence check FR-E-8K3M9QXT2V4N6R7W tape.wav")]
     Check {
         /// The reference
@@ -227,8 +230,8 @@ async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, 
 async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Failure> {
     let (mut evidence, record) = own(session, custody.id).await?;
     if let Some(path) = &custody.check {
-        let found = hashing::hash(session, path)?.sha256;
-        ensure_same(custody.id, path, evidence.sha256, found)?;
+        let found = hashing::hash(session, path)?;
+        ensure_same(custody.id, path, (evidence.sha256, evidence.bytes), &found)?;
     }
     custody.at.iter().for_each(|at| session.output.note(&format!("handed over at {}", at.said())));
     let at = custody.at.map_or_else(jiff::Timestamp::now, |when| when.0);
@@ -261,20 +264,20 @@ async fn check(session: &mut Session<'_>, id: RecordId, material: &Path) -> Resu
     ensure_kind(KIND, id)?;
     let record = get(&session.node().await?, id).await?;
     let expected = match record.own_document() {
-        Ok(Document::Evidence(evidence)) => evidence.sha256,
-        _ => Some(released_hash(id, &record)?),
+        Ok(Document::Evidence(evidence)) => (evidence.sha256, evidence.bytes),
+        _ => released_hash(id, &record)?,
     };
     let found = hashing::hash(session, material)?;
-    ensure_same(id, material, expected, found.sha256)?;
+    ensure_same(id, material, expected, &found)?;
     session.output.line(&format!("{}  is the material of {id}: sha256 {}", material.display(), found.sha256))
 }
 
 /// The hash in a partner's reference. It reveals the source, so it is only in the view `read_sources`.
-fn released_hash(id: RecordId, record: &Record) -> Result<Hex32, Failure> {
+fn released_hash(id: RecordId, record: &Record) -> Result<Expected, Failure> {
     let originator = id.originator();
     let why = match record.sources_body() {
         Some(SourcesBody::Evidence(sources)) => match sources.sha256 {
-            Some(sha256) => return Ok(sha256),
+            Some(sha256) => return Ok((Some(sha256), sources.bytes)),
             None => format!("it has no sha256: ask {originator} to add one"),
         },
         _ => format!("{originator} has not released its sha256 to you: ask {originator} to permit read_sources"),
@@ -282,9 +285,21 @@ fn released_hash(id: RecordId, record: &Record) -> Result<Hex32, Failure> {
     Err(Failure::error(format!("{id}: nothing was checked, because {why}")).next(show_command(id)))
 }
 
-fn ensure_same(id: RecordId, path: &Path, expected: Option<Hex32>, found: Hex32) -> Result<(), Failure> {
-    let path = path.display();
+fn ensure_same(
+    id: RecordId,
+    path: &Path,
+    (expected, bytes): Expected,
+    hashed: &hashing::Hashed,
+) -> Result<(), Failure> {
+    let (path, found) = (path.display(), hashed.sha256);
     match expected {
+        // The manifest of a delivery has the same hash as the delivery.
+        Some(expected) if expected == found && bytes.is_some_and(|bytes| bytes.get() != hashed.bytes) => {
+            let message = format!(
+                "{path}: has the sha256 of {id}, but not its size: for a delivery, name the folder, not its manifest"
+            );
+            Err(Failure::new(crate::exit::Exit::VerificationFailed, message).next(show_command(id)))
+        }
         Some(expected) if expected == found => Ok(()),
         Some(expected) => {
             let message = format!("{path}: is not the material of {id}: sha256 {found}, expected {expected}");

@@ -1,7 +1,8 @@
-//! What the core must not touch, and most other crates need: the clock and files. It uses only the core. All functions block.
+//! What the core must not touch, and most other crates need: the clock, files and threads. It uses only the core. All functions block.
 
 pub mod file;
 pub mod gzip;
+pub mod parallel;
 
 use comity_core::Timestamp;
 

@@ -15,7 +15,7 @@ pub fn map_in_parallel<I: Sync, T: Send, E: Send>(
 }
 
 /// The same with a given number of threads, for work that waits for the disk.
-pub(crate) fn on_threads<I: Sync, T: Send, E: Send>(
+pub fn on_threads<I: Sync, T: Send, E: Send>(
     threads: usize,
     pieces: &[I],
     work: impl Fn(&I) -> Result<T, E> + Sync,

@@ -1,0 +1,92 @@
+//! The regular files of a folder.
+//!
+//! INVARIANT: only files that were found here are opened, never a path from a manifest.
+
+use std::collections::BTreeMap;
+use std::fs::{File, Metadata};
+use std::io::Read as _;
+use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
+
+use rustix::fs::OFlags;
+
+use crate::error::{FILES_MAX, IntakeError, unreadable};
+use crate::report::{Problem, Report};
+
+const TEXT_MAX_BYTES: u64 = 512 * 1024 * 1024;
+
+/// What changes when a file is written to. Inode numbers are left out, because those of USB drives are not stable.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    pub(crate) bytes: u64,
+    times: [i64; 4],
+}
+
+impl Stamp {
+    pub(crate) fn of(file: &Metadata) -> Self {
+        Self { bytes: file.len(), times: [file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()] }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Folder {
+    pub(crate) path: PathBuf,
+    pub(crate) files: BTreeMap<String, Stamp>,
+}
+
+impl Folder {
+    pub(crate) fn scan(path: &Path, report: &mut Report) -> Result<Self, IntakeError> {
+        if !path.metadata().map_err(unreadable(path))?.is_dir() {
+            return Err(IntakeError::NotAFolder(path.to_owned()));
+        }
+        let (mut files, mut open, mut count) = (Vec::new(), vec![String::new()], 0);
+        while let Some(prefix) = open.pop() {
+            let folder = path.join(&prefix);
+            for entry in folder.read_dir().map_err(unreadable(&folder))? {
+                count += 1;
+                if count > FILES_MAX {
+                    return Err(IntakeError::TooLarge(path.to_owned()));
+                }
+                let entry = entry.map_err(unreadable(&folder))?;
+                let (last, found) = (entry.file_name(), entry.metadata().map_err(unreadable(&folder))?);
+                let name = format!("{prefix}{}", last.display());
+                if last.to_str().is_none() {
+                    report.problem(Problem::NameNotUtf8, &name);
+                } else if found.is_dir() {
+                    open.push(name + "/");
+                } else if found.is_file() {
+                    files.push((name, Stamp::of(&found)));
+                } else {
+                    report.problem(Problem::NotAFile, &name);
+                }
+            }
+        }
+        Ok(Self { path: path.to_owned(), files: files.into_iter().collect() })
+    }
+
+    /// The files that are in no subfolder.
+    pub(crate) fn top(&self) -> impl Iterator<Item = &str> {
+        self.files.keys().map(String::as_str).filter(|name| !name.contains('/'))
+    }
+
+    /// It may have become a link or a pipe since the scan.
+    pub(crate) fn open(&self, name: &str) -> Result<File, IntakeError> {
+        let (path, flags) = (self.path.join(name), OFlags::NOFOLLOW | OFlags::NONBLOCK);
+        File::options().read(true).custom_flags(flags.bits().cast_signed()).open(&path).map_err(unreadable(&path))
+    }
+
+    pub(crate) fn beginning(&self, name: &str, max_bytes: u64) -> Result<Vec<u8>, IntakeError> {
+        let mut bytes = Vec::new();
+        self.open(name)?.take(max_bytes).read_to_end(&mut bytes).map_err(unreadable(&self.path.join(name)))?;
+        Ok(bytes)
+    }
+
+    /// A manifest, or another file that describes the delivery. Empty if it is missing.
+    pub(crate) fn description(&self, name: &str) -> Result<Vec<u8>, IntakeError> {
+        match self.files.get(name) {
+            Some(stamp) if stamp.bytes > TEXT_MAX_BYTES => Err(IntakeError::TooLarge(self.path.join(name))),
+            Some(stamp) => self.beginning(name, stamp.bytes),
+            None => Ok(Vec::new()),
+        }
+    }
+}

@@ -1,0 +1,20 @@
+//! Deliveries: folders of files with a manifest of their hashes, as BagIt (RFC 8493) or as `sha256sum` writes it.
+//!
+//! May use `comity-core` and files, but no node and no network. It never writes to a delivery, and never follows a symbolic link or
+//! `fetch.txt`.
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+mod bag;
+mod delivery;
+mod error;
+mod folder;
+mod hashing;
+mod listing;
+mod new_bag;
+mod report;
+mod sums;
+
+pub use self::delivery::Delivery;
+pub use self::error::IntakeError;
+pub use self::new_bag::NewBag;
+pub use self::report::{Finding, Format, PayloadFile, Problem, Report, Warning};

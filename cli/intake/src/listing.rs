@@ -1,0 +1,136 @@
+//! What the manifests of a delivery say, matched with the files that are there.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use unicode_normalization::UnicodeNormalization as _;
+
+use crate::error::{FILES_MAX, IntakeError};
+use crate::folder::Folder;
+use crate::hashing::Hash;
+use crate::report::{Problem, Report, Warning};
+
+/// Of a file that is no manifest at all, only the first lines are named.
+const INVALID_LINES_MAX: usize = 10;
+
+#[derive(Debug, Default)]
+pub(crate) struct Listed {
+    /// The name in the manifest, if that on the disk has another Unicode form.
+    pub(crate) name: Option<String>,
+    pub(crate) hashes: Vec<Hash>,
+}
+
+/// A line of a manifest.
+pub(crate) struct Line {
+    pub(crate) hash: Hash,
+    pub(crate) path: String,
+    /// What some tools mean by the same line. It counts if only this file exists.
+    pub(crate) other_reading: Option<String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Listing {
+    pub(crate) folder: Folder,
+    pub(crate) report: Report,
+    /// By the name on the disk.
+    pub(crate) listed: HashMap<String, Listed>,
+    /// The files that describe the payload.
+    pub(crate) tags: BTreeSet<String>,
+    /// The names that are not ASCII, by their composed form. `None` if several have it.
+    composed: HashMap<String, Option<String>>,
+}
+
+impl Listing {
+    pub(crate) fn new(folder: Folder, mut report: Report) -> Self {
+        let (mut composed, mut folded) = (HashMap::new(), HashSet::new());
+        for name in folder.files.keys() {
+            let form = (!name.is_ascii()).then(|| name.nfc().collect::<String>());
+            if !folded.insert(form.as_ref().unwrap_or(name).to_lowercase()) {
+                report.warn(Warning::SimilarName, name);
+            }
+            if let Some(form) = form {
+                composed.entry(form).and_modify(|only| *only = None).or_insert_with(|| Some(name.clone()));
+            }
+        }
+        Self { folder, report, listed: HashMap::new(), tags: BTreeSet::new(), composed }
+    }
+
+    /// Adds the lines of a manifest, whose paths must begin with `prefix`. Returns the paths that it has twice.
+    pub(crate) fn add(
+        &mut self,
+        manifest: &str,
+        text: &str,
+        prefix: &str,
+        parse: impl Fn(&str) -> Option<Line>,
+    ) -> Result<Vec<String>, IntakeError> {
+        let (mut seen, mut twice, mut invalid) = (HashSet::new(), Vec::new(), 0);
+        for (number, text) in lines(text) {
+            if number > FILES_MAX {
+                return Err(IntakeError::TooLarge(self.folder.path.join(manifest)));
+            }
+            let Some(Line { hash, path, other_reading }) = parse(text) else {
+                invalid += 1;
+                if invalid <= INVALID_LINES_MAX {
+                    self.report.invalid_line(manifest, number);
+                }
+                continue;
+            };
+            let found = self.find(&path).or_else(|| self.find(other_reading.as_ref()?));
+            let path = found.as_ref().map_or(path.trim_start_matches("./"), |(listed, _)| listed).to_owned();
+            match found {
+                _ if !is_within(&path, prefix) => self.report.problem(Problem::Outside, &path),
+                None => self.report.problem(Problem::Missing, &path),
+                // `sha256sum * > SHA256SUMS` can list its own unfinished output.
+                Some(_) if path == manifest => {}
+                Some((listed, on_disk)) => self.expect(listed, on_disk, hash.clone()),
+            }
+            twice.extend(seen.replace((path, hash.algorithm)).map(|(path, _)| path));
+        }
+        Ok(twice)
+    }
+
+    /// The path without `./`, and the name on the disk.
+    fn find(&self, path: &str) -> Option<(String, String)> {
+        let path = path.trim_start_matches("./").to_owned();
+        let exact = self.folder.files.contains_key(&path).then(|| path.clone());
+        let on_disk = exact.or_else(|| self.composed.get(&path.nfc().collect::<String>())?.clone())?;
+        Some((path, on_disk))
+    }
+
+    fn expect(&mut self, listed: String, on_disk: String, hash: Hash) {
+        let name = Some(listed).filter(|listed| *listed != on_disk);
+        if name.is_some() {
+            self.report.warn(Warning::OtherUnicodeForm, &on_disk);
+        }
+        self.listed.entry(on_disk).or_insert_with(|| Listed { name, hashes: Vec::with_capacity(1) }).hashes.push(hash);
+    }
+
+    /// Names the payload files that no manifest has, and warns of weak hashes.
+    pub(crate) fn finish(&mut self) {
+        let mut is_weak = false;
+        for name in self.folder.files.keys().filter(|name| !self.tags.contains(*name)) {
+            match self.listed.get(name) {
+                Some(listed) => is_weak |= listed.hashes.iter().all(|hash| hash.algorithm.is_weak()),
+                None => self.report.problem(Problem::Extra, name),
+            }
+        }
+        if is_weak {
+            self.report.warn(Warning::WeakHash, ".");
+        }
+    }
+}
+
+pub(crate) fn is_within(path: &str, prefix: &str) -> bool {
+    path.starts_with(prefix) && !path.starts_with('/') && path.split('/').all(|part| part != "..")
+}
+
+/// The lines that are neither empty nor comments, with their numbers. They end with LF, CR or both.
+pub(crate) fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    (1..)
+        .zip(text.lines().flat_map(|line| line.split('\r')))
+        .filter(|(_, line)| !line.trim().is_empty() && !line.starts_with('#'))
+}
+
+/// A text in UTF-8 or UTF-16.
+pub(crate) fn unicode(bytes: Vec<u8>) -> String {
+    String::from_utf8_lossy(&comity_core::unicode::in_utf_8(bytes)).into_owned()
+}

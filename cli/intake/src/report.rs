@@ -1,0 +1,116 @@
+//! The result of a check.
+
+use std::collections::BTreeSet;
+
+use comity_core::canonical::Hex32;
+use comity_core::{sha256, words};
+use serde::Serialize;
+
+words! {
+    pub enum Format {
+        Bag = "bagit",
+        Sums = "sha256sum",
+        /// It has no manifest, so there is nothing to compare its files with.
+        Plain = "none",
+    }
+}
+
+words! {
+    /// Why a delivery is not intact.
+    pub enum Problem {
+        Changed = "changed",
+        Missing = "missing",
+        Extra = "extra",
+        ChangedWhileRead = "changed_while_read",
+        /// A symbolic link, a pipe or a device.
+        NotAFile = "not_a_file",
+        NameNotUtf8 = "name_not_utf8",
+        /// A path that leaves the folder, or in a bag's manifest `data`.
+        Outside = "outside",
+        ListedTwice = "listed_twice",
+        NotInEveryManifest = "not_in_every_manifest",
+        InvalidLine = "invalid_line",
+        /// `Payload-Oxum` has another size or number of files.
+        OtherTotal = "other_total",
+    }
+}
+
+words! {
+    pub enum Warning {
+        /// Some file has only MD5 or SHA-1.
+        WeakHash = "weak_hash",
+        UnknownHash = "unknown_hash",
+        OtherUnicodeForm = "other_unicode_form",
+        /// Another name differs only in case or in Unicode form.
+        SimilarName = "similar_name",
+        ListedTwice = "listed_twice",
+        /// A bag's manifest has `*` or `./` before a path.
+        UnusualPath = "unusual_path",
+        NotFetched = "not_fetched",
+        /// A file beside the payload that no manifest has.
+        NotChecked = "not_checked",
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Finding<T> {
+    pub code: T,
+    /// From the folder.
+    pub path: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub line: Option<usize>,
+}
+
+/// A file that was delivered. Manifests, and a bag's other files outside `data`, only describe these.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct PayloadFile {
+    /// As its manifest has it, without a bag's `data/`.
+    pub name: String,
+    pub sha256: Hex32,
+    pub bytes: u64,
+}
+
+#[derive(Debug, Default)]
+pub struct Report {
+    pub files: Vec<PayloadFile>,
+    pub problems: BTreeSet<Finding<Problem>>,
+    pub warnings: BTreeSet<Finding<Warning>>,
+}
+
+impl Report {
+    pub fn is_intact(&self) -> bool {
+        self.problems.is_empty()
+    }
+
+    pub fn bytes(&self) -> u64 {
+        self.files.iter().map(|file| file.bytes).sum()
+    }
+
+    /// The SHA-256 of the `manifest-sha256.txt` of a new bag with these files.
+    pub fn sha256(&self) -> Hex32 {
+        Hex32(sha256(manifest("data/", &self.files).as_bytes()))
+    }
+
+    pub(crate) fn problem(&mut self, code: Problem, path: &str) {
+        self.problems.insert(Finding { code, path: path.to_owned(), line: None });
+    }
+
+    pub(crate) fn invalid_line(&mut self, path: &str, line: usize) {
+        self.problems.insert(Finding { code: Problem::InvalidLine, path: path.to_owned(), line: Some(line) });
+    }
+
+    pub(crate) fn warn(&mut self, code: Warning, path: &str) {
+        self.warnings.insert(Finding { code, path: path.to_owned(), line: None });
+    }
+}
+
+/// INVARIANT: these bytes never change, because evidence references store their hash.
+pub(crate) fn manifest(prefix: &str, files: &[PayloadFile]) -> String {
+    let mut files: Vec<&PayloadFile> = files.iter().collect();
+    files.sort();
+    files.iter().map(|file| format!("{}  {prefix}{}\n", hex::encode(file.sha256.0), in_one_line(&file.name))).collect()
+}
+
+pub(crate) fn in_one_line(name: &str) -> String {
+    name.replace('\r', "%0D").replace('\n', "%0A")
+}

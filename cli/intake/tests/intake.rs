@@ -1,0 +1,165 @@
+//! Deliveries as they arrive: from other tools, damaged, or still being copied.
+#![allow(clippy::unwrap_used, reason = "tests")]
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use comity_core::sha256;
+use comity_intake::{Delivery, IntakeError, Problem, Report};
+use comity_testkit::{Need, need};
+use proptest::prelude::*;
+use tempfile::TempDir;
+
+/// A home with the folder `in`. Each file contains its name.
+fn delivery(names: &[&str]) -> TempDir {
+    let home = tempfile::tempdir().unwrap();
+    for name in names {
+        let path = home.path().join("in").join(name);
+        fs::create_dir_all(path.parent().unwrap()).and_then(|()| fs::write(path, name)).unwrap();
+    }
+    home
+}
+
+fn shell(dir: &Path, script: &str) {
+    let output = Command::new("sh").args(["-ec", script]).current_dir(dir).output().unwrap();
+    assert!(output.status.success(), "{script}: {output:?}");
+}
+
+fn check(dir: &Path) -> Report {
+    Delivery::open(dir).unwrap().check(&|_| ()).unwrap()
+}
+
+fn pack(home: &TempDir, from: &str, to: &str) -> Result<Report, IntakeError> {
+    Delivery::open(&home.path().join(from))?.pack(&home.path().join(to), &|_| ())
+}
+
+fn findings(report: &Report) -> String {
+    let problems = report.problems.iter().map(|it| format!("{} {}", it.code, it.path));
+    problems.chain(report.warnings.iter().map(|it| format!("({} {})", it.code, it.path))).collect::<Vec<_>>().join(", ")
+}
+
+#[test]
+fn the_conformance_bags_of_the_library_of_congress_get_their_verdicts() {
+    let Some(suite) = need(Need::Shared("data/deliveries/bagit")) else { return };
+    let below = |path: std::path::PathBuf| path.read_dir().into_iter().flatten().map(|entry| entry.unwrap().path());
+    let bags: Vec<_> = below(suite.into()).flat_map(below).flat_map(below).collect();
+    assert_eq!(bags.len(), 32);
+    for bag in bags {
+        let (report, verdict) = (check(&bag), bag.parent().unwrap());
+        let lacks_file = bag.ends_with("duplicate-file-with-different-case") || bag.ends_with("special-system-files");
+        assert_eq!(report.is_intact(), !verdict.ends_with("invalid") && !lacks_file, "{bag:?}: {}", findings(&report));
+        assert!(!verdict.ends_with("warning") || !findings(&report).is_empty(), "{bag:?}");
+    }
+}
+
+#[test]
+fn a_delivery_has_one_hash_however_it_is_described() {
+    let home = delivery(&["a b.txt", "data/شهادة (1).mp4", "back\\slash", "line\nbreak", "50%25.txt", " *star"]);
+    let (dir, hash) = (home.path().join("in"), pack(&home, "in", "bag").unwrap().sha256());
+    assert_eq!(hash.0, sha256(&fs::read(home.path().join("bag/manifest-sha256.txt")).unwrap()));
+    for (tool, warning) in
+        [("sha256sum", ""), ("sha256sum -b", ""), ("sha512sum --tag", ""), ("md5sum", "(weak_hash .)")]
+    {
+        shell(&dir, &format!("find . -type f -exec {tool} {{}} + > checksums.txt"));
+        let report = check(&dir);
+        assert_eq!((findings(&report).as_str(), report.sha256()), (warning, hash), "{tool}");
+    }
+    pack(&home, "bag", "again").unwrap();
+    let again = check(&home.path().join("again"));
+    assert_eq!((findings(&again).as_str(), again.sha256()), ("", hash));
+    assert!(home.path().join("again/original/bag-info.txt").exists());
+}
+
+#[test]
+fn the_manifest_is_the_sorted_output_of_sha256sum_and_bagit_accepts_the_bag() {
+    let Some(python) = need(Need::Python) else { return };
+    for last in ["plain", "100%25 a%20b"] {
+        let home = delivery(&["a/z", "a.b", "B", "é شهادة", last]);
+        pack(&home, "in", "bag").unwrap();
+        let bag = home.path().join("bag");
+        shell(&bag, "find data -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | cmp - manifest-sha256.txt");
+        shell(
+            &bag,
+            &format!("sha256sum -c tagmanifest-sha256.txt; '{python}' -c 'import bagit; bagit.Bag(\".\").validate()'"),
+        );
+    }
+}
+
+#[test]
+fn a_manifest_from_windows_is_read() {
+    let home = delivery(&["vidéo/a.mp4"]);
+    let text = format!("\u{FEFF}{}  .\\vidéo\\a.mp4\r\n", hex::encode_upper(sha256("vidéo/a.mp4".as_bytes())));
+    fs::write(
+        home.path().join("in/SHA256SUMS.txt"),
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>(),
+    )
+    .unwrap();
+    let report = check(&home.path().join("in"));
+    assert_eq!((findings(&report).as_str(), report.files.len()), ("", 1));
+}
+
+#[test]
+fn every_difference_is_named_and_nothing_damaged_is_packed() {
+    for (change, expected) in [
+        ("printf x > a; rm b; touch d", "changed a, missing b, extra d"),
+        ("mv a A", "missing a, extra A"),
+        ("cp a A; sha256sum A >> SHA256SUMS", "(similar_name a)"),
+        ("mv é e\u{301}", "(other_unicode_form e\u{301})"),
+        ("cp é e\u{301}", "extra e\u{301}, (similar_name é)"),
+        ("mv a ..; ln -s ../a a; ln -s .. up; mkfifo pipe", "missing a, not_a_file a, not_a_file pipe, not_a_file up"),
+        ("cp a ..; sha256sum ../a /dev/null >> SHA256SUMS", "outside ../a, outside /dev/null"),
+        ("sed -i 1s/./x/ SHA256SUMS", "extra a, invalid_line SHA256SUMS"),
+        ("touch \"$(printf '\\351')\"", "name_not_utf8 \u{FFFD}"),
+    ] {
+        let home = delivery(&["a", "b", "é"]);
+        let before = check(&home.path().join("in")).sha256();
+        shell(&home.path().join("in"), &format!("sha256sum a b é > SHA256SUMS; {change}"));
+        let report = pack(&home, "in", "bag").unwrap();
+        assert_eq!(findings(&report), expected);
+        assert_eq!(home.path().join("bag").exists(), report.is_intact(), "{change}");
+        assert!(!expected.contains("unicode_form") || report.sha256() == before);
+    }
+}
+
+#[test]
+fn a_file_that_changes_while_it_is_read_leaves_no_bag() {
+    let home = delivery(&["a"]);
+    let grow = |_| fs::write(home.path().join("in/a"), "a and more").unwrap();
+    let report = Delivery::open(&home.path().join("in")).unwrap().pack(&home.path().join("bag"), &grow).unwrap();
+    assert_eq!((findings(&report).as_str(), home.path().read_dir().unwrap().count()), ("changed_while_read a", 1));
+}
+
+#[test]
+fn a_bag_replaces_nothing_and_is_not_put_into_the_original() {
+    let home = delivery(&["sub/a"]);
+    assert!(matches!(pack(&home, "in", "in/sub/bag"), Err(IntakeError::Inside(_))));
+    assert!(matches!(pack(&home, "in", "in"), Err(IntakeError::Exists(_))));
+}
+
+#[test]
+fn a_full_disk_leaves_no_half_bag() {
+    let Some(_) = need(Need::Mount) else { return };
+    let home = delivery(&["a", "b"]);
+    // Each of the six files takes a page.
+    for pages in 1..=6 {
+        shell(home.path(), &format!("mkdir -p disk; mount -t tmpfs -o nr_blocks={pages} tmpfs disk"));
+        let result = (pack(&home, "in", "disk/bag").is_ok(), home.path().join("disk").read_dir().unwrap().count());
+        shell(home.path(), "umount -l disk");
+        assert_eq!(result, (pages == 6, usize::from(pages == 6)));
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 200, rng_seed: proptest::test_runner::RngSeed::Fixed(8493), failure_persistence: None, ..ProptestConfig::default() })]
+
+    #[test]
+    fn no_damage_to_a_manifest_hides_a_changed_file(at in 0..73_usize, bytes in prop::collection::vec(any::<u8>(), 0..4), cut in 0..3_usize) {
+        let home = delivery(&["data/a"]);
+        let mut manifest = format!("{}  data/a\n", hex::encode(sha256(b"as it was"))).into_bytes();
+        manifest.splice(at..(at + cut).min(73), bytes);
+        fs::write(home.path().join("in/manifest-sha256.txt"), manifest).unwrap();
+        let problems = check(&home.path().join("in")).problems;
+        prop_assert!(problems.iter().any(|it| it.path == "data/a" && matches!(it.code, Problem::Changed | Problem::Extra)));
+    }
+}
