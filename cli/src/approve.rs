@@ -2,6 +2,7 @@
 
 mod calls;
 mod change;
+mod dossier;
 mod item_page;
 mod outcome;
 mod seen;
@@ -250,6 +251,7 @@ async fn show(
                 if is_pending {
                     change::warn_if_incomplete(&mut page, details);
                 }
+                dossier::show(&mut page, details);
                 let rest = change::show(&mut page, details, is_pending);
                 page.heading("Details");
                 page.json(&rest);

@@ -13,8 +13,8 @@ use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, console, context, delisting, gaps, importing, intake, list, matching, measure, member,
-    node_status, pki, policy, recall, records, release, screen, typed,
+    approve, audit, ballot, console, context, delisting, dossier, gaps, importing, intake, list, matching, measure,
+    member, node_status, pki, policy, recall, records, release, screen, typed,
 };
 
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
@@ -69,6 +69,9 @@ pub(crate) enum Noun {
     /// Check a delivery of evidence, or pack one; needs no node
     #[command(subcommand)]
     Intake(intake::IntakeCommand),
+    /// Give this member's evidence on an entry to a prosecutor, or verify such a dossier
+    #[command(subcommand)]
+    Dossier(dossier::DossierCommand),
     /// Onward release: ask a record's originator, grant, refuse
     #[command(subcommand)]
     Release(release::ReleaseCommand),
@@ -178,6 +181,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Ballot(command) => Box::pin(ballot::run(command, session)).await,
         Noun::Delisting(command) => Box::pin(delisting::run(command, session)).await,
         Noun::List(command) => Box::pin(list::run(command, session)).await,
+        Noun::Dossier(command) => Box::pin(dossier::run(command, session)).await,
         Noun::Intake(command) => intake::run(&command, session.output),
         Noun::Screen(options) => screen::run(&options, session),
         Noun::Policy(command) => Box::pin(policy::run(command, session)).await,

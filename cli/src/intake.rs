@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use comity_core::canonical::Hex32;
-use comity_core::count::counted;
+use comity_core::counted;
 use comity_intake::{Delivery, Finding, Format, Problem, Report, Warning};
 use serde::Serialize;
 
@@ -87,6 +87,11 @@ pub(crate) fn intact(output: &mut Output, dir: &Path) -> Result<Report, Failure>
     if delivery.format() == Format::Plain {
         output.note(&format!("{} has no manifest: its files are taken as they are now", dir.display()));
     }
+    checked(output, dir, delivery)
+}
+
+/// Fails, and names the files, unless it is intact.
+pub(crate) fn checked(output: &mut Output, dir: &Path, delivery: Delivery) -> Result<Report, Failure> {
     let report = read(output, delivery, None)?;
     if !report.is_intact() {
         output.note(&problems(&report));

@@ -16,6 +16,7 @@ mod context;
 mod delisting;
 mod demonstration;
 mod documents;
+mod dossier;
 pub mod draft_file;
 mod drafts;
 mod exit;

@@ -4,7 +4,7 @@ mod catalog;
 mod diff;
 mod editions;
 mod entries;
-mod export;
+pub(crate) mod export;
 mod history;
 mod network;
 mod proven;

@@ -160,6 +160,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     page.field("since", when::local(recall.start_time));
     page.field("author", recall.author.to_string());
     page.field("reason", &recall.reason);
+    page.fields("in a dossier for", recall.dossiers.iter().map(|to| format!("{to}: no node tells them, so you must")));
     let mut text = page.finish();
     let rows = recall.parties.iter().map(|party| {
         let has_backups = party.has_answered() && party.backup_days > 0;

@@ -24,6 +24,9 @@ const ORIGINAL: &str = "original/";
 /// Is told how many more bytes were read.
 type Progress<'a> = &'a (dyn Fn(u64) + Sync);
 
+/// A bag, and the path in it for a file with this name that is payload or not. Without a path, the file is not copied.
+type CopyTo<'a> = Option<(&'a NewBag, &'a (dyn Fn(&str, bool) -> Option<String> + Sync))>;
+
 /// A folder whose manifests were read, and whose other files were not.
 #[derive(Debug)]
 pub struct Delivery {
@@ -48,6 +51,20 @@ impl Delivery {
         Ok(Self { format, listing })
     }
 
+    pub(crate) fn of_file(path: &Path) -> Result<Self, IntakeError> {
+        let (name, found) = (path.file_name().unwrap_or_default(), path.symlink_metadata().map_err(unreadable(path))?);
+        let folder = Folder {
+            path: folder_of(path).to_owned(),
+            files: [(name.display().to_string(), Stamp::of(&found))].into(),
+        };
+        Ok(Self { format: Format::Plain, listing: Listing::new(folder, Report::default()) })
+    }
+
+    pub(crate) fn payload_bytes(&self) -> u64 {
+        let payload = self.listing.folder.files.iter().filter(|(name, _)| !self.listing.tags.contains(*name));
+        payload.fold(0, |sum, (_, stamp)| stamp.bytes.saturating_add(sum))
+    }
+
     pub fn format(&self) -> Format {
         self.format
     }
@@ -58,7 +75,7 @@ impl Delivery {
     }
 
     pub fn check(self, progress: Progress<'_>) -> Result<Report, IntakeError> {
-        Ok(self.read_all(None, progress)?.0)
+        self.read_all(None, progress)
     }
 
     /// Copies it into a new bag. If it is not intact, there is no bag, so that damage never gets a new manifest.
@@ -75,53 +92,51 @@ impl Delivery {
             return Err(IntakeError::Empty(path.clone()));
         }
         let bag = NewBag::create(out)?;
-        let (report, tags) = self.read_all(Some(&bag), progress)?;
+        let place = |name: &str, is_payload| Some([if is_payload { PAYLOAD } else { ORIGINAL }, name].concat());
+        let report = self.read_all(Some((&bag, &place)), progress)?;
         if report.is_intact() {
-            bag.finish_with(&report.files, tags)?;
+            let tags = report.tags.iter().map(|tag| PayloadFile { name: format!("{ORIGINAL}{}", tag.name), ..*tag });
+            bag.finish_with(&report.files, tags.collect())?;
         }
         Ok(report)
     }
 
-    /// Also returns the files that are not payload.
-    fn read_all(
-        mut self,
-        bag: Option<&NewBag>,
-        progress: Progress<'_>,
-    ) -> Result<(Report, Vec<PayloadFile>), IntakeError> {
-        let (mut report, mut tags) = (std::mem::take(&mut self.listing.report), Vec::new());
+    /// `place` gives each file its name in the bag's payload.
+    pub(crate) fn copy_payload(
+        self,
+        bag: &NewBag,
+        place: &(dyn Fn(&str) -> String + Sync),
+    ) -> Result<Report, IntakeError> {
+        self.read_all(Some((bag, &|name, is_payload| is_payload.then(|| format!("{PAYLOAD}{}", place(name))))), &|_| ())
+    }
+
+    fn read_all(mut self, copy: CopyTo<'_>, progress: Progress<'_>) -> Result<Report, IntakeError> {
+        let mut report = std::mem::take(&mut self.listing.report);
         let files: Vec<_> = self.listing.folder.files.iter().collect();
-        let read = map_in_parallel(&files, |(name, stamp)| self.read(name, **stamp, bag, progress))?;
+        let read = map_in_parallel(&files, |(name, stamp)| self.read(name, **stamp, copy, progress))?;
         for ((name, _), (file, problem)) in files.into_iter().zip(read) {
             if let Some(problem) = problem {
                 report.problem(problem, name);
             }
-            if self.listing.tags.contains(name) { tags.push(file) } else { report.files.push(file) }
+            if self.listing.tags.contains(name) { report.tags.push(file) } else { report.files.push(file) }
         }
-        Ok((report, tags))
-    }
-
-    /// The folder and the name of a file in a new bag.
-    fn place(&self, on_disk: &str) -> (&str, String) {
-        let name = self.listing.listed.get(on_disk).and_then(|listed| listed.name.as_deref()).unwrap_or(on_disk);
-        match self.listing.tags.contains(on_disk) {
-            true => ("", format!("{ORIGINAL}{name}")),
-            false => {
-                (PAYLOAD, name.strip_prefix(PAYLOAD).filter(|_| self.format == Format::Bag).unwrap_or(name).to_owned())
-            }
-        }
+        Ok(report)
     }
 
     fn read(
         &self,
         on_disk: &str,
         stamp: Stamp,
-        bag: Option<&NewBag>,
+        copy: CopyTo<'_>,
         progress: Progress<'_>,
     ) -> Result<(PayloadFile, Option<Problem>), IntakeError> {
-        let Listing { folder, listed, .. } = &self.listing;
+        let Listing { folder, listed, tags, .. } = &self.listing;
         let failed = |error| unreadable(&folder.path.join(on_disk))(error);
-        let ((prefix, name), file) = (self.place(on_disk), folder.open(on_disk)?);
-        let mut copy = bag.zip(bag.map(|bag| bag.file(&format!("{prefix}{name}"))).transpose()?);
+        let name = listed.get(on_disk).and_then(|listed| listed.name.as_deref()).unwrap_or(on_disk);
+        let name = name.strip_prefix(PAYLOAD).filter(|_| self.format == Format::Bag).unwrap_or(name).to_owned();
+        let file = folder.open(on_disk)?;
+        let copy = copy.and_then(|(bag, place)| Some((bag, place(&name, !tags.contains(on_disk))?)));
+        let mut copy = copy.map(|(bag, path)| bag.file(&path).map(|file| (bag, file))).transpose()?;
         let expected = listed.get(on_disk).map_or(&[][..], |listed| &listed.hashes);
         let algorithms: BTreeSet<_> = expected.iter().map(|hash| hash.algorithm).chain([Algorithm::Sha256]).collect();
         let mut hashers: Vec<Hasher> = algorithms.into_iter().map(Hasher::new).collect();

@@ -24,6 +24,8 @@ pub enum IntakeError {
     Exists(PathBuf),
     #[error("{}: is inside the delivery, which must not change: name a folder elsewhere", .0.display())]
     Inside(PathBuf),
+    #[error("{}: changed while it was read, and nothing was written: try again when nothing writes to it", .0.display())]
+    Changed(PathBuf),
     #[error("{0}: a manifest cannot tell this name from one with a line break: put one of them into an archive")]
     SameName(String),
 }

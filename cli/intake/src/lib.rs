@@ -10,11 +10,13 @@ mod error;
 mod folder;
 mod hashing;
 mod listing;
+mod material;
 mod new_bag;
 mod report;
 mod sums;
 
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;
+pub use self::material::Material;
 pub use self::new_bag::NewBag;
 pub use self::report::{Finding, Format, PayloadFile, Problem, Report, Warning};

@@ -103,6 +103,8 @@ fn a_manifest_from_windows_is_read() {
 fn every_difference_is_named_and_nothing_damaged_is_packed() {
     for (change, expected) in [
         ("printf x > a; rm b; touch d", "changed a, missing b, extra d"),
+        (": > SHA256SUMS", "extra a, extra b, extra é, invalid_line SHA256SUMS"),
+        ("sha256sum a > manifest-notes.txt", "(not_checked SHA256SUMS), (not_checked manifest-notes.txt)"),
         ("mv a A", "missing a, extra A"),
         ("cp a A; sha256sum A >> SHA256SUMS", "(similar_name a)"),
         ("mv é e\u{301}", "(other_unicode_form e\u{301})"),
@@ -128,6 +130,16 @@ fn a_file_that_changes_while_it_is_read_leaves_no_bag() {
     let grow = |_| fs::write(home.path().join("in/a"), "a and more").unwrap();
     let report = Delivery::open(&home.path().join("in")).unwrap().pack(&home.path().join("bag"), &grow).unwrap();
     assert_eq!((findings(&report).as_str(), home.path().read_dir().unwrap().count()), ("changed_while_read a", 1));
+}
+
+#[test]
+fn material_that_changes_after_it_was_found_is_not_enclosed() {
+    let (home, hash) = (delivery(&["sub/a", "sub/b"]), comity_core::canonical::Hex32(sha256(b"sub/b")));
+    let found = &comity_intake::Material::find(&home.path().join("in"), [(hash, Some(5))].into()).unwrap()[&hash];
+    let bag = comity_intake::NewBag::create(&home.path().join("bag")).unwrap();
+    assert_eq!(found.copy(&bag, "first").unwrap()[0].sha256, hash);
+    fs::write(&found.path, "other").unwrap();
+    assert!(matches!(found.copy(&bag, "second"), Err(IntakeError::Changed(_))));
 }
 
 #[test]

@@ -181,7 +181,7 @@ impl Proven {
     }
 
     /// The root of the log at this size. `None` if the log is shorter.
-    pub(crate) fn root_at(&self, size: u64) -> Option<Hex32> {
+    pub fn root_at(&self, size: u64) -> Option<Hex32> {
         self.log.root_at(size)
     }
 

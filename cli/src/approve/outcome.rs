@@ -64,6 +64,7 @@ fn sentence(outcome: &Outcome) -> String {
 fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
     match outcome {
         Outcome::Failed { reason, .. } => after_failure(id, (*reason)?),
+        Outcome::DossierApproved => Some(format!("another person, its requester, runs  comity dossier write {id} DIR")),
         Outcome::VoteNotCounted { .. } => Some(CORRECT_VOTE.to_owned()),
         Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
         Outcome::LostRecordsRecalled { has_more, .. } => has_more.then(|| "comity recall lost".to_owned()),

@@ -3,6 +3,7 @@
 use comity_client::accesses::{Part, Touch};
 use comity_core::RecordId;
 use comity_core::counted;
+use comity_core::dossier::AUTHORITY_PREFIX;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
@@ -60,11 +61,13 @@ impl WhoSaw {
         let of = |part| -> Vec<Row> {
             self.rows.rows().filter(|(kind, _)| kind.part == part).map(|(kind, seen)| Row::new(kind, *seen)).collect()
         };
+        let (dossiers, people) = of(Part::Person).into_iter().partition(|row| row.authority.is_some());
         WhoSawView {
             record: self.record.to_string(),
             sent: of(Part::Sent),
             taken_back: of(Part::Withdrawn),
-            people: of(Part::Person),
+            dossiers,
+            people,
             received: of(Part::Received),
             other: of(Part::Other),
             refused: of(Part::Refused),
@@ -77,6 +80,7 @@ impl WhoSaw {
 struct WhoSawView {
     record: String,
     sent: Vec<Row>,
+    dossiers: Vec<Row>,
     taken_back: Vec<Row>,
     people: Vec<Row>,
     received: Vec<Row>,
@@ -88,6 +92,9 @@ struct WhoSawView {
 #[derive(Debug, Serialize)]
 struct Row {
     party: String,
+    /// Only for a dossier.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    authority: Option<String>,
     who: String,
     action: String,
     version: String,
@@ -102,6 +109,7 @@ impl Row {
     fn new(kind: &Touch, seen: Seen) -> Self {
         Self {
             party: kind.party.map(|party| party.to_string()).unwrap_or_default(),
+            authority: kind.policies.iter().find_map(|it| it.strip_prefix(AUTHORITY_PREFIX)).map(str::to_owned),
             who: kind.who.clone(),
             action: kind.action.clone(),
             version: kind.version.clone(),
@@ -144,6 +152,15 @@ impl WhoSawView {
             "Parties that it was sent to",
             ["PARTY", "VIEW", "VERSION", "POLICIES", "TIMES", "FIRST", "LAST"],
             self.sent.iter().map(sent).collect(),
+        );
+        let dossier = |row: &Row| {
+            let [times, first, last] = cells(&row.seen);
+            [row.authority.clone().unwrap_or_default(), row.who(), row.view.clone(), row.version(), times, first, last]
+        };
+        page.table(
+            "Authorities for which it was written into a dossier",
+            ["AUTHORITY", "BY", "VIEW", "VERSION", "TIMES", "FIRST", "LAST"],
+            self.dossiers.iter().map(dossier).collect(),
         );
         let taken_back = |row: &Row| {
             let [times, first, last] = cells(&row.seen);

@@ -44,7 +44,7 @@ pub(crate) async fn run(
 }
 
 /// Fetches the public export from the context's node. The inner error is temporary.
-pub(super) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box<Failure>>, Failure> {
+pub(crate) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box<Failure>>, Failure> {
     let asked = Asked::about("export", "comity list status");
     let later = |ended| match ended {
         Ended::Disconnected(failure) => Ok(Err(failure)),

@@ -75,7 +75,8 @@ fn sign(
         Some(folder) => NodeAuthority::Kept(folder),
         None => {
             let row = &standing.row;
-            let new = Authority::create(row.member, &row.trust_domain, pki::now(), authority::AUTHORITY_VALID_DAYS);
+            let new =
+                Authority::create(row.member, &row.trust_domain, comity_system::now(), authority::AUTHORITY_VALID_DAYS);
             let encrypt = options.encrypt || passphrase::is_encrypted(&recovery_file).unwrap_or(false);
             let passphrase = options.passphrase.for_new_keys(session, encrypt)?;
             NodeAuthority::New(Box::new(new.map_err(Failure::error)?.with_passphrase(passphrase)))

@@ -38,12 +38,12 @@ mod tests {
     use p12_keystore::Pkcs12ImportPolicy;
 
     use super::*;
-    use crate::pki::clock::now;
 
     #[test]
     fn only_its_password_opens_the_file() {
-        let authority = Authority::create("FR".parse().unwrap(), &"fr.example".parse().unwrap(), now(), 10).unwrap();
-        let issued = authority.issue(Role::Operator, "desk-7", now(), pki::days(1)).unwrap();
+        let authority =
+            Authority::create("FR".parse().unwrap(), &"fr.example".parse().unwrap(), comity_system::now(), 10).unwrap();
+        let issued = authority.issue(Role::Operator, "desk-7", comity_system::now(), pki::days(1)).unwrap();
         let file = pack(&issued, "five random words here").unwrap();
         assert!(KeyStore::from_pkcs12(&file, "another password", Pkcs12ImportPolicy::Raw).is_err());
         let store = KeyStore::from_pkcs12(&file, "five random words here", Pkcs12ImportPolicy::Relaxed).unwrap();

@@ -72,7 +72,7 @@ impl Safe {
 }
 
 fn days_ago(days: i64) -> Timestamp {
-    Timestamp::from_micros(super::now().as_micros() - days * 86_400_000_000).unwrap()
+    Timestamp::from_micros(comity_system::now().as_micros() - days * 86_400_000_000).unwrap()
 }
 
 fn statuses(answer: &Value) -> Vec<&str> {

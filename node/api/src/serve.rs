@@ -138,6 +138,7 @@ impl ListenerParts {
             .add_service(v1::set_service_server::SetServiceServer::new(services::Sets::new(node())))
             .add_service(v1::ballot_service_server::BallotServiceServer::new(services::Ballots::new(node())))
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
+            .add_service(v1::dossier_service_server::DossierServiceServer::new(services::Dossiers::new(node())))
             .add_service(v1::case_service_server::CaseServiceServer::new(services::Cases::new(node())))
             .add_service(v1::delisting_service_server::DelistingServiceServer::new(services::Delistings::new(node())))
             .add_service(v1::member_service_server::MemberServiceServer::new(services::Members::new(node())))

@@ -16,7 +16,7 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction};
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{Consequence, Refusal};
 use comity_core::outcome::Outcome;
@@ -133,7 +133,7 @@ impl Approvals {
         approval.summary = without_name.unwrap_or(approval.summary);
         let signing = self.signing(&approval, &action, whole).await?;
         let (act, mut banner) = self.act(&action).await?;
-        if whole && matches!(action, Action::Set(_)) {
+        if (whole && matches!(action, Action::Set(_))) || matches!(action, Action::Record(RecordAction::Dossier(_))) {
             banner = self.banner_of_all(&action.records()).await?;
         }
         let is_to_decide = whole && approval.state == ApprovalState::Pending;
@@ -502,6 +502,8 @@ impl From<ApprovalError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod dossier_tests;
 #[cfg(test)]
 mod link_tests;
 #[cfg(test)]

@@ -76,6 +76,8 @@ pub use policies::trials::{Simulated, Simulation};
 pub use policies::{Policies, PolicyView};
 pub use recalls::{OutgoingRecalls, RecallView, Recalls};
 pub use records::delistings::{DelistingOutcome, DelistingState, DelistingView, NewDelistingRequest};
+pub use records::dossier_export::Enclosures;
+pub use records::dossier_selection::NewDossier;
 pub use records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 pub use records::onward::{NewGrant, OnwardState, OnwardView, RecordPosition};
 pub use records::titles::RecordTitle;

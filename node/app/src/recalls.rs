@@ -8,6 +8,7 @@ use comity_core::access::Touched;
 use comity_core::action::RecallAction;
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Recall};
+use comity_core::dossier::Addressee;
 use comity_core::dsse::Envelope;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
@@ -73,6 +74,8 @@ pub struct RecallView {
     pub recall: StoredRecall,
     /// Each party's full answer, in the order of the parties.
     pub answers: Vec<Option<AnswerStatement>>,
+    /// Those for whom the record was approved in a dossier. No node can tell them.
+    pub dossiers: Vec<Addressee>,
 }
 
 impl Recalls {
@@ -112,13 +115,15 @@ impl Recalls {
             ensure_not_taken_back(&row)?;
         }
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
-        if parties.is_empty() {
+        let dossiers = self.records.addressees_of(record).await?;
+        if parties.is_empty() && dossiers.is_empty() {
             return Err(RecallError::NobodyHasIt { record }.into());
         }
         let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
         let recall = Recall { marking, about: record, reason };
         Document::Recall(recall.clone()).check()?;
-        let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
+        let outside = dossiers.iter().map(|to| format!("the dossier for {to}, whom you must tell yourselves"));
+        let names: Vec<String> = parties.iter().map(ToString::to_string).chain(outside).collect();
         let summary = format!("recall {record} from {}", names.join(", "));
         let action = RecallAction::Recall {
             recall: Box::new(recall),
@@ -161,7 +166,7 @@ impl Recalls {
         let found = self.store.recalls().get(id).await.map_err(InternalError::Store)?;
         let found = found.ok_or(AppError::NotFound("recall"))?;
         self.records.own_row(person, found.recall).await.map_err(|_| AppError::NotFound("recall"))?;
-        Ok(self.view_of(found))
+        Ok(RecallView { dossiers: self.records.addressees_of(found.record).await?, ..self.view_of(found) })
     }
 
     /// Recalls of this member that a person may see, newest first, continuing after `after`.
@@ -187,6 +192,11 @@ impl Recalls {
                 }
             }
         }
+        let mut addressees =
+            self.records.addressees(&views.iter().map(|view| view.recall.record).collect::<Vec<_>>()).await?;
+        views
+            .iter_mut()
+            .for_each(|view| view.dossiers.extend(addressees.remove(&view.recall.record).unwrap_or_default()));
         Ok(views)
     }
 
@@ -196,7 +206,7 @@ impl Recalls {
             comity_core::canonical::from_slice::<AnswerStatement>(&envelope.payload).ok()
         };
         let answers = recall.parties.iter().map(|party| party.envelope.as_ref().and_then(read)).collect();
-        RecallView { recall, answers }
+        RecallView { recall, answers, dossiers: Vec::new() }
     }
 
     /// Changes when a recall was made.

@@ -7,6 +7,8 @@ mod arrivals;
 mod clearances;
 pub(crate) mod custody;
 pub(crate) mod delistings;
+pub(crate) mod dossier_export;
+pub(crate) mod dossier_selection;
 mod draft_pages;
 pub(crate) mod draft_writes;
 mod links;
@@ -294,7 +296,6 @@ impl Records {
                 place.below = Some(position);
             }
             match (last, place.received) {
-                (false, _) if records.len() >= size => return Ok(RecordPage { records, next: next(place) }),
                 (false, _) => {}
                 (true, false) if filter.standing.is_none_or(|it| it == view::RecordStanding::Received) => {
                     place = Position::RECEIVED;
@@ -375,6 +376,9 @@ impl Records {
             RecordAction::Share { records, parties, until } => self.share(records, parties, *until).await,
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
                 self.grant(author, grant, (*id, *version, *grant_version), *salts).await
+            }
+            RecordAction::Dossier(selection) => {
+                self.exhibit_rows(author, selection).await.map(|_| Outcome::DossierApproved)
             }
             RecordAction::Custody { record, event, parties, version, salts } => {
                 self.hand_over(author, (*record, *version), event, parties, *salts).await

@@ -16,6 +16,7 @@ mod coded;
 mod connection;
 mod contexts;
 pub mod continuity;
+pub mod dossier;
 mod ending;
 mod file;
 mod freshness;

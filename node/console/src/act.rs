@@ -17,6 +17,7 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
+    dossier: "Give a dossier on {} to “{}”", "Remettre un dossier sur {} à « {} »";
     share: "Share “{}” with {}", "Partager « {} » avec {}";
     share_many: "Share {} records with {}", "Partager {} documents avec {}";
     question: "a question about {}", "une question sur {}";
@@ -215,6 +216,7 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         },
         ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[to, name]),
         ActKind::Grant(GrantDecision::Refused) => fill(words.refuse_grant, &[to, name]),
+        ActKind::Dossier { authority } => fill(words.dossier, &[name, authority]),
         ActKind::Custody => fill(words.custody, &[name, parties]),
         ActKind::Table => match &act.entry {
             None => fill(words.table, &[name]),

@@ -87,6 +87,7 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::TooBusy | Reason::TooSlow | Reason::NodeNotReady | Reason::TooManyExports | Reason::TooManyStreams | Reason::TooManyWatchers | Reason::ImportUnderWay => ["Your ministry’s node is too busy at the moment.", "Le nœud de votre ministère est trop occupé pour le moment."],
         Reason::FieldInvalid => ["There is a problem with what you entered. Nothing has been submitted.", "Le formulaire comporte des erreurs. Rien n’a été transmis."],
         Reason::AccessLogTampered => ["The access log was changed after it was written. Report this, and have it verified.", "Le journal des accès a été modifié après son écriture. Signalez-le et faites-le vérifier."],
+        Reason::NotApproved => ["A second person has not approved this.", "Cette demande n’a pas été approuvée par une seconde personne."],
         Reason::AccessRecordTooLarge => ["This concerns too many records at once. Choose fewer.", "Cette action porte sur trop de documents à la fois. Choisissez-en moins."],
         Reason::LeafArchived | Reason::LeavesArchived => ["This part of the access log is archived. Ask your administrator for the archive.", "Cette partie du journal des accès est archivée. Demandez l’archive à votre administrateur."],
         Reason::NotCleared => ["You do not have the clearance for this.", "Vous ne disposez pas de l’habilitation requise."],

@@ -162,6 +162,16 @@ mod tests {
                     format!(r#""record":"{id}","event":{event},"parties":["DE"],"version":"{version}",{salts}"#);
                 (ApprovalKind::Share, id, format!(r#"{{"custody":{{{fields}}}}}"#))
             }
+            ActionName::Dossier => {
+                let terms = r#""to":{"authority":"a","case":"c"},"intended_use":"lead","clearance":{"tier":"secret"}"#;
+                let exhibits = format!(r#""exhibits":[{{"record":"{id}","version":"{version}","with_sources":true}}]"#);
+                let left_out = format!(r#""left_out":[{{"record":"{id}","why":{{"reason":"r"}}}}]"#);
+                (
+                    ApprovalKind::Dossier,
+                    entry,
+                    format!(r#"{{"dossier":{{"entry":"{entry}",{terms},{exhibits},{left_out}}}}}"#),
+                )
+            }
             ActionName::Table => (
                 ApprovalKind::Table,
                 id,

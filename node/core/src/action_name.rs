@@ -5,6 +5,7 @@ crate::words! {
         Share = "share",
         Grant = "grant",
         Custody = "custody",
+        Dossier = "dossier",
         Table = "table",
         Motion = "motion",
         Vote = "vote",

@@ -1,8 +1,5 @@
 //! The kinds of approvals, as they are stored and listed.
 
-use std::fmt;
-use std::str::FromStr;
-
 crate::words! {
     /// The kinds of actions that need a second person.
     pub enum ApprovalKind {
@@ -38,5 +35,7 @@ crate::words! {
         Recall = "recall",
         /// Declare what the access log lost.
         Restore = "restore",
+        /// Give records to an authority outside the federation.
+        Dossier = "dossier",
     }
 }

@@ -44,6 +44,7 @@ pub use self::json_string::escape_into;
 pub use self::known::{InvalidListDigest, Known, ListDigest};
 pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
 use self::pieces::Piece;
+pub use self::public_roster::KeyStanding;
 use self::publications::Publications;
 pub(crate) use self::repeated_ids::in_memory;
 pub use self::repeated_ids::{NewTemporaryFile, TemporaryFile};

@@ -25,6 +25,7 @@ mod digest;
 pub mod disk_usage;
 pub mod document;
 mod document_version;
+pub mod dossier;
 pub mod dsse;
 pub mod edtf;
 pub mod export;

@@ -48,6 +48,7 @@ crate::code::codes! {
         ReleaseRefused = "RELEASE_REFUSED" { record: RecordId, to: MemberId, grant: RecordId, unseen_by: Option<MemberId> },
         /// `parties` are those that the record is still shared with.
         HandoverAdded = "HANDOVER_ADDED" { record: RecordId, parties: Vec<MemberId> },
+        DossierApproved = "DOSSIER_APPROVED",
 
         Tabled = "TABLED" { ballot: BallotId },
         Voted = "VOTED" { choice: Choice, ballot: BallotAfter },

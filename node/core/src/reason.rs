@@ -1,8 +1,6 @@
 //! Why a node refuses a call: the `reason` of its `ErrorInfo`.
 
-use std::fmt;
-
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 crate::words! {
     /// A released reason never changes. The commands choose the next step by it, and the console its sentence.
@@ -53,6 +51,7 @@ crate::words! {
         NeverInProceedings = "NEVER_IN_PROCEEDINGS",
         NodeNotReady = "NODE_NOT_READY",
         NodeKeyNeeded = "NODE_KEY_NEEDED",
+        NotApproved = "NOT_APPROVED",
         NothingAgreed = "NOTHING_AGREED",
         NothingLost = "NOTHING_LOST",
         NothingToRecall = "NOTHING_TO_RECALL",

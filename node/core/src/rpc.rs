@@ -40,6 +40,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecordService/TableProposal", OPERATORS, ["asked to table it", "demande de dépôt"]).needs_list().repeatable(),
     Rpc::for_people("RecordService/WithdrawRecord", OPERATORS, ["withdrew it", "retrait"]).repeatable(),
 
+    Rpc::for_people("DossierService/RequestDossier", OPERATORS, ["requested a dossier for an authority", "demande de dossier pour une autorité"]).needs_list().repeatable(),
+    Rpc::for_people("DossierService/ExportDossier", OPERATORS, ["exported it in a dossier for an authority", "exportation dans un dossier pour une autorité"]).needs_list().reads_list(),
     Rpc::for_people("ReleaseService/RequestRelease", OPERATORS, ["requested its onward release", "demande de transmission à un tiers"]).repeatable(),
     Rpc::for_people("ReleaseService/AnswerRelease", OPERATORS, ["answered a request for onward release", "réponse à une demande de transmission à un tiers"]).repeatable(),
     Rpc::for_people("ReleaseService/ListReleases", READERS, ["viewed requests for onward release", "consultation des demandes de transmission à un tiers"]),

@@ -8,6 +8,7 @@ mod items;
 mod outcome;
 mod types;
 
+use comity_core::approval::ApprovalKind;
 use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
@@ -101,6 +102,23 @@ impl Approvals {
         .bind(sql_limit(limit))
         .fetch_all(&mut self.database.read().await?)
         .await?;
+        rows.iter().map(|row| read(row, &self.sealer)).collect()
+    }
+
+    /// As [`Self::list`], for the approvals of one kind that were carried out.
+    #[boxed]
+    pub async fn done(
+        &self,
+        kind: ApprovalKind,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<Approval>, StoreError> {
+        let rows = query("SELECT * FROM approval WHERE position < $1 AND kind = $2 AND state = 'done' ORDER BY position DESC LIMIT $3")
+            .bind(before.map_or(i64::MAX, sql_int))
+            .bind(kind.as_str())
+            .bind(sql_limit(limit))
+            .fetch_all(&mut self.database.read().await?)
+            .await?;
         rows.iter().map(|row| read(row, &self.sealer)).collect()
     }
 

@@ -46,7 +46,7 @@ impl Recalls {
     /// sent to each of them. Repeating the same recall changes nothing.
     ///
     /// # Errors
-    /// There is no such record, it was recalled before, nobody ever received it, or the database failed.
+    /// There is no such record, it was recalled before, or the database failed.
     #[boxed]
     pub async fn start(&self, recall: NewRecord) -> Result<StoredRecall, RecallError> {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
@@ -183,11 +183,8 @@ async fn start(
             if let Some(at) = record.recalled {
                 return Err(records::RecordError::Recalled { id: about, at }.into());
             }
-            let parties = queue::ever_received(connection, about).await?;
-            if parties.is_empty() {
-                return Err(RecallError::NobodyHasIt { record: about });
-            }
-            parties
+            // There are none if it has left only in a dossier.
+            queue::ever_received(connection, about).await?
         }
         None => {
             let parties = lost::parties(connection, about).await?;
@@ -206,6 +203,14 @@ async fn start(
         queue::enqueue_record(connection, about).await?;
         rows::delete_shares(connection, about).await?;
         rows::set_recalled(connection, about, at).await?;
+    }
+    if parties.is_empty() {
+        // No party's row leads from the record to its recall, so this does.
+        query("UPDATE record SET about = $2 WHERE id = $1")
+            .bind(id.to_string())
+            .bind(about.to_string())
+            .execute(&mut *connection)
+            .await?;
     }
     for party in parties {
         query(
@@ -227,7 +232,14 @@ async fn load(connection: &mut Connection, sealer: &Sealer, id: RecordId) -> Res
         .bind(sql_limit(usize::MAX))
         .fetch_all(&mut *connection)
         .await?;
-    let Some(first) = rows.first() else { return Ok(None) };
+    let without_parties = match rows.is_empty() {
+        true => {
+            let select = query("SELECT id AS recall FROM record WHERE (id = $1 OR about = $1) AND kind = 'recall'");
+            select.bind(id.to_string()).fetch_optional(&mut *connection).await?
+        }
+        false => None,
+    };
+    let Some(first) = rows.first().or(without_parties.as_ref()) else { return Ok(None) };
     let recall: RecordId = columns::parsed(first, "recall")?;
     let Some(own) = rows::load(connection, sealer, recall).await? else { return Ok(None) };
     let Document::Recall(document) = own.document else { return Err(StoreError::Corrupt { column: "document" }) };

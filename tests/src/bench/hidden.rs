@@ -164,7 +164,7 @@ impl Side {
                 member: Some(self.partner),
                 touched: page.touched,
                 page: Some(page.sent.exchanged()),
-                ..AccessRecord::new(self.node().exchange.now(), "the benchmark", access::PAGE_SENT)
+                ..AccessRecord::new(comity_system::now(), "the benchmark", access::PAGE_SENT)
             };
             self.node().access_log.record_access(record).await?;
             self.sent = page.sent.last_number;

@@ -22,6 +22,7 @@ mod decided_meanwhile;
 mod delistings;
 mod demo;
 mod doctor;
+mod dossiers;
 mod entries;
 mod exchange_bad_input;
 mod exchange_bulk;

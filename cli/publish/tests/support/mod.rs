@@ -140,18 +140,20 @@ pub fn replayed(dir: &Path, index: &Index) -> String {
     held.into_values().flatten().map(|line| line + "\n").collect()
 }
 
-/// Applies a delta to the lines in `held`.
-pub fn apply(delta: &str, held: &mut BTreeMap<EntryId, Vec<String>>) {
+/// Applies a delta to the lines in `held`. Returns how many entries it repeats without a change.
+pub fn apply(delta: &str, held: &mut BTreeMap<EntryId, Vec<String>>) -> usize {
+    let mut repeated = 0;
     for line in delta.lines() {
         let line: Value = serde_json::from_str(line).unwrap();
         let id: EntryId = line["entity"]["id"].as_str().unwrap().parse().unwrap();
         match line["op"].as_str().unwrap() {
             "DEL" => drop(held.remove(&id)),
             "ADD" => assert!(held.insert(id, lines(&line)).is_none(), "{line} was there"),
-            "MOD" => assert!(held.insert(id, lines(&line)).is_some_and(|old| old != lines(&line)), "{line}: no change"),
+            "MOD" => repeated += usize::from(held.insert(id, lines(&line)).unwrap() == lines(&line)),
             other => panic!("{other}"),
         }
     }
+    repeated
 }
 
 fn lines(line: &Value) -> Vec<String> {

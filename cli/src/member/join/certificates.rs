@@ -61,11 +61,12 @@ pub(super) fn issue(
 /// After a loss, the certificate may have expired or be of an authority that was replaced.
 fn is_usable(path: &Path, row: &RosterMember) -> bool {
     let certificate = key_file::read_public(path).ok().and_then(|pem| CertificateInfo::from_pem(&pem));
-    certificate.is_some_and(|it| it.not_after > pki::now() && row.roots_pem.iter().any(|root| it.is_issued_by(root)))
+    certificate
+        .is_some_and(|it| it.not_after > comity_system::now() && row.roots_pem.iter().any(|root| it.is_issued_by(root)))
 }
 
 fn issue_one(authority: &Authority, folders: &Folders, role: Role, name: &str) -> Result<String, Failure> {
-    let issued = authority.issue(role, name, pki::now(), default_validity(role)).map_err(Failure::error)?;
+    let issued = authority.issue(role, name, comity_system::now(), default_validity(role)).map_err(Failure::error)?;
     pki::record_issued(&folders.keys, &issued.chain_pem)?;
     let holder = if role == Role::Node { folders.node.clone() } else { folders.of_person(name) };
     issued.save(&holder, folders.are_apart()).map_err(Failure::error)?;

@@ -7,7 +7,7 @@ use comity_app::{
 use comity_core::document::Purpose;
 use comity_core::reached::Reached;
 use comity_core::release::Action;
-use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, Timestamp};
+use comity_core::{Cause, MemberId, RecordId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
@@ -204,7 +204,7 @@ pub(crate) fn onward_release(view: OnwardView) -> v1::OnwardRelease {
 
 pub(crate) fn recall(view: RecallView, now: Timestamp) -> v1::Recall {
     let standings: Vec<&str> = (0..view.recall.parties.len()).map(|party| view.standing(party, now)).collect();
-    let RecallView { recall, answers } = view;
+    let RecallView { recall, answers, dossiers } = view;
     let parties = recall.parties.into_iter().zip(answers).zip(standings).map(|((party, said), standing)| {
         let (because, backup_days) = said.map(|said| (said.because, said.backup_days)).unwrap_or_default();
         v1::RecallParty {
@@ -223,6 +223,10 @@ pub(crate) fn recall(view: RecallView, now: Timestamp) -> v1::Recall {
         reason: recall.reason,
         author: recall.author.to_string(),
         start_time: time(recall.started),
+        dossiers: dossiers
+            .into_iter()
+            .map(|to| v1::DossierAddressee { authority: to.authority, case: to.case })
+            .collect(),
     }
 }
 

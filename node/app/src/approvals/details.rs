@@ -81,7 +81,18 @@ impl Approvals {
                 |list: &ListState| list.ballot(&ballot).filter(|it| !it.is_open()).map(|it| it.state.to_string());
             self.agreed_list.consensus().read(closed)
         });
-        for id in about.records.into_iter().take(DETAILS_MAX_RECORDS) {
+        let mut shown = DETAILS_MAX_RECORDS;
+        if let Action::Record(RecordAction::Dossier(selection)) = action {
+            // No policy stands between this approval and the reader.
+            shown = about.records.len();
+            details.changed_since.extend(
+                self.records.ensure_dossier_is_possible(&selection.entry).is_err().then(|| selection.entry.to_string()),
+            );
+        }
+        if let Action::Recall(RecallAction::Recall { recall, .. }) = action {
+            details.dossiers = self.records.addressees_of(recall.about).await?;
+        }
+        for id in about.records.into_iter().take(shown) {
             let view = match self.records.record(person, id).await {
                 // It is deleted, or only retained. The action still shows its id.
                 Err(AppError::NotFound(_)) => continue,
@@ -255,6 +266,9 @@ fn version_asked(action: &Action, id: RecordId) -> Option<VersionId> {
         Action::Command(CommandAction::Table { proposal, version, .. }) if *proposal == id => Some(*version),
         Action::Record(RecordAction::Share { records, .. }) => {
             records.iter().find(|shared| shared.record == id).map(|shared| shared.version)
+        }
+        Action::Record(RecordAction::Dossier(selection)) => {
+            selection.exhibits.iter().find(|it| it.record == id).map(|it| it.version)
         }
         Action::Record(RecordAction::Grant { grant, version, .. }) if grant.about == id => Some(*version),
         _ => None,

@@ -22,7 +22,11 @@ impl Related {
     pub(super) fn has(&self, record: &RecordView) -> bool {
         record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
             || self.incidents.contains(&record.id())
-            || record.links().iter().any(|link| self.targets.contains(link))
+            || self.has_any(&record.links())
+    }
+
+    pub(super) fn has_any(&self, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.targets.contains(link))
     }
 }
 
@@ -50,29 +54,31 @@ impl Records {
         let mut related = Related { about: about.clone(), targets, incidents: BTreeSet::new() };
         if kind == Some(RecordKind::Incident) {
             for place in [Position::OWN, Position::RECEIVED] {
-                let evidence = self.evidence_of(person, &related, place).await?;
-                related.incidents.extend(evidence.iter().flat_map(RecordView::incidents));
+                let evidence = self.evidence_of(person, &|it| related.has(it), place).await?;
+                let counts =
+                    |it: &&RecordView| !matches!(it.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled);
+                related.incidents.extend(evidence.iter().filter(counts).flat_map(RecordView::incidents));
             }
         }
         Ok(related)
     }
 
-    /// Own or received evidence that belongs, that the person may see, and that was not taken back.
+    /// Own or received evidence that is wanted, and that the person may see.
     pub(super) async fn evidence_of(
         &self,
         person: &SpiffeId,
-        related: &Related,
+        is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
         mut place: Position,
     ) -> Result<Vec<RecordView>, AppError> {
         let mut found = Vec::new();
         loop {
             let rows = self.rows_from(Some(RecordKind::Evidence), place).await?;
             place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
-            found.extend(rows.into_iter().map(|(_, record)| record).filter(|record| {
-                !matches!(record.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled)
-                    && related.has(record)
-                    && self.may_see_view(person, record)
-            }));
+            found.extend(
+                rows.into_iter()
+                    .map(|(_, record)| record)
+                    .filter(|record| is_wanted(record) && self.may_see_view(person, record)),
+            );
             if place.below.is_none() {
                 return Ok(found);
             }

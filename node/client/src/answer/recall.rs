@@ -1,5 +1,6 @@
 //! Recalls by this member and by partners.
 
+use comity_core::dossier::Addressee;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -26,6 +27,8 @@ pub struct Recall {
     pub start_time: Option<Timestamp>,
     /// Everybody who ever received the record.
     pub parties: Vec<RecallParty>,
+    /// Those for whom it was approved in a dossier.
+    pub dossiers: Vec<Addressee>,
 }
 
 impl Recall {
@@ -64,6 +67,11 @@ impl Recall {
             reason: recall.reason,
             author: parse("author", &recall.author)?,
             start_time: instant(recall.start_time.as_ref()),
+            dossiers: recall
+                .dossiers
+                .into_iter()
+                .map(|to| Addressee { authority: to.authority, case: to.case })
+                .collect(),
             parties: recall.parties.into_iter().map(RecallParty::read).collect::<Result<_, _>>()?,
         })
     }

@@ -7,6 +7,7 @@ mod content;
 mod decide;
 mod decision;
 mod documents;
+mod dossier;
 mod endings;
 mod items;
 mod names;

@@ -7,6 +7,7 @@ use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::document::{CustodyEvent, Grant, GrantDecision, Purpose};
+use crate::dossier::Selection;
 use crate::{MemberId, RecordId, Timestamp, VersionId};
 
 /// A decision on who gets a record.
@@ -44,6 +45,8 @@ pub enum RecordAction {
         /// The salts of its documents.
         salts: [Hex32; 2],
     },
+    /// Allow its author to write a dossier.
+    Dossier(Box<Selection>),
 }
 
 /// The version of a record that the author saw and asked to share.
@@ -65,6 +68,10 @@ impl RecordAction {
                 },
             },
             Self::Grant { grant, .. } => About::record(ApprovalKind::Grant, grant.about),
+            Self::Dossier(selection) => About {
+                records: selection.records().collect(),
+                ..About::entry(ApprovalKind::Dossier, &selection.entry)
+            },
             Self::Custody { record, .. } => About::record(ApprovalKind::Share, *record),
         }
     }
@@ -79,6 +86,10 @@ impl RecordAction {
                 };
                 Act { parties: vec![grant.to], intended_use, ..Act::new(ActKind::Grant(grant.decision)) }
             }
+            Self::Dossier(selection) => Act {
+                intended_use: Some(selection.intended_use),
+                ..Act::new(ActKind::Dossier { authority: selection.to.authority.clone() })
+            },
             Self::Custody { parties, .. } => Act { parties: parties.clone(), ..Act::new(ActKind::Custody) },
         }
     }

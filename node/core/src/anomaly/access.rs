@@ -14,6 +14,7 @@ pub(super) const READS: &[&str] = &[
     "SetService/ListApprovalItems",
     "RecordService/ListDrafts",
     "RecordService/ExportDrafts",
+    "DossierService/ExportDossier",
 ];
 
 #[derive(Debug)]

@@ -7,6 +7,7 @@ use crate::action::Action;
 use crate::canonical::{self, Hex32};
 use crate::digest::sha256;
 use crate::document::{Document, Stance};
+use crate::dossier::Addressee;
 use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
@@ -59,6 +60,9 @@ pub struct Details {
     /// For such a policy: the suspended members of its groups. They keep any policy that they have.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub suspended: Vec<MemberId>,
+    /// For a recall: those for whom the record was approved in a dossier.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub dossiers: Vec<Addressee>,
 }
 
 impl Details {
@@ -79,6 +83,7 @@ impl Details {
             policies: Vec::new(),
             gained: None,
             suspended: Vec::new(),
+            dossiers: Vec::new(),
         }
     }
 

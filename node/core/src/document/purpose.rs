@@ -8,7 +8,7 @@ use serde::Serialize;
 use crate::marking::Handling;
 
 /// What the receiver may do with a record.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, serde::Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum IntendedUse {
     /// To direct an inquiry, and not as evidence.

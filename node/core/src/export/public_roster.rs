@@ -19,6 +19,7 @@ pub(super) struct PublicRoster {
     /// The voters after each change, the newest last.
     history: Vec<BTreeSet<MemberId>>,
     revoked_decision_keys: Vec<PublicKey>,
+    revoked_node_keys: Vec<PublicKey>,
     /// The length of reverse silence.
     pub(super) reverse_silence_days: u32,
 }
@@ -35,6 +36,20 @@ struct Row {
     node_keys: Vec<PublicKey>,
     /// The node keys that were revoked or replaced: nothing that is signed with them counts.
     ended_node_keys: Vec<PublicKey>,
+}
+
+crate::words! {
+    /// What has become of a node key.
+    pub enum KeyStanding {
+        /// The node signs with it.
+        Current = "current",
+        /// The same node has a newer one.
+        Rotated = "rotated",
+        /// It ended with its node, or by ballot.
+        Replaced = "replaced",
+        /// The recovery key has revoked it, or a later key of the same node.
+        Revoked = "revoked",
+    }
 }
 
 impl Row {
@@ -54,6 +69,7 @@ impl PublicRoster {
             rules: BallotKind::ALL.into_iter().map(|kind| (kind, vec![rules.of(kind)])).collect(),
             history: Vec::new(),
             revoked_decision_keys: Vec::new(),
+            revoked_node_keys: Vec::new(),
             reverse_silence_days: rules.reverse_silence_days,
         };
         genesis.members().values().for_each(|row| roster.put(PublishedMember::from(row)));
@@ -117,6 +133,7 @@ impl PublicRoster {
                     self.revoked_decision_keys.extend(decision.then_some(row.published.decision_key));
                     row.node_revoked |= node;
                     if *node {
+                        self.revoked_node_keys.extend(&row.node_keys);
                         row.end_node_keys(None);
                     }
                 }
@@ -161,6 +178,18 @@ impl PublicRoster {
             witnesses: row.published.voting && row.status == MemberStatus::Active,
         };
         LogRoster::new(self.members.iter().map(|(member, row)| (*member, party(row))))
+    }
+
+    pub(super) fn node_key_standing(&self, member: MemberId, key: PublicKey) -> Option<(MemberStatus, KeyStanding)> {
+        let row = self.members.get(&member)?;
+        let standing = if row.ended_node_keys.contains(&key) {
+            if self.revoked_node_keys.contains(&key) { KeyStanding::Revoked } else { KeyStanding::Replaced }
+        } else if row.published.node_key == key {
+            KeyStanding::Current
+        } else {
+            row.node_keys.contains(&key).then_some(KeyStanding::Rotated)?
+        };
+        Some((row.status, standing))
     }
 
     /// Every decision key that a member has had.

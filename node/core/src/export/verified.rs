@@ -6,14 +6,16 @@ use crate::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::contact::Contact;
+use crate::dsse::PublicKey;
 use crate::export::entries::PublicList;
 use crate::export::known::ListDigest;
 use crate::export::known_signers::KnownSigners;
 use crate::export::known_voters::KnownVoters;
-use crate::export::public_roster::PublicRoster;
+use crate::export::public_roster::{KeyStanding, PublicRoster};
 use crate::list::ListState;
 use crate::member::MemberId;
 use crate::merkle::Frontier;
+use crate::roster::MemberStatus;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VerifiedList {
@@ -46,6 +48,11 @@ pub struct VerifiedList {
 }
 
 impl VerifiedList {
+    /// The status of a member and of a node key. `None` if the member never had that key.
+    pub fn node_key_standing(&self, member: MemberId, key: PublicKey) -> Option<(MemberStatus, KeyStanding)> {
+        self.roster.node_key_standing(member, key)
+    }
+
     /// What to compare with a second member.
     pub fn digest(&self) -> ListDigest {
         ListDigest { size: self.size, root: self.root }

@@ -44,6 +44,7 @@ impl fmt::Display for Outcome {
             Self::ReleaseRefused { record, to, grant, unseen_by } => {
                 write!(f, "{record} is not released to {to}: {grant}{}", answer_unseen(*unseen_by))
             }
+Self::DossierApproved => f.write_str("its requester can write the dossier within 14 days"),
             Self::HandoverAdded { record, parties } if parties.is_empty() => {
                 write!(f, "the handover is added to {record}, which is no longer shared")
             }

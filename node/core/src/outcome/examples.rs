@@ -39,6 +39,7 @@ impl Outcome {
             Self::Released { record, to: party, grant: record, unseen_by: Some(ca) },
             Self::ReleaseRefused { record, to: party, grant: record, unseen_by: None },
             Self::HandoverAdded { record, parties: vec![party] },
+            Self::DossierApproved,
             Self::Tabled { ballot: id },
             Self::Voted { choice, ballot: open() },
             Self::VoteNotCounted { choice, member: party, counted: Choice::No, ballot: closed() },

@@ -60,9 +60,12 @@ pub(crate) async fn note_held(
     insert_rows(connection, insert, " ON CONFLICT (record, party) DO NOTHING", lost.collect()).await?;
     // INVARIANT: a recall is sent to everybody who ever received the record, even if that is found out only later. A party that has
     // destroyed its copy and proves to have one again has restored its own store. The recall is sent to it again.
-    let recalled =
+    let mut recalled =
         select_in(connection, "SELECT DISTINCT recall, record FROM recall_party WHERE record IN ", None, &keys, "")
             .await?;
+    let without_parties = "SELECT id AS recall, about AS record FROM record r WHERE kind = 'recall'
+         AND NOT EXISTS (SELECT 1 FROM recall_party p WHERE p.recall = r.id) AND about IN ";
+    recalled.extend(select_in(connection, without_parties, None, &keys, "").await?);
     for row in &recalled {
         query(
             "INSERT INTO recall_party (recall, record, party, position)

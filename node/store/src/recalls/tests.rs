@@ -28,11 +28,18 @@ async fn released(test: &TestStore, of: u8, parties: &[&str]) {
 }
 
 #[tokio::test]
+async fn a_recall_without_parties_is_found_by_both_ids() {
+    let test = TestStore::with_drafts(1).await;
+    let started = test.store.recalls().start(recall(7, record("FR", 1))).await.unwrap();
+    for id in [started.recall, started.record] {
+        assert_eq!(test.store.recalls().get(id).await.unwrap().as_ref(), Some(&started));
+    }
+}
+
+#[tokio::test]
 async fn a_recall_reaches_everybody_who_ever_received_it_and_nobody_else() {
     let test = TestStore::with_drafts(3).await;
     let (recalls, outbox, id) = (test.store.recalls(), test.store.outbox(), record("FR", 1));
-    let nobody = recalls.start(recall(7, id)).await;
-    assert!(matches!(nobody, Err(RecallError::NobodyHasIt { .. })), "{nobody:?}");
     released(&test, 1, &["DE", "CA"]).await;
     // CA does not have it any more, but it did receive it.
     outbox.enqueue(member("CA"), id).await.unwrap();

@@ -115,7 +115,7 @@ impl Cluster {
     /// Every node decides again on what has expired.
     pub async fn requeue_expired(&mut self) {
         for test_node in &mut self.test_nodes {
-            let now = test_node.node().exchange.now();
+            let now = comity_system::now();
             test_node.node().exchange.requeue_expired(test_node.expiry_checked_at).await.unwrap();
             test_node.expiry_checked_at = now;
         }
@@ -167,7 +167,7 @@ impl TestNode {
             member: Some(partner),
             touched: page.touched.clone(),
             page: Some(page.sent.exchanged()),
-            ..AccessRecord::new(self.node().exchange.now(), "a test", access::PAGE_SENT)
+            ..AccessRecord::new(comity_system::now(), "a test", access::PAGE_SENT)
         };
         self.node().access_log.record_access(record).await?;
         Ok(Some(page))

@@ -23,7 +23,10 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "comity-consensus",
         &["comity-core", "comity-system", "comity-policy", "comity-store", "comity-identity", "comity-proto"],
     ),
-    ("comity-app", &["comity-core", "comity-system", "comity-policy", "comity-store", "comity-consensus"]),
+    (
+        "comity-app",
+        &["comity-core", "comity-dossier", "comity-system", "comity-policy", "comity-store", "comity-consensus"],
+    ),
     (
         "comity-api",
         &[
@@ -52,6 +55,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-console",
         ],
     ),
+    ("comity-dossier", &["comity-core"]),
     ("comity-intake", &["comity-core", "comity-system"]),
     ("comity-import", &["comity-core", "comity-system"]),
     ("comity-publish", &["comity-core", "comity-system", "comity-design"]),
@@ -62,6 +66,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "comity-cli",
         &[
             "comity-core",
+            "comity-dossier",
             "comity-intake",
             "comity-system",
             "comity-identity",

@@ -328,6 +328,17 @@ impl Caller<'_> {
             }
             .encode_to_vec(),
             "DelistingService/ListDelistingRequests" => v1::ListDelistingRequestsRequest::default().encode_to_vec(),
+            "DossierService/RequestDossier" => v1::RequestDossierRequest {
+                entry: entry.clone(),
+                authority: "The prosecutor".into(),
+                case: "1/26".into(),
+                intended_use: "lead".into(),
+                ..Default::default()
+            }
+            .encode_to_vec(),
+            "DossierService/ExportDossier" => {
+                v1::ExportDossierRequest { approval: subject.approval.clone(), ..Default::default() }.encode_to_vec()
+            }
             "CaseService/GetCase" => v1::GetCaseRequest { id: record }.encode_to_vec(),
             "CaseService/GetNews" => v1::GetNewsRequest::default().encode_to_vec(),
             "BallotService/AcknowledgeBallot" => {

@@ -11,6 +11,7 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
+    dossier: "if you approve, your colleague can export this dossier and hand it to the authority. No sharing policy applies, and it cannot be recalled.", "si vous approuvez, votre collègue peut exporter ce dossier et le remettre à l’autorité. Aucune politique de partage ne s’applique, et il ne pourra pas être rappelé.";
     share: "if you approve, it is sent immediately {}. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}. Il pourra être rappelé, mais aura peut-être déjà été lu.";
     share_nobody: "if you approve, nothing is sent yet, because your policies let none of these partners see it. They will receive it as soon as a policy allows.", "si vous approuvez, rien n’est encore transmis, car vos politiques de partage n’en autorisent la communication à aucun de ces partenaires. Ils le recevront dès qu’une politique le permettra.";
     grant: "if you approve, your reply is sent immediately to the state that asked, and anything you release is sent too. It can be recalled later, but may already have been read.", "si vous approuvez, votre réponse est transmise immédiatement à l’État demandeur, de même que ce que vous acceptez de communiquer. Un rappel restera possible, mais le contenu aura peut-être déjà été lu.";
@@ -60,6 +61,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
             (None, Some(later)) => fill(words.share_later, &[&later]),
             (None, None) => words.share_nobody.to_owned(),
         },
+        ActKind::Dossier { .. } => words.dossier.to_owned(),
         ActKind::Custody => words.custody.to_owned(),
         ActKind::Grant(_) => words.grant.to_owned(),
         ActKind::Table | ActKind::Motion => fill(words.table, &[&language.to_states(codes(&details.parties))]),

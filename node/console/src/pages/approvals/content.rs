@@ -15,7 +15,7 @@ use comity_core::{RecordId, release};
 use serde_json::Value;
 
 use super::stated::stated;
-use super::{documents, policies, recall};
+use super::{documents, dossier, policies, recall};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::partners;
@@ -108,6 +108,7 @@ impl Content {
                 .collect(),
             reaches: details
                 .and_then(|details| reaches(language, details, &proposals))
+                .or_else(|| dossier::records(language, details?))
                 .or_else(|| policies::gained(language, pending?)),
             details: source.details_json.map(facts_of).unwrap_or_default(),
             has_unknown_details: details.is_none() && source.details_json.is_some(),

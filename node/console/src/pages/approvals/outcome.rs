@@ -10,6 +10,7 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
+    dossier: "The requester can export the dossier within 14 days.", "L’auteur de la demande peut exporter le dossier dans un délai de 14 jours.";
     withdrawn: "The request was withdrawn by its author.", "La demande a été retirée par son auteur.";
     expired: "The request expired before a decision was taken.", "La demande a expiré avant qu’une décision soit prise.";
     uncertain: "It was approved, but it is not certain that it was carried out. Approve it again to be sure: nothing will be done twice.", "La demande a été approuvée, mais son exécution n’est pas confirmée. Approuvez-la de nouveau : rien ne sera exécuté deux fois.";
@@ -120,6 +121,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::HandoverAdded { parties, .. } => {
             vec![of_parties(words.handover, parties).unwrap_or_else(|| words.handover_unshared.to_owned())]
         }
+        Outcome::DossierApproved => one(words.dossier, &[]),
         Outcome::Tabled { .. } => one(words.tabled, &[]),
         Outcome::Voted { choice, ballot } => on_ballot(voted(words, *choice).to_owned(), ballot),
         Outcome::VoteNotCounted { counted, ballot, .. } => {

@@ -8,6 +8,7 @@ use crate::parts::{Cell, Fact};
 use crate::texts::texts;
 
 texts! { struct Words {
+    dossiers: "Authorities that you must inform yourselves: it is in a dossier for them", "Autorités à informer vous-mêmes : il figure dans un dossier qui leur est destiné";
     parties: "Partners that have received it", "Partenaires qui l’ont reçu";
     reason: "Reason for the recall", "Motif du rappel";
     at_home: "It stays within your ministry. Partners are told only the record’s number.", "Il reste interne à votre ministère. Les partenaires ne reçoivent que le numéro du document.";
@@ -22,5 +23,10 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
         _ => return Vec::new(),
     };
     let parties = Fact::several(words.parties, details.parties.iter().map(|party| language.member(party.as_str())));
-    parties.into_iter().chain([Fact::new(words.reason, Cell::from(reason).note(words.at_home))]).collect()
+    let dossiers = Fact::several(words.dossiers, details.dossiers.iter().map(ToString::to_string));
+    parties
+        .into_iter()
+        .chain(dossiers)
+        .chain([Fact::new(words.reason, Cell::from(reason).note(words.at_home))])
+        .collect()
 }

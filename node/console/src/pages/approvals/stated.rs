@@ -40,6 +40,7 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
             | CommandAction::Review { .. } => Vec::new(),
         },
         Action::Record(RecordAction::Share { until: at, .. }) => until(at).into_iter().collect(),
+        Action::Record(RecordAction::Dossier(selection)) => super::dossier::facts(language, selection),
         // The title of the approval names the use.
         Action::Record(RecordAction::Grant { grant, .. }) => {
             [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()

@@ -26,12 +26,13 @@ const COUNTED_MAX: usize = 200_000;
 /// The period until the auditor chooses one.
 const FIRST_PERIOD: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// The calls that show the content of a record to a person.
-const OPENINGS: [&str; 5] = [
+const OPENINGS: [&str; 6] = [
     "RecordService/GetRecord",
     "ApprovalService/GetApproval",
     "SetService/ListApprovalItems",
     "RecordService/ListDrafts",
     "RecordService/ExportDrafts",
+    "DossierService/ExportDossier",
 ];
 /// The call for this page's own titles, which would make every record recent.
 const OWN_CALL: &str = "AuditService/ListAuditedTitles";

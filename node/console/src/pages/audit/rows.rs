@@ -174,7 +174,9 @@ fn done(language: Language, touch: &Touch) -> Cell {
 fn sees(language: Language, touch: &Touch) -> Cell {
     let policies = touch.policies.iter().map(|policy| match policy.strip_prefix("error:") {
         Some(policy) => fill(Words::of(language).failed_policy, &[policy]),
-        None => in_words(language, "because", policy),
+        None => policy
+            .strip_prefix(comity_core::dossier::AUTHORITY_PREFIX)
+            .map_or_else(|| in_words(language, "because", policy), str::to_owned),
     });
     let policies = policies.collect::<Vec<_>>().join(", ");
     Cell::from(in_words(language, "view", &touch.view)).long_note(&policies, &short(&policies))

@@ -13,6 +13,7 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
+    in_dossier: "This record is in a dossier for {}. The recall does not reach that authority: inform it yourselves.", "Ce document figure dans un dossier destiné à {}. Le rappel ne parvient pas à cette autorité : informez-la vous-mêmes.";
     title: "Recall of {}", "Rappel du document {}";
     complete_lead: "Every partner that received this record has confirmed that its node has destroyed it.", "Tous les partenaires ayant reçu ce document ont confirmé sa destruction par leur nœud.";
     awaited_lead: "Some partners have not yet replied. Their nodes receive the recall as soon as they connect to yours. If a partner remains unreachable, contact it through another channel.", "Certains partenaires n’ont pas encore répondu. Leur nœud reçoit le rappel dès qu’il se connecte au vôtre. Si un partenaire reste injoignable, contactez-le par un autre canal.";
@@ -42,7 +43,7 @@ fn has_copy(party: &RecallParty) -> bool {
 pub(super) fn status(language: Language, recall: &Recall) -> Cell {
     let (words, all) = (Words::of(language), recall.parties.len());
     let answered = recall.parties.iter().filter(|party| party.has_answered()).count();
-    let tag = if recall.parties.iter().any(has_copy) {
+    let tag = if recall.parties.iter().any(has_copy) || !recall.dossiers.is_empty() {
         Cell::tag(words.remains, Tone::Alarm)
     } else if answered < all {
         Cell::tag(words.awaited, Tone::Active)
@@ -61,15 +62,16 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
     let has_copies = recall.parties.iter().any(has_copy);
     let lead = match (recall.parties.iter().all(RecallParty::has_answered), has_copies) {
         (false, _) => words.awaited_lead,
-        (true, false) => words.complete_lead,
-        (true, true) => "",
+        (true, false) if !recall.parties.is_empty() => words.complete_lead,
+        (true, _) => "",
     };
     let rows = recall.parties.iter().map(|party| row(language, party)).collect();
     let parties = Table::new(language, words.parties, &[words.party, words.reply, common.date, words.backups], rows);
     let record = recall.record.to_string();
+    let dossiers = recall.dossiers.iter().map(|to| fill(words.in_dossier, &[&to.to_string()]));
     let page = RecordPage {
         lead: lead.to_owned(),
-        warning: if has_copies { words.remains_warning.to_owned() } else { String::new() },
+        warning: dossiers.chain(has_copies.then(|| words.remains_warning.to_owned())).collect::<Vec<_>>().join(" "),
         about: vec![
             Fact::new(common.record, Cell::link(&record, address_of(recall.record).unwrap_or_default())),
             Fact::new(common.date, language.time(recall.start_time)),

@@ -1,0 +1,91 @@
+//! `comity dossier`: this member's evidence on an entry, for a prosecutor.
+
+mod verify;
+mod write;
+
+use std::path::PathBuf;
+
+use clap::Subcommand;
+use comity_core::RecordId;
+use comity_core::approval::ApprovalId;
+use comity_core::document::IntendedUse;
+use comity_core::dossier::Addressee;
+use comity_core::list::EntryId;
+
+use crate::failure::Failure;
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::{approve, typed};
+
+/// The verbs of `comity dossier`.
+#[derive(Debug, Clone, Subcommand)]
+pub(crate) enum DossierCommand {
+    /// Ask for a dossier on an entry; another person must approve
+    ///
+    /// It takes all of this member's evidence on the entry that you are cleared for, and the incidents that this links to.
+    #[command(
+        after_long_help = "Examples:\n  comity dossier make CW-2026-0001 --for 'Federal Prosecutor' --case '3 BJs 12/26' --use lead"
+    )]
+    Make {
+        /// The entry
+        entry: EntryId,
+        /// The authority that gets it
+        #[arg(long = "for", value_name = "AUTHORITY")]
+        authority: String,
+        /// The authority's reference
+        #[arg(long, value_name = "REF")]
+        case: String,
+        /// lead (to direct an inquiry, not as evidence) or proceedings, which leaves out records marked `never`
+        #[arg(long = "use", value_name = "USE", value_parser = typed::word::<IntendedUse>)]
+        intended_use: IntendedUse,
+        /// The records that go in with their sources: holder, hash, size, collection and custody
+        #[arg(long, value_name = "RECORD", value_delimiter = ',')]
+        with_sources: Vec<RecordId>,
+        /// Leave a record out, with a reason for the approver; may be repeated
+        #[arg(long, value_name = "RECORD=REASON", value_parser = omission)]
+        leave_out: Vec<(RecordId, String)>,
+    },
+    /// Write a dossier that you asked for, once it is approved
+    #[command(
+        after_long_help = "Examples:\n  comity dossier write A-7K3M9QXT /media/usb/dossier --material /srv/evidence"
+    )]
+    Write {
+        /// The approval
+        approval: ApprovalId,
+        /// The new folder
+        dir: PathBuf,
+        /// Copy from this folder the material of the exhibits that were approved with their sources; it is found by its hash
+        #[arg(long, value_name = "DIR")]
+        material: Option<PathBuf>,
+    },
+    /// Check every file of a dossier against its signature, and the entry's proof; needs no node
+    ///
+    /// The exit code is 8 if it is not proven.
+    #[command(after_long_help = "Examples:\n  comity dossier verify dossier --genesis genesis.json --list list")]
+    Verify(verify::VerifyOptions),
+}
+
+fn omission(text: &str) -> Result<(RecordId, String), &'static str> {
+    let parts = text.split_once('=').filter(|(_, reason)| !reason.trim().is_empty());
+    let parsed =
+        parts.and_then(|(id, reason)| Some((id.trim().to_uppercase().parse().ok()?, reason.trim().to_owned())));
+    parsed
+        .ok_or("expected a whole id and a reason, such as FR-E-8K3M9QXT2V4N6R7W='The witness is still in the country.'")
+}
+
+pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> Result<(), Failure> {
+    match command {
+        DossierCommand::Make { entry, authority, case, intended_use, with_sources, leave_out } => {
+            let (node, to) = (session.node().await?, Addressee { authority, case });
+            let asked = Asked::about(format!("dossier on {entry}"), format!("comity evidence list --about {entry}"));
+            let approval =
+                comity_client::dossier::request(&node, &entry, to, intended_use, &with_sources, leave_out).await;
+            // It makes no command for the list, so there is nothing to sign.
+            approve::deferred(session, &node, approval.map_err(|error| asked.refused(error))?, |_| false).await
+        }
+        DossierCommand::Write { approval, dir, material } => {
+            Box::pin(write::run(session, &approval, &dir, material.as_deref())).await
+        }
+        DossierCommand::Verify(options) => verify::run(session, &options),
+    }
+}

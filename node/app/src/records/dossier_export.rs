@@ -1,0 +1,129 @@
+//! Makes and signs the files of an approved dossier.
+
+use std::collections::BTreeMap;
+
+use comity_core::canonical::Hex32;
+use comity_core::dossier::Selection;
+use comity_core::export::ListDigest;
+use comity_core::list::Publication;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
+use comity_dossier::{Cover, Dossier, EntryFacts, Exhibit};
+use comity_store::approvals::{Approval, ApprovalState};
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::Records;
+
+/// For how long after its approval a dossier can be written.
+const WRITE_DAYS: i64 = 14;
+
+/// What the requester adds to the node's files.
+#[derive(Debug, Clone)]
+pub struct Enclosures {
+    pub proof_sha256: Hex32,
+    pub proof_size: u64,
+    /// The ending of the material's name, by the number of its exhibit.
+    pub material: BTreeMap<u32, String>,
+}
+
+impl Records {
+    /// The files, by their names. `selection` is the action of `approval`.
+    ///
+    /// # Errors
+    /// It is another person's or not approved, a record or the entry has changed, or the proof is not of the present list.
+    #[boxed]
+    pub async fn export_dossier(
+        &self,
+        person: &SpiffeId,
+        approval: &Approval,
+        selection: &Selection,
+        enclosures: &Enclosures,
+    ) -> Result<BTreeMap<String, Vec<u8>>, AppError> {
+        let written = comity_system::now();
+        let approved = approved_for(person, approval, written)?;
+        let exhibits = self.exhibits(person, selection, &enclosures.material).await?;
+        let size_before = self.consensus.read(|list| list.public_log().size());
+        let (view, network) = (self.agreed_list.entry(&selection.entry).await?, self.agreed_list.network().await?);
+        let (list, history) = self.consensus.read(|list| {
+            let published =
+                view.entry.history.iter().filter_map(|leaf| Publication::from_bytes(list.publication(*leaf)?).ok());
+            (
+                ListDigest { size: list.public_log().size(), root: list.public_log().root() },
+                published.map(|it| (it.list_time, it.event)).collect(),
+            )
+        });
+        // INVARIANT: an old proof cannot hide a delisting or an ended measure.
+        if [size_before, list.size] != [enclosures.proof_size; 2] {
+            let problem = "the latest decisions are not in the proof: try again when enough members have cosigned them"
+                .to_owned();
+            return Err(AppError::Precondition { reason: Reason::NothingAgreed, problem });
+        }
+        let dossier = Dossier {
+            genesis: self.members.genesis(),
+            member: self.members.member(),
+            cover: Cover {
+                approval: approval.id.clone(),
+                to: selection.to.clone(),
+                intended_use: selection.intended_use,
+                marking: exhibits.iter().map(|it| it.marking().clone()).reduce(|all, next| all.combine(&next)),
+                clearance: selection.clearance.clone(),
+                selected: approval.created,
+                approved,
+                written,
+            },
+            entry: EntryFacts {
+                id: selection.entry.clone(),
+                text: view.public_part.ok_or(AppError::NotFound("entry"))?,
+                history,
+            },
+            measures: &view.entry.measures,
+            ties: network.ties(&selection.entry),
+            exhibits,
+            list,
+            proof_sha256: enclosures.proof_sha256,
+        };
+        Ok(dossier.sign(&self.members.keys().node).map_err(not_made)?)
+    }
+
+    async fn exhibits(
+        &self,
+        person: &SpiffeId,
+        selection: &Selection,
+        material: &BTreeMap<u32, String>,
+    ) -> Result<Vec<Exhibit>, AppError> {
+        let (mut exhibits, mut enclosed) = (Vec::new(), 0);
+        for ((number, chosen), row) in selection.numbered().zip(self.exhibit_rows(person, selection).await?) {
+            let mut exhibit = Exhibit::new(selection, number, chosen, &row.document).map_err(not_made)?;
+            enclosed += usize::from(material.get(&number).is_some_and(|ending| exhibit.enclose(ending)));
+            exhibits.push(exhibit);
+        }
+        if enclosed < material.len() {
+            let problem =
+                FieldProblem::invalid("expected exhibits that were approved with their hashes, and valid endings");
+            return Err(Violations::one("material", problem).into());
+        }
+        Ok(exhibits)
+    }
+}
+
+/// When it was approved, if this person may write it now.
+fn approved_for(person: &SpiffeId, approval: &Approval, now: Timestamp) -> Result<Timestamp, AppError> {
+    if !approval.author.is_same_person(person) {
+        let problem = format!("{} requested it, and only they can write it", approval.author.name());
+        return Err(AppError::Forbidden { reason: Reason::NotTheAuthor, problem });
+    }
+    let (reason, problem) = match approval.decided.filter(|_| approval.state == ApprovalState::Done) {
+        Some(at) if now.as_seconds() - at.as_seconds() <= WRITE_DAYS * 24 * 3_600 => return Ok(at),
+        Some(_) => (
+            Reason::ApprovalExpired,
+            format!("it was approved more than {WRITE_DAYS} days ago: it must be requested again"),
+        ),
+        None => (Reason::NotApproved, format!("it is not approved: its status is {}", approval.state.as_str())),
+    };
+    Err(AppError::Precondition { reason, problem })
+}
+
+fn not_made(error: impl ToString) -> InternalError {
+    InternalError::Corrupt { what: "dossier", problem: error.to_string() }
+}

@@ -1,0 +1,212 @@
+//! Selects the records of a dossier, and checks that they are still as they were selected.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{Action, RecordAction};
+use comity_core::approval::ApprovalKind;
+use comity_core::clearance::Clearance;
+use comity_core::document::{IntendedUse, LinkTarget};
+use comity_core::dossier::{Addressee, Chosen, Omission, Omitted, Selection};
+use comity_core::list::{EntryId, EntryStatus};
+use comity_core::marking::Handling;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, RecordId, SpiffeId, Violations, canonical, counted};
+use comity_store::records::StoredRecord;
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::related::Related;
+use crate::records::view::RecordView;
+use crate::records::{Position, ROWS_PER_PAGE, Records, ensure_not_taken_back};
+
+#[derive(Debug, Clone)]
+pub struct NewDossier {
+    pub entry: EntryId,
+    pub to: Addressee,
+    pub intended_use: IntendedUse,
+    pub with_sources: BTreeSet<RecordId>,
+    /// With the reasons.
+    pub leave_out: BTreeMap<RecordId, String>,
+}
+
+impl NewDossier {
+    fn omission(&self, row: &StoredRecord) -> Option<Omission> {
+        if ensure_not_taken_back(row).is_err() {
+            Some(Omission::TakenBack)
+        } else if self.intended_use == IntendedUse::Proceedings && row.document.marking().handling == Handling::Never {
+            Some(Omission::NeverInProceedings)
+        } else {
+            self.leave_out.get(&row.id).cloned().map(Omission::Reason)
+        }
+    }
+
+    /// A record that the author may not see gets the same answer as one that does not exist.
+    fn check(&self, selection: &Selection, rows: &[StoredRecord]) -> Result<(), Violations> {
+        let bytes: usize = rows.iter().map(|row| row.document.to_json().len()).sum();
+        if rows.len() > Selection::RECORDS_MAX || bytes > Selection::MAX_BYTES {
+            let (count, max) = (rows.len(), Selection::RECORDS_MAX);
+            let problem = format!(
+                "has {count} records of {bytes} bytes: a dossier has at most {max}, of {} bytes",
+                Selection::MAX_BYTES
+            );
+            return Err(Violations::one("entry", FieldProblem::TooMany { max }.explained(problem)));
+        }
+        let mut violations = Violations::default();
+        selection.check(&mut violations);
+        for id in self.with_sources.iter().filter(|id| selection.exhibits.iter().all(|it| it.record != **id)) {
+            violations.push(
+                "with_sources",
+                FieldProblem::NotFound.explained(format!("{id} is not an exhibit of this dossier")),
+            );
+        }
+        for id in self.leave_out.keys().filter(|id| rows.iter().all(|row| row.id != **id)) {
+            violations
+                .push("leave_out", FieldProblem::NotFound.explained(format!("{id} would not be in this dossier")));
+        }
+        violations.into_result()
+    }
+}
+
+impl Records {
+    /// # Errors
+    /// The entry is unknown, annulled or merged, a text is invalid, or a named record does not belong to the dossier.
+    #[boxed]
+    pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<Asked, AppError> {
+        self.ensure_dossier_is_possible(&new.entry)?;
+        let related = self.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
+        let mut rows = self.candidates(author, &new, &related).await?;
+        let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
+        let (mut exhibits, mut left_out) = (Vec::new(), Vec::new());
+        for row in &rows {
+            if let Some(why) = new.omission(row) {
+                left_out.push(Omitted { record: row.id, why });
+            } else {
+                clearance.compartments.extend(row.document.marking().compartments.iter().cloned());
+                exhibits.push(Chosen {
+                    record: row.id,
+                    version: row.version,
+                    with_sources: new.with_sources.contains(&row.id),
+                });
+            }
+        }
+        for row in self.unlinked(author, &related).await? {
+            left_out.push(Omitted { record: row.id, why: Omission::Unlinked });
+            rows.push(row);
+        }
+        let NewDossier { entry, to, intended_use, with_sources, .. } = new.clone();
+        let counts = format!(
+            "{}, {} with sources; {} left out",
+            counted(exhibits.len(), "exhibit"),
+            with_sources.len(),
+            left_out.len()
+        );
+        let summary = format!("give a dossier on {entry} to {to}, {}: {counts}", intended_use.in_words());
+        let selection = Selection { entry, to, intended_use, clearance, exhibits, left_out };
+        new.check(&selection, &rows)?;
+        Ok(Asked::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
+    }
+
+    /// The own evidence, the oldest first, then the own incidents of that which goes in. Any other incident would show that more exists.
+    async fn candidates(
+        &self,
+        author: &SpiffeId,
+        new: &NewDossier,
+        related: &Related,
+    ) -> Result<Vec<StoredRecord>, AppError> {
+        let (mut rows, mut incidents) = (Vec::new(), BTreeSet::new());
+        for view in self.evidence_of(author, &|it| related.has(it), Position::OWN).await?.into_iter().rev() {
+            if let RecordView::Own(own) = &view {
+                incidents.extend(view.incidents().filter(|_| new.omission(&own.row).is_none()));
+                rows.push(own.row.clone());
+            }
+        }
+        for id in incidents {
+            match self.own_row(author, id).await {
+                Err(AppError::NotFound(_)) => {}
+                row => rows.push(row?),
+            }
+        }
+        Ok(rows)
+    }
+
+    /// The own evidence that belonged only in an earlier version, which the author is cleared for, too.
+    async fn unlinked(&self, author: &SpiffeId, related: &Related) -> Result<Vec<StoredRecord>, AppError> {
+        let was_edited =
+            |view: &RecordView| matches!(view, RecordView::Own(own) if own.row.ordinal > 1) && !related.has(view);
+        let (records, mut rows) = (self.store.records(), Vec::new());
+        for view in self.evidence_of(author, &was_edited, Position::OWN).await? {
+            let RecordView::Own(own) = view else { continue };
+            for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {
+                if let Some(document) =
+                    records.version(own.row.id, earlier.version).await.map_err(InternalError::Store)?
+                    && related.has_any(document.links())
+                    && self.policies.is_cleared(author, self.members.member(), document.marking(), earlier.at)
+                {
+                    rows.push(own.row);
+                    break;
+                }
+            }
+        }
+        Ok(rows)
+    }
+
+    pub(crate) fn ensure_dossier_is_possible(&self, entry: &EntryId) -> Result<(), AppError> {
+        let found = self.consensus.read(|list| Some((list.is_annulled(entry), list.entry(entry)?.status.clone())));
+        let problem = match found.ok_or(AppError::NotFound("entry"))? {
+            (true, _) => format!("{entry} was annulled, and its text is erased: there can be no dossier on it"),
+            (_, EntryStatus::Merged { into, .. }) => format!("{entry} was merged: ask for a dossier on {into}"),
+            (_, EntryStatus::Listed | EntryStatus::Delisted { .. }) => return Ok(()),
+        };
+        Err(AppError::Precondition { reason: Reason::EntryOffTheList, problem })
+    }
+
+    /// INVARIANT: only the versions that two people saw leave, and none that was corrected or taken back since.
+    pub(super) async fn exhibit_rows(
+        &self,
+        author: &SpiffeId,
+        selection: &Selection,
+    ) -> Result<Vec<StoredRecord>, AppError> {
+        self.ensure_dossier_is_possible(&selection.entry)?;
+        let mut rows = Vec::new();
+        for chosen in &selection.exhibits {
+            let row = self.current(author, chosen.record, Some(chosen.version)).await?;
+            ensure_not_taken_back(&row)?;
+            rows.push(row);
+        }
+        Ok(rows)
+    }
+
+    /// For each of these records, those for whom it was approved in a dossier.
+    pub(crate) async fn addressees(
+        &self,
+        records: &[RecordId],
+    ) -> Result<BTreeMap<RecordId, BTreeSet<Addressee>>, AppError> {
+        let (mut found, mut below) = (BTreeMap::<_, BTreeSet<_>>::new(), None);
+        loop {
+            let page = self
+                .store
+                .approvals()
+                .done(ApprovalKind::Dossier, below, ROWS_PER_PAGE)
+                .await
+                .map_err(InternalError::Store)?;
+            for approval in &page {
+                let Ok(Action::Record(RecordAction::Dossier(selection))) = canonical::from_slice(&approval.payload)
+                else {
+                    return Err(InternalError::Corrupt { what: "approval", problem: approval.id.clone() }.into());
+                };
+                for chosen in selection.exhibits.iter().filter(|it| records.contains(&it.record)) {
+                    found.entry(chosen.record).or_default().insert(selection.to.clone());
+                }
+            }
+            below = page.get(ROWS_PER_PAGE - 1).map(|last| last.position);
+            if below.is_none() {
+                return Ok(found);
+            }
+        }
+    }
+
+    pub(crate) async fn addressees_of(&self, record: RecordId) -> Result<Vec<Addressee>, AppError> {
+        Ok(self.addressees(&[record]).await?.into_values().flatten().collect())
+    }
+}

@@ -1,0 +1,63 @@
+//! `statement.json`, which is signed, and `dossier.json`, whose hash it has.
+
+use std::collections::BTreeMap;
+
+use comity_core::canonical::Hex32;
+use comity_core::clearance::Clearance;
+use comity_core::document::IntendedUse;
+use comity_core::dossier::Addressee;
+use comity_core::dsse::PublicKey;
+use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::proposal::PublicPart;
+use comity_core::{Marking, MemberId, Timestamp};
+use serde::{Deserialize, Serialize};
+
+pub const STATEMENT: &str = "statement.json";
+pub const CONTENTS: &str = "dossier.json";
+pub const PROOF: &str = "proof.json";
+pub(crate) const PAYLOAD_TYPE: &str = "application/vnd.comity.dossier.v1+json";
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Statement {
+    pub federation: Hex32,
+    pub member: MemberId,
+    pub node_key: PublicKey,
+    /// The position of the proof.
+    pub list_size: u64,
+    pub list_root: Hex32,
+    pub dossier_sha256: Hex32,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Contents {
+    pub cover: Cover,
+    pub entry: EntryFacts,
+    /// All but the statement and this file. A name that ends in `/` is a folder, with the hash of a delivery.
+    pub files: BTreeMap<String, Hex32>,
+}
+
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Cover {
+    pub approval: String,
+    pub to: Addressee,
+    pub intended_use: IntendedUse,
+    /// It covers all exhibits. `None` if there are none.
+    pub marking: Option<Marking>,
+    pub clearance: Clearance,
+    /// By the node's clock.
+    pub selected: Timestamp,
+    pub approved: Timestamp,
+    pub written: Timestamp,
+}
+
+/// What the proof must say, too.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct EntryFacts {
+    pub id: EntryId,
+    pub text: PublicPart,
+    pub history: Vec<(Timestamp, PublishedEvent)>,
+}

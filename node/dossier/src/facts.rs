@@ -1,0 +1,151 @@
+//! The labelled values of a subject and of an exhibit, in English.
+
+use comity_core::Timestamp;
+use comity_core::code::ToArgument;
+use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
+use comity_core::marking::Handling;
+use comity_core::proposal::{PublicPart, Reliability};
+use comity_core::subject::{NameKind, NameQuality};
+
+use crate::exhibit::Exhibit;
+
+/// Each line has parts, so that a text from the right to the left does not move its neighbours.
+#[derive(Default)]
+pub(crate) struct Facts(pub(crate) Vec<(&'static str, Vec<Vec<String>>)>);
+
+impl Facts {
+    fn add(&mut self, label: &'static str, values: impl IntoIterator<Item = impl ToString>) {
+        self.lines(label, values.into_iter().map(|value| [Some(value.to_string())]));
+    }
+
+    fn lines<const N: usize>(&mut self, label: &'static str, lines: impl IntoIterator<Item = [Option<String>; N]>) {
+        let lines: Vec<Vec<String>> = lines.into_iter().map(|parts| parts.into_iter().flatten().collect()).collect();
+        self.0.extend((!lines.is_empty()).then_some((label, lines)));
+    }
+
+    pub(crate) fn of_entry(text: &PublicPart) -> Self {
+        let (mut facts, subject) = (Self::default(), &text.subject);
+        facts.add("Kind", [words(&subject.kind)]);
+        let names = subject.names.iter().filter(|name| name.kind != NameKind::Primary);
+        facts.lines(
+            "Other names",
+            names.map(|it| {
+                [Some(it.full.clone()), Some(words(&it.kind)), (it.quality == NameQuality::Weak).then(|| "weak".into())]
+            }),
+        );
+        facts.add("Born or founded", subject.birth_dates.iter().map(|date| date.in_words()));
+        facts.add("Place of birth", &subject.birth_places);
+        facts.add("Nationality", &subject.nationalities);
+        facts.add("Position", &subject.positions);
+        facts.lines(
+            "Identifiers",
+            subject.identifiers.iter().map(|it| {
+                [
+                    Some(words(&it.kind)),
+                    Some(it.value.clone()),
+                    it.country.to_argument(),
+                    it.is_forged().then(|| "FORGED".into()),
+                ]
+            }),
+        );
+        facts.add("Addresses", subject.addresses.iter().map(|address| address.one_line()));
+        facts.add("On official lists", &subject.source_records);
+        facts.add("Involvement", &text.involvement);
+        facts.add("Statement of case", [&text.statement_of_case]);
+        facts.lines(
+            "Attacks",
+            text.incidents.iter().map(|it| {
+                [
+                    Some(it.date.in_words()),
+                    Some(it.place.clone()),
+                    it.country.to_argument(),
+                    it.agent.clone(),
+                    it.finding.clone(),
+                ]
+            }),
+        );
+        facts.add("Notes", &subject.notes);
+        facts
+    }
+
+    pub(crate) fn of_exhibit(exhibit: &Exhibit) -> Self {
+        let mut facts = Self::default();
+        facts.lines("Marking", [[Some(exhibit.marking.to_string()), exhibit.marking.national.clone()]]);
+        facts.add("In proceedings", (exhibit.marking.handling == Handling::Never).then_some("NEVER to be used"));
+        facts.add("Record", [exhibit.record]);
+        if let ReadBody::Evidence(evidence) = &exhibit.text {
+            facts.add("Kind of material", [words(&evidence.material)]);
+            facts.add("Description", &evidence.description);
+            facts.add("Assessment", grades(evidence.reliability, evidence.credibility));
+            facts.add("Concerns", exhibit.concerns.iter().map(|number| format!("Exhibit {number}")));
+            facts.add("Material", [exhibit.material.as_deref().unwrap_or("Not enclosed")]);
+        }
+        if let ReadBody::Incident(incident) = &exhibit.text {
+            facts.add("Date", [incident.date.in_words()]);
+            facts.lines("Place", [[Some(incident.place.clone()), incident.country.to_argument()]]);
+            facts.add("Agent", &incident.agent);
+            facts.add("Description", &incident.description);
+            facts.lines(
+                "Attributed",
+                incident.attributions.iter().map(|it| {
+                    [
+                        Some(format!("to {}", it.to)),
+                        Some(format!("by {}", it.by)),
+                        it.finding.clone(),
+                        it.date.map(|date| date.in_words()),
+                    ]
+                }),
+            );
+        }
+        match &exhibit.sources {
+            None => facts.add("Sources", ["Not part of this dossier"]),
+            Some(SourcesBody::Sources(sources)) => {
+                facts.lines(
+                    "Sources",
+                    sources.iter().map(|it| [Some(it.description.clone()), grades(it.reliability, it.credibility)]),
+                );
+            }
+            Some(SourcesBody::Evidence(sources)) => {
+                facts.add("Held by", &sources.holder);
+                facts.add("SHA-256", sources.sha256);
+                facts.add("Size in bytes", sources.bytes.map(|bytes| bytes.get()));
+                facts.lines(
+                    "Collected",
+                    sources.collected.iter().map(|it| [Some(it.date.in_words()), it.by.clone(), it.place.clone()]),
+                );
+                facts.lines("Chain of custody", sources.custody.iter().map(handover));
+            }
+        }
+        facts
+    }
+}
+
+fn handover(event: &CustodyEvent) -> [Option<String>; 6] {
+    let (seal, checked) =
+        (event.seal.as_ref().map(|seal| format!("seal {seal}")), event.hash_checked.then(|| "hash checked".into()));
+    [
+        Some(time(&event.at)),
+        Some(format!("from {}", event.from)),
+        Some(format!("to {}", event.to)),
+        seal,
+        checked,
+        event.note.clone(),
+    ]
+}
+
+fn grades(reliability: Option<Reliability>, credibility: Option<u8>) -> Option<String> {
+    let grades = [
+        reliability.map(|it| format!("reliability {}", words(&it))),
+        credibility.map(|it| format!("credibility {it}")),
+    ];
+    grades.into_iter().flatten().reduce(|first, second| format!("{first}, {second}"))
+}
+
+/// A code such as `asset_freeze`, with spaces.
+pub(crate) fn words(code: &dyn ToArgument) -> String {
+    code.to_argument().unwrap_or_default().replace('_', " ")
+}
+
+pub(crate) fn time(at: &Timestamp) -> String {
+    at.to_jiff().strftime("%F %R UTC").to_string()
+}

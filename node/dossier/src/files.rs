@@ -1,0 +1,61 @@
+//! Makes the files of a dossier, and signs them.
+
+use std::collections::BTreeMap;
+use std::io;
+
+use askama::Template as _;
+use comity_core::canonical::{self, Hex32};
+use comity_core::dsse::{Envelope, PublicKey};
+use comity_core::export::ListDigest;
+use comity_core::genesis::Genesis;
+use comity_core::list::AttachedMeasure;
+use comity_core::network::Tie;
+use comity_core::{MemberId, sha256};
+use ed25519_dalek::SigningKey;
+
+use crate::contents::{CONTENTS, Contents, Cover, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
+use crate::exhibit::Exhibit;
+use crate::index::{self, Index};
+
+#[derive(Debug)]
+pub struct Dossier<'a> {
+    pub genesis: &'a Genesis,
+    pub member: MemberId,
+    pub cover: Cover,
+    pub entry: EntryFacts,
+    pub measures: &'a [AttachedMeasure],
+    pub ties: &'a [Tie],
+    pub exhibits: Vec<Exhibit>,
+    pub list: ListDigest,
+    pub proof_sha256: Hex32,
+}
+
+impl Dossier<'_> {
+    /// All files but the proof and the material, by their names.
+    pub fn sign(self, key: &SigningKey) -> io::Result<BTreeMap<String, Vec<u8>>> {
+        let Self { genesis, member, cover, entry, measures, ties, exhibits, list, proof_sha256 } = self;
+        let page = Index { genesis, member, cover: &cover, entry: &entry, measures, ties, exhibits: &exhibits, list };
+        let mut files = BTreeMap::from([
+            ("index.html".to_owned(), page.render().map_err(io::Error::other)?.into_bytes()),
+            ("exhibits.csv".to_owned(), index::csv(&exhibits).into_bytes()),
+        ]);
+        for exhibit in &exhibits {
+            files.insert(exhibit.path(), serde_json::to_vec_pretty(exhibit)?);
+        }
+        let hashes = files.iter().map(|(name, bytes)| (name.clone(), Hex32(sha256(bytes))));
+        let material = exhibits.iter().filter_map(|exhibit| exhibit.material.clone().zip(exhibit.sha256()));
+        let hashes = hashes.chain(material).chain([(PROOF.to_owned(), proof_sha256)]).collect();
+        let contents = serde_json::to_vec_pretty(&Contents { cover, entry, files: hashes })?;
+        let statement = Statement {
+            federation: genesis.federation(),
+            member,
+            node_key: PublicKey(key.verifying_key()),
+            list_size: list.size,
+            list_root: list.root,
+            dossier_sha256: Hex32(sha256(&contents)),
+        };
+        files.insert(CONTENTS.to_owned(), contents);
+        files.insert(STATEMENT.to_owned(), Envelope::sign(PAYLOAD_TYPE, canonical::to_vec(&statement), key).to_bytes());
+        Ok(files)
+    }
+}

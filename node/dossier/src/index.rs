@@ -1,0 +1,90 @@
+//! `index.html` for reading and printing, and `exhibits.csv` for spreadsheets.
+
+use askama::Template;
+use comity_core::MemberId;
+use comity_core::csv::{guarded, row};
+use comity_core::document::IntendedUse;
+use comity_core::export::ListDigest;
+use comity_core::genesis::Genesis;
+use comity_core::list::{AttachedMeasure, PublishedEvent};
+use comity_core::network::Tie;
+
+use crate::contents::{Cover, EntryFacts};
+use crate::exhibit::Exhibit;
+use crate::facts::{Facts, time, words};
+
+#[derive(Template)]
+#[template(path = "index.html")]
+pub(crate) struct Index<'a> {
+    pub(crate) genesis: &'a Genesis,
+    pub(crate) member: MemberId,
+    pub(crate) cover: &'a Cover,
+    pub(crate) entry: &'a EntryFacts,
+    pub(crate) measures: &'a [AttachedMeasure],
+    pub(crate) ties: &'a [Tie],
+    pub(crate) exhibits: &'a [Exhibit],
+    pub(crate) list: ListDigest,
+}
+
+impl Index<'_> {
+    fn banner(&self) -> String {
+        self.cover.marking.as_ref().map(ToString::to_string).unwrap_or_default()
+    }
+
+    /// Measures have a table of their own.
+    fn decisions(&self) -> Vec<String> {
+        let decisions = self.entry.history.iter().filter_map(|(at, event)| {
+            let what = match event {
+                PublishedEvent::Listed { .. } => "Listed".to_owned(),
+                PublishedEvent::Amended { .. } => "Amended".to_owned(),
+                PublishedEvent::Delisted { ground, .. } => format!("DELISTED ({})", words(ground)),
+                PublishedEvent::Merged { entry, .. } => format!("Merged with {entry}"),
+                _ => return None,
+            };
+            Some(format!("{what}, {}", time(at)))
+        });
+        decisions.collect()
+    }
+
+    fn measure_rows(&self) -> Vec<[String; 5]> {
+        let cells = |AttachedMeasure { member, measure, ended, .. }: &AttachedMeasure| {
+            let imposes: Vec<String> = measure.imposes.iter().map(|kind| words(kind)).collect();
+            let status = measure.standing(*ended, self.cover.written).to_string();
+            [member.to_string(), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
+        };
+        self.measures.iter().map(cells).collect()
+    }
+
+    fn tie_rows(&self) -> Vec<[String; 3]> {
+        let cells = |Tie { relation, end }: &Tie| {
+            let [english, ..] = relation.words();
+            let entry = end.entry.as_ref().map(|entry| format!("{entry}, {}", end.status.as_str()));
+            [english, end.name.clone(), entry.unwrap_or_else(|| "Named only".to_owned())]
+        };
+        self.ties.iter().map(cells).collect()
+    }
+}
+
+/// With a byte order mark, for Excel.
+pub(crate) fn csv(exhibits: &[Exhibit]) -> String {
+    let head =
+        ["exhibit", "kind", "title", "marking", "handling", "record", "with_sources", "sha256", "material", "file"]
+            .map(str::to_owned);
+    let rows = exhibits.iter().map(|it| {
+        [
+            it.number.to_string(),
+            it.record.kind().to_string(),
+            guarded(&it.text.title()),
+            it.marking.to_string(),
+            it.marking.handling.as_str().to_owned(),
+            it.record.to_string(),
+            if it.sources.is_some() { "yes" } else { "no" }.to_owned(),
+            it.sha256().map(|hash| hash.to_string()).unwrap_or_default(),
+            it.material.clone().unwrap_or_default(),
+            it.path(),
+        ]
+    });
+    std::iter::once(head)
+        .chain(rows)
+        .fold("\u{FEFF}".to_owned(), |text, cells| text + &row(cells.iter().map(String::as_str), ',') + "\r\n")
+}

@@ -1,0 +1,17 @@
+//! The files of a dossier, and their check. `docs/dossier-guide.md` has the format.
+//!
+//! The node makes the files and signs their hashes. So a verifier compares hashes only, and later versions may change the index.
+//! May use `comity-core`, but no files, clock or network.
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+mod contents;
+mod exhibit;
+mod facts;
+mod files;
+mod index;
+mod verify;
+
+pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
+pub use self::exhibit::{Exhibit, is_ending, material_path};
+pub use self::files::Dossier;
+pub use self::verify::{Signed, Unproven};
