@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use crate::canonical::Hex32;
 use crate::dsse::Envelope;
-use crate::list::{BallotId, Choice, Command, CommandId, EntryId, Ground, Motion, Submission};
+use crate::list::{AttestTime, BallotId, Choice, Command, CommandId, EntryId, Ground, Motion, Submission};
 use crate::member::MemberId;
 use crate::rule::{BallotKind, Rule};
 use crate::testing::{
@@ -307,7 +307,7 @@ impl Author<'_> {
                 .into_iter()
                 .map(|who| {
                     let serial = self.made.len() as u64 + 1;
-                    self.finish(self.federation.attest_command(who, time, serial), Fault::None)
+                    self.finish(self.attestation(who, time, serial), Fault::None)
                 })
                 .collect();
         }
@@ -317,7 +317,7 @@ impl Author<'_> {
                 let time = Timestamp::from_micros(now.as_micros() + step * 115 * 60_000_000).unwrap();
                 for who in (0..count).filter(|who| silent >> who & 1 == 0) {
                     let serial = self.made.len() as u64 + 1;
-                    made.push(self.finish(self.federation.attest_command(self.member(who), time, serial), Fault::None));
+                    made.push(self.finish(self.attestation(self.member(who), time, serial), Fault::None));
                 }
             }
             return made;
@@ -337,7 +337,7 @@ impl Author<'_> {
         let say = |who: MemberId, say: Say| say.command(federation.genesis.federation(), command_id(serial), who);
         let command = match *act {
             Act::Repeat { .. } | Act::Pass { .. } | Act::Live { .. } => {
-                federation.attest_command(self.member(0), created, serial)
+                self.attestation(self.member(0), created, serial)
             }
             Act::Table { who, motion } => {
                 let who = self.member(who);
@@ -390,7 +390,7 @@ impl Author<'_> {
             Act::Revoke { who, decision, node } => say(self.member(who), Say::Revoke(decision, node)),
             Act::Attest { who, seconds } => {
                 let time = Timestamp::from_micros(created.as_micros() + seconds * 1_000_000).unwrap();
-                federation.attest_command(self.member(who), time, serial)
+                self.attestation(self.member(who), time, serial)
             }
         };
         vec![self.finish(command, fault)]
@@ -409,6 +409,12 @@ impl Author<'_> {
         let attempt = Attempt { command, fault, submission };
         self.made.push(attempt.clone());
         attempt
+    }
+
+    /// The nodes of these federations support version 2 of the rules, the last that the second implementation knows.
+    fn attestation(&self, member: MemberId, time: Timestamp, serial: u64) -> Command {
+        let (federation, command_id) = (self.federation.genesis.federation(), command_id(serial));
+        Command::AttestTime(AttestTime { federation, command_id, member, time, supports: 2 })
     }
 }
 

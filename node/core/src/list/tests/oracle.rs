@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 
-use super::attempts::{Act, Attempt, Author, Fault, NEWCOMERS, RULES, attempts, days_of_silence};
+use super::attempts::{Act, Attempt, Author, Fault, NEWCOMERS, RULES, Tried, attempts, days_of_silence};
 use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
@@ -256,6 +256,14 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
     prop_assert_eq!(Snapshot::from(&replayed), history.snapshot());
     check_restored(&history);
     Ok(())
+}
+
+#[test]
+fn both_agree_on_which_version_of_the_rules_can_be_tabled() {
+    for (version, next) in [(1, 2), (1, 3), (2, 2), (2, 3)] {
+        let acts = [Act::Pass { minutes: 5 }, Act::Table { who: 2, motion: Tried::Raise(next) }];
+        compare(&federation(version, 4, &[]), &acts.map(|act| (act, Fault::None))).unwrap();
+    }
 }
 
 proptest! {
