@@ -4,6 +4,7 @@ use comity_app::{AppError, Enclosures, NewDossier};
 use comity_core::FieldProblem;
 use comity_core::access::Touched;
 use comity_core::action::{Action, RecordAction};
+use comity_core::approval::ApprovalId;
 use comity_core::dossier::{AUTHORITY_PREFIX, Addressee, Selection};
 use comity_proto::v1;
 use comity_system::now;
@@ -12,7 +13,6 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert::{self, parse};
 use crate::repeated::Repeatable;
-use crate::services::approvals::approval_id;
 use crate::services::service::service;
 use crate::status;
 
@@ -54,8 +54,9 @@ impl v1::dossier_service_server::DossierService for Dossiers {
     ) -> Result<Response<v1::ExportDossierResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let (person, request) = (&caller.peer.id, request.into_inner());
-        let found =
-            self.node.approvals.approval(person, &approval_id(&request.approval, &scope)?).await.map_err(status::of)?;
+        let id = parse::<ApprovalId>("approval", &request.approval)?.to_string();
+        scope.touch(Touched::resource(&id));
+        let found = self.node.approvals.approval(person, &id).await.map_err(status::of)?;
         let Action::Record(RecordAction::Dossier(selection)) = &found.action else {
             return Err(status::of(AppError::NotFound("dossier")));
         };
