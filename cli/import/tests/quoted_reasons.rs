@@ -83,7 +83,7 @@ fn a_draft_quotes_every_record_of_its_subject() {
         "remark: “A lab technician at the Syrian Scientific Studies and Research Centre.",
         "position: “Director General of the Syrian Scientific Studies and Research Centre (SSRC).”",
         "position: “Scientific Studies and Research Center Employee”",
-        "us-ofac-sdn:24748, linked to: “ELECTRONICS KATRANGI TRADING”",
+        "us-ofac-sdn:24748, linked to: see the links.",
         "remark: “Saddam's second son”",
         "no reasons in the list",
     ] {

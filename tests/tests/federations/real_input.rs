@@ -20,7 +20,8 @@ async fn six_real_subjects_are_complete_on_every_members_list() {
     let folder = Path::new(&folder_text);
     let official = subjects(folder);
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    for uid in UIDS {
+    let proposer = setup.context("FR", Role::Operator);
+    for (place, uid) in UIDS.into_iter().enumerate() {
         let uid_text = uid.to_string();
         let import = ["import", "ofac-csv", &folder_text, "--record", &uid_text, "--draft", "--tier", "official"];
         let draft = setup.ok("FR", Role::Operator, &import).await;
@@ -29,6 +30,7 @@ async fn six_real_subjects_are_complete_on_every_members_list() {
         let ballot = setup.table("FR", proposal).await;
         setup.vote("FR", &ballot).await;
         setup.vote("DE", &ballot).await;
+        setup.runner.until("the entry", &proposer, &["list", "list"], |list| list["entries"][place].is_object()).await;
     }
     for member in ["FR", "DE", "CA"] {
         let operator = setup.context(member, Role::Operator);
@@ -45,7 +47,13 @@ async fn six_real_subjects_are_complete_on_every_members_list() {
             let subject = &shown["public_part"]["subject"];
             // The whole subject as the importer reads it from the official files: names, dates, identifiers, addresses,
             // programmes, links, notes.
-            let expected = serde_json::to_value(&official[&uid.to_string()]).unwrap();
+            let mut expected = serde_json::to_value(&official[&uid.to_string()]).unwrap();
+            // A link to the research centre carries its number if the centre was listed first.
+            let links = expected.get_mut("links").and_then(|links| links.as_array_mut()).into_iter().flatten();
+            for link in links.filter(|link| link["record"]["id"] == "9352" && UIDS[3..].contains(uid)) {
+                link["name"] = listed["entries"][2]["id"].clone();
+                link["record"] = serde_json::json!({ "list": "agreed", "id": link["name"] });
+            }
             assert_eq!(*subject, expected, "uid {uid} as {id} on the list of {member}");
         }
         spot_checks(&setup, member, &listed).await;

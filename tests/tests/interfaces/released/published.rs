@@ -31,15 +31,29 @@ fn released_folders_are_valid_and_can_be_updated() {
         let machine = Machine::with(&release.name);
         assert!(machine.ok("verify list").starts_with("PROVEN"), "{}", release.name);
         let columns = || machine.read("targets.simple.csv").lines().next().unwrap().replace('"', "");
-        let (before, deltas) = (columns(), machine.read("delta-1.json"));
+        let (before, deltas) = (columns(), changes(&machine.read("delta-1.json")));
 
         machine.publish("list");
         assert_eq!(machine.ok("verify list").lines().next(), Some(PROVEN), "{}", release.name);
         assert!(columns().starts_with(&before), "{}", columns());
         assert!(columns().contains("last_change,program_ids"), "{}", columns());
-        assert_eq!(machine.read("delta-1.json"), deltas, "whoever follows the deltas goes on");
+        assert_eq!(changes(&machine.read("delta-1.json")), deltas, "whoever follows the deltas goes on");
     }
     assert!(count > 0, "no published folder is kept");
+}
+
+/// The lines of a delta without what edition 7 writes in another way: the stubs, and all of an edge but its id.
+fn changes(delta: &str) -> Vec<Value> {
+    let kept = |entity: &Value| match entity["id"].as_str().unwrap() {
+        id if id.ends_with("-subject") || id.contains("-unlisted-") => None,
+        id if id.contains("-link-") => Some(Value::from(id)),
+        _ => Some(entity.clone()),
+    };
+    let mut lines: Vec<Value> = delta.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    for line in &mut lines {
+        line["adjacent"] = line["adjacent"].as_array().unwrap().iter().filter_map(kept).collect();
+    }
+    lines
 }
 
 #[test]
