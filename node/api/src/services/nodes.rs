@@ -35,12 +35,14 @@ impl v1::node_service_server::NodeService for Nodes {
     ) -> Result<Response<v1::NodeStatus>, Status> {
         let (caller, _) = context(&request)?;
         let now = jiff::Timestamp::now().as_second();
+        // In this order, so that the position is never older than the roster that is shown.
+        let partners = self.node.members.partners();
         let list = self.node.agreed_list.list_view();
         let copies = self.node.exchange.copies_held().await.map_err(status::of)?;
         // Counts reveal that records exist, so people who are not cleared for all of them get -1.
         let may_count = self.node.policies.may_count_records(&caller.peer.id);
         let mut peers = Vec::new();
-        for partner in self.node.members.partners() {
+        for partner in partners {
             let health = self.node.exchange.peer_health(partner.member);
             let connection = self.node.upkeep.partner_connection(partner.member);
             let lag = self.node.exchange.outbox_lag(partner.member).await.map_err(status::of)?;
