@@ -171,19 +171,42 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
 
     let keys = setup.federation.host("FR").unwrap().folder.display().to_string();
     let verify = [&verify[..], &["--list", &list]].concat();
-    let publish = async || {
-        setup.ok("DE", Operator, &["list", "list"]).await;
-        setup.agreed("DE").await;
-        setup.ok("DE", Operator, &["list", "publish", &list]).await
-    };
     setup.approved("FR", Admin, &["member", "rotate-keys", "--node", "--dir", &keys]).await;
-    publish().await;
+    publish(&setup, &list).await;
     assert_eq!(setup.ok("CA", Operator, &verify).await["newer_list"]["key"], "rotated");
     let recovery = format!("{keys}/signing-recovery.key");
     setup.ok("FR", Admin, &["member", "revoke-keys", "--node", "--yes", "--recovery-key", &recovery]).await;
-    publish().await;
+    publish(&setup, &list).await;
     setup.refused(Exit::VerificationFailed, "CA", Operator, &verify, &["has revoked the key"]).await;
     setup.ok("CA", Operator, &verify[..5]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dossier_is_not_proven_by_a_list_in_which_its_member_is_suspended() {
+    let Some(_) = need(Need::Slow) else { return };
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let [dir, genesis, list] = ["dossier", "genesis.json", "list"].map(|name| path(&setup, name));
+    let make = ["dossier", "make", &entry, "--for", AUTHORITY, "--case", "17/26", "--use", "lead"];
+    let approval = id(&setup.approved("FR", Operator, &make).await);
+    setup.agreed("FR").await;
+    setup.ok("FR", Operator, &["dossier", "write", &approval, &dir]).await;
+
+    let ballot = setup.moved("DE", &["member", "suspend", "FR", "--statement", "Reasons."]).await;
+    for voter in ["CA", "DE"] {
+        setup.vote(voter, &ballot).await;
+    }
+    publish(&setup, &list).await;
+    let verify = ["dossier", "verify", &dir, "--genesis", &genesis, "--list", &list];
+    setup.ok("CA", Operator, &verify[..5]).await;
+    setup.refused(Exit::VerificationFailed, "CA", Operator, &verify, &["is suspended"]).await;
+}
+
+/// Germany publishes all that has been decided.
+async fn publish(setup: &Setup, folder: &str) {
+    setup.runner.until("a current list", &setup.context("DE", Operator), &["list", "list"], |_| true).await;
+    setup.agreed("DE").await;
+    setup.ok("DE", Operator, &["list", "publish", folder]).await;
 }
 
 /// Each file is changed at a place that follows from its name, made longer, removed, and given a neighbour.

@@ -27,6 +27,11 @@ fn confirm(visitor: &Visitor, path: &str, check: &str, names: &[&str], fields: &
     visitor.ask("POST", path, &format!("{}&{}&{fields}", keys(check, path), ticks(check, names)))
 }
 
+/// The path of the first approval that a page links to.
+fn approval(page: &str) -> String {
+    format!("/approvals/{}", page.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap())
+}
+
 async fn shown(visitor: &Visitor, path: &str, words: &str) -> String {
     wait_until(words, async || {
         let text = visitor.get(path).text;
@@ -77,9 +82,6 @@ async fn sets_are_tabled_voted_on_and_given_a_measure() {
     let chosen = ["QASRELI", "TALVERI", "OSTREVAN", "VELDT"];
     let [report, again] = [0, 1].map(|_| confirm(&visitor, TABLE, &check, &chosen, "").text);
     assert!(report.contains("Items left out: 1") && report.contains("VELDT, Ana"), "{report}");
-    let approval = |page: &str| {
-        format!("/approvals/{}", page.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap())
-    };
     assert_eq!(approval(&report), approval(&again), "a form that is sent twice makes one request");
     let left = visitor.get(TABLE).text;
     assert!(left.contains("Awaiting approval") && left.contains("all that the filter shows (1)"), "{left}");
@@ -162,4 +164,27 @@ async fn several_ballots_are_acknowledged_without_approval() {
     let sent = confirm(&visitor, VOTES, &check, &["QASRELI", "TALVERI"], "choice=notice");
     assert!(visitor.get(&sent.goes_on.expect(&sent.text)).text.contains("Ballots acknowledged: 2."));
     assert!(!visitor.send(VOTES, "go=all").text.contains("value=\"notice\""));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_set_of_votes_has_a_limit_and_only_ballots_that_were_shown_and_are_still_open() {
+    let Some(_) = need(Need::Slow) else { return };
+    let setup = Setup::start(&["FR", "DE"], "unanimity").await;
+    let table = async |name| setup.table("FR", &setup.draft_of("FR", name, "The case.").await).await;
+    table("QASRELI, Bahur").await;
+    let closed = table("TALVERI, Nadja").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let many: Vec<String> = (0..1_001).map(|n| format!("ids={n:064x}")).collect();
+    let refused = visitor.send(VOTES, &format!("go=ticked&{}", many.join("&")));
+    assert!(refused.status == 422 && refused.text.contains("at most 1000 items"), "{}", refused.text);
+
+    let check = visitor.send(VOTES, "go=all").text;
+    setup.approved("FR", Operator, &["ballot", "withdraw", &closed, "--yes"]).await;
+    table("OSTREVAN, Milo").await;
+    let report = confirm(&visitor, VOTES, &check, &["QASRELI", "TALVERI"], "choice=yes").text;
+    assert!(report.contains("Items left out: 1"), "{report}");
+    let request = visitor.get(&approval(&report)).text;
+    assert_eq!(["QASRELI", "TALVERI", "OSTREVAN"].map(|name| request.contains(name)), [true, false, false]);
+    approve(&visitor, "fr", &approval(&report), 1).await;
 }
