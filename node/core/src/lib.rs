@@ -46,6 +46,7 @@ pub mod party_group;
 pub mod peer_problem;
 mod phrases;
 pub mod policy_preview;
+mod prepared_key;
 pub mod proposal;
 pub mod reached;
 pub mod reason;

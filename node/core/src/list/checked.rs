@@ -3,7 +3,7 @@
 
 use crate::canonical::Hex32;
 use crate::document_version::DocumentVersion;
-use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
+use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey, pre_authentication_encoding};
 use crate::fault::{self, Fault};
 use crate::genesis::{check_endpoint, check_roots};
 use crate::list::command::{Command, Motion, PublicText, Statement, Submission};
@@ -82,14 +82,18 @@ impl Checked {
     /// A signature is wrong, or the key belongs to another member. Then every node refuses the command.
     pub fn verify_with(mut self, keyring: &Keyring) -> Result<Self, Refusal> {
         let member = self.command.member();
+        let message = pre_authentication_encoding(&self.envelope.payload_type, &self.envelope.payload);
         let mut good = Vec::with_capacity(self.envelope.signatures.len());
         for signature in self.envelope.signatures.iter().filter(|_| !fault::is(Fault::SkipSignatureCheck)) {
-            let Some(known) = keyring.get(signature.keyid) else { continue };
+            let Some((known, key)) = keyring.prepared(signature.keyid) else { continue };
             if known.member != member {
                 let problem = format!("key {} is another member's", signature.keyid);
                 return Err(Refusal::Signature { member, problem });
             }
-            self.envelope.verify_among(&known.key.0).map_err(|e| signature_problem(member, &e))?;
+            if !key.verifies(&message, &signature.sig) {
+                let problem = InvalidEnvelope::BadSignature(signature.keyid).to_string();
+                return Err(Refusal::Signature { member, problem });
+            }
             good.push(known.key);
         }
         self.verified = Verified::By(good);
@@ -107,10 +111,6 @@ impl Checked {
             Verified::By(keys) => keys.contains(key) || self.envelope.verify_among(&key.0).is_ok(),
         }
     }
-}
-
-fn signature_problem(member: MemberId, error: &InvalidEnvelope) -> Refusal {
-    Refusal::Signature { member, problem: error.to_string() }
 }
 
 /// Checks everything that depends neither on earlier commands nor on the roster. Has no side effects, so that many commands can be checked

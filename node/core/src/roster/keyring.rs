@@ -2,12 +2,14 @@
 //! are applied. Whether a key may sign a command is checked when that is applied.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, OnceLock};
 
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::RosterMember;
 use crate::member::MemberId;
+use crate::prepared_key::PreparedKey;
 
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,13 +21,17 @@ pub struct KeyUse {
     pub is_node_key: bool,
 }
 
-/// Every key that was ever in the roster.
+/// Every key that was ever in the roster. A key is prepared at its first signature, and clones share that.
 #[derive(Debug, Clone, Default)]
-pub struct Keyring(BTreeMap<KeyId, KeyUse>);
+pub struct Keyring(BTreeMap<KeyId, (KeyUse, Arc<OnceLock<PreparedKey>>)>);
 
 impl Keyring {
     pub fn get(&self, id: KeyId) -> Option<&KeyUse> {
-        self.0.get(&id)
+        self.0.get(&id).map(|(known, _)| known)
+    }
+
+    pub(crate) fn prepared(&self, id: KeyId) -> Option<(&KeyUse, &PreparedKey)> {
+        self.0.get(&id).map(|(known, prepared)| (known, prepared.get_or_init(|| PreparedKey::new(known.key.0))))
     }
 
     /// Whether the key was ever in the roster, or another one with the same id. Nobody can register such a key: each key has one owner and
@@ -36,11 +42,11 @@ impl Keyring {
 
     /// Every key that a member's node ever had, revoked ones included.
     pub fn node_keys_of(&self, member: MemberId) -> impl Iterator<Item = &PublicKey> {
-        self.0.values().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
+        self.iter().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &KeyUse> {
-        self.0.values()
+        self.0.values().map(|(known, _)| known)
     }
 
     /// Adds the key of one of a member's people.
@@ -55,7 +61,7 @@ impl Keyring {
     }
 
     fn insert(&mut self, known: KeyUse) {
-        self.0.entry(KeyId::of(&known.key.0)).or_insert(known);
+        self.0.entry(KeyId::of(&known.key.0)).or_insert((known, Arc::default()));
     }
 }
 
