@@ -16,6 +16,7 @@ mod index;
 mod leaves;
 mod proofs;
 mod query;
+mod salts;
 mod segments;
 mod state;
 mod superseded;

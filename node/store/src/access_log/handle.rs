@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use comity_core::KnownSync;
 use comity_core::access::{AccessLeaf, AccessRecord};
-use comity_core::canonical::Hex32;
 use tokio::sync::{Mutex, Notify, mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 
@@ -58,9 +57,7 @@ impl AccessLog {
         record: &AccessRecord,
         change: Option<DeclaredChange>,
     ) -> Result<u64, AccessLogError> {
-        let mut salts = [[0; 32]; 2];
-        getrandom::fill(salts.as_flattened_mut()).map_err(|_| AccessLogError::Random)?;
-        let leaf = AccessLeaf::new(record, salts.map(Hex32));
+        let leaf = AccessLeaf::new(record, super::salts::next().ok_or(AccessLogError::Random)?);
         let bytes = leaf.record.len() + leaf.annex.len();
         if bytes > RECORD_MAX_BYTES {
             return Err(AccessLogError::TooLarge { bytes });
