@@ -97,7 +97,7 @@ pub(crate) enum Noun {
     List(list::ListCommand),
     /// Check whether customers are on the agreed list or on official lists, without a node or a network
     #[command(after_long_help = screen::HELP)]
-    Screen(screen::ScreenOptions),
+    Screen(Box<screen::ScreenOptions>),
     /// Delisting requests: register, answer
     #[command(subcommand)]
     Delisting(delisting::DelistingCommand),
@@ -153,7 +153,7 @@ pub(crate) async fn run(
     demonstration: Demonstration,
 ) -> Result<(), Failure> {
     if matches!(command_line.options.output, Format::Jsonl | Format::Csv)
-        && !matches!(command_line.noun, Noun::Screen(_))
+        && !matches!(&command_line.noun, Noun::Screen(options) if options.has_rows())
     {
         return Err(Failure::usage("only a screening is written as jsonl or csv").next("repeat this with -o json"));
     }
@@ -183,7 +183,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::List(command) => Box::pin(list::run(command, session)).await,
         Noun::Dossier(command) => Box::pin(dossier::run(command, session)).await,
         Noun::Intake(command) => intake::run(&command, session.output),
-        Noun::Screen(options) => screen::run(&options, session),
+        Noun::Screen(options) => screen::run(&options, session).await,
         Noun::Policy(command) => Box::pin(policy::run(command, session)).await,
         Noun::Audit(command) => Box::pin(audit::run(command, session)).await,
         Noun::Measure(command) => Box::pin(measure::run(command, session)).await,

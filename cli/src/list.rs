@@ -21,8 +21,10 @@ use comity_client::answer::{Entry, EntryFilter, ListStatus};
 use comity_core::list::{Command, EntryId, Ground, Motion};
 
 pub(crate) use self::entries::get as entry;
+pub(crate) use self::proven::proven_folder;
 pub(crate) use self::proven::{proven, proven_file};
-pub(crate) use self::verify::verified_folder;
+pub(crate) use self::publish::stable_path;
+pub(crate) use self::verify::{accepted_folder, verified_folder};
 
 use crate::failure::Failure;
 use crate::known_voters::ComparedOption;

@@ -99,7 +99,7 @@ pub(crate) async fn read(
     drafts.map(Some).map_err(|error| refused(file, sheet, error))
 }
 
-pub(crate) fn read_map<F: DeserializeOwned>(file: &Path) -> Result<ColumnMap<F>, Failure> {
+pub(crate) fn read_map<Map: DeserializeOwned>(file: &Path) -> Result<Map, Failure> {
     let wrong = |problem: String| Failure::error(format!("{}: not a map of columns: {problem}", file.display()));
     let bytes = read_bounded(file, MAP_MAX_BYTES)?;
     if bytes.len() as u64 > MAP_MAX_BYTES {

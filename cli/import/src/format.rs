@@ -81,6 +81,11 @@ impl Format {
         }
     }
 
+    /// The files that can be read if this path is given.
+    pub fn files_at(self, path: &Path) -> Vec<PathBuf> {
+        if self.0.name == ofac_csv::SPEC.name { ofac_csv::files_at(path) } else { vec![path.to_owned()] }
+    }
+
     /// Checks a list that the user has named.
     ///
     /// # Errors

@@ -12,6 +12,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRecord, SubjectKind};
 
 use self::files::Files;
+pub(crate) use self::files::files_at;
 use self::table::Table;
 use crate::error::ImportError;
 use crate::ofac::{self, Listed, Profile};

@@ -2,10 +2,13 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_names::{NotChecked, Reason, Verdict};
+use comity_core::subject::Subject;
+use comity_names::{Customer, NotChecked, Reason, Verdict};
 use serde::Serialize;
 
+use crate::alert::Alert;
 use crate::customer_field::CustomerField;
+use crate::dismissals::Dismissal;
 use crate::lists::Entry;
 
 #[derive(Debug, Serialize)]
@@ -23,6 +26,14 @@ pub struct Answer<'a> {
     pub unread: Vec<CustomerField>,
     /// The best first.
     pub hits: Vec<ListHit<'a>>,
+    /// False alarms. They do not count for the verdict.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub dismissed: Vec<ListHit<'a>>,
+    /// Whether `id` is the bank's own.
+    #[serde(skip)]
+    pub has_id: bool,
+    #[serde(skip)]
+    pub(crate) customer: Customer,
 }
 
 #[derive(Debug, Serialize)]
@@ -35,6 +46,13 @@ pub struct ListHit<'a> {
     /// From 0 to 1.
     pub score: f64,
     pub reasons: Vec<Reason>,
+    /// Only in a screening with a receipt, for a customer with an id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alert: Option<Alert>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dismissal: Option<Dismissal>,
+    #[serde(skip)]
+    pub(crate) subject: &'a Subject,
 }
 
 /// Why a customer was not checked.

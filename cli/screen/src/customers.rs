@@ -13,7 +13,7 @@ use comity_names::{Customer, Screener};
 use crate::customer_field::CustomerField as Field;
 
 /// The most values of one field that are read from a row.
-const VALUES_MAX: usize = 50;
+pub(crate) const VALUES_MAX: usize = 50;
 
 /// Why a file has no customers.
 #[derive(Debug, thiserror::Error)]
@@ -36,8 +36,8 @@ pub enum CustomersError {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "a name that says everything needs no comment")]
 pub struct CustomerRow {
-    /// The number of the row, if the file has no id for it.
-    pub id: String,
+    /// The bank's own number.
+    pub id: Option<String>,
     /// As a spreadsheet shows it.
     pub row: Option<u64>,
     pub customer: Customer,
@@ -102,8 +102,6 @@ impl CustomerFile {
     /// Reads a row of this file.
     pub fn customer(&self, StreamedRow { row, is_broken }: &StreamedRow) -> CustomerRow {
         let mut unread = Vec::new();
-        let identifier =
-            |text: &str| Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it));
         let kinds = self.values(row, Field::Kind, &mut unread, |text| spreadsheet::subject_kind(text).ok());
         let mut customer = Customer {
             name: self.name(row),
@@ -124,7 +122,7 @@ impl CustomerFile {
         let lines = lines.chain(corrected.map(str::to_owned));
         let others = (given.len() > 1).then(|| given.join(" ")).into_iter().chain(lines);
         customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
-        let id = self.cells(row, Field::Id).next().map_or_else(|| row.number.to_string(), str::to_owned);
+        let id = self.cells(row, Field::Id).next().and_then(known).map(str::to_owned);
         CustomerRow { id, row: Some(row.number), customer, unread, is_broken: *is_broken }
     }
 
@@ -153,10 +151,7 @@ impl CustomerFile {
     ) -> Vec<T> {
         let texts: Vec<&str> =
             self.cells(row, field).flat_map(|cell| cell.split([';', '\n'])).filter_map(known).collect();
-        let values: Vec<T> =
-            texts.iter().copied().take(VALUES_MAX).filter(|it| !is_formula_error(it)).filter_map(read).collect();
-        unread.extend((values.len() < texts.len()).then_some(field));
-        values
+        usable(&texts, field, unread, read)
     }
 
     /// Both readings of `07/02/1961`, if the file does not show which is meant.
@@ -166,6 +161,23 @@ impl CustomerFile {
         let dates = self.sample.date(text, self.day_order).map_or_else(|| both().collect(), |date| vec![date]);
         Some(dates).filter(|dates| !dates.is_empty())
     }
+}
+
+/// The values that can be read. If there are others, their field is added to `unread`.
+pub(crate) fn usable<T>(
+    texts: &[impl AsRef<str>],
+    field: Field,
+    unread: &mut Vec<Field>,
+    read: impl Fn(&str) -> Option<T>,
+) -> Vec<T> {
+    let first = texts.iter().map(AsRef::as_ref).take(VALUES_MAX);
+    let values: Vec<T> = first.filter(|it| !is_formula_error(it)).filter_map(read).collect();
+    unread.extend((values.len() < texts.len()).then_some(field));
+    values
+}
+
+pub(crate) fn identifier(text: &str) -> Option<String> {
+    Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it))
 }
 
 fn may_be_name(text: &str) -> bool {

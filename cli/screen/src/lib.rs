@@ -1,17 +1,28 @@
 //! Screens customers against the agreed list and official lists.
 //!
-//! Reads the lists and the customers, and puts what `comity-names` decides into words. May use files and threads, but no node, no network
-//! and no clock.
+//! Reads the lists and the customers, and puts what `comity-names` decides into words, receipts and answers to yente's clients. May use
+//! files and threads, but no node, no network and no clock.
 
+mod alert;
 mod answer;
 mod customer_field;
 mod customers;
+mod dismissals;
+mod key;
+mod list_version;
 mod lists;
+mod receipt;
 mod screening;
 mod words;
+pub mod yente;
 
+pub use self::alert::{Alert, InvalidAlert};
 pub use self::answer::{Answer, ListHit, Unchecked};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError};
+pub use self::dismissals::{Dismissal, Dismissals, DismissalsError};
+pub use self::key::{InvalidKey, ReceiptKey};
+pub use self::list_version::{Content, FileTimes, ListVersion};
 pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListInfo, StateMeasure};
-pub use self::screening::Screening;
+pub use self::receipt::{Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, has_receipts};
+pub use self::screening::{LOWEST_MIN_SCORE, Screening};

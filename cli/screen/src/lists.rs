@@ -6,17 +6,20 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::str::FromStr;
 
+use comity_core::canonical::{self, Hex32};
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, Timestamp};
-use comity_import::{Format, ImportError, Progress, TakenOut, UnknownFormat};
-use comity_publish::VerifiedFolder;
+use comity_import::{Format, Hints, ImportError, Progress, TakenOut, UnknownFormat};
+use comity_publish::{Index, VerifiedFolder};
 use serde::Serialize;
 
-#[derive(Debug)]
+use crate::list_version::{Content, FileTimes, ListVersion};
+
+#[derive(Debug, Clone)]
 pub struct List {
     pub info: ListInfo,
     pub entries: Vec<(Entry, Subject)>,
@@ -37,6 +40,7 @@ pub struct ListInfo {
     /// If its authority closed it: when, and which list replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<&'static str>,
+    pub content: Content,
 }
 
 /// What a hit says of a listed subject.
@@ -48,6 +52,12 @@ pub struct Entry {
     /// Whether it has left the list.
     pub former: bool,
     pub measures: Vec<StateMeasure>,
+    /// The numbers of the entries that were merged into it.
+    #[serde(skip)]
+    pub(crate) merged: Vec<String>,
+    /// A digest of what the list says besides the indexed subject: the statement of case, or the reasons and remarks.
+    #[serde(skip)]
+    pub(crate) other_text: Hex32,
 }
 
 /// A measure that has not ended.
@@ -86,10 +96,20 @@ impl ListInfo {
     /// A list of more days ago is old.
     pub const FRESH_DAYS: i64 = 7;
 
-    fn new(list: &str, date: Option<PartialDate>, entries: usize, now: Timestamp) -> Self {
+    fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
+        let (list, taken_out) = (list.to_owned(), TakenOut::default());
+        let mut info = Self { list, date, is_old: false, entries, left_out: 0, taken_out, ended: None, content };
+        info.update_age(now);
+        info
+    }
+
+    pub fn update_age(&mut self, now: Timestamp) {
         let fresh_since = Timestamp::from_micros(now.as_micros() - Self::FRESH_DAYS * 86_400_000_000);
-        let is_old = date.zip(fresh_since).is_some_and(|(date, since)| date.is_before(since));
-        Self { list: list.to_owned(), date, is_old, entries, left_out: 0, taken_out: TakenOut::default(), ended: None }
+        self.is_old = self.date.zip(fresh_since).is_some_and(|(date, since)| date.is_before(since));
+    }
+
+    pub fn version(&self) -> ListVersion {
+        ListVersion { list: self.list.clone(), date: self.date, entries: self.entries, content: self.content.clone() }
     }
 }
 
@@ -107,18 +127,21 @@ impl List {
                 last = next;
             }
             let Some((own, present)) = entry.public_part.as_ref().zip(last.public_part.as_ref()) else { continue };
-            let (_, subject) = entries
+            let (kept, subject) = entries
                 .entry(&last.id)
                 .or_insert_with(|| (Entry::agreed(last, &present.subject, now), present.subject.clone()));
             if last.id != entry.id {
+                kept.merged.push(entry.id.to_string());
                 subject.names.extend_from_slice(&own.subject.names);
                 subject.birth_dates.extend_from_slice(&own.subject.birth_dates);
                 subject.identifiers.extend_from_slice(&own.subject.identifiers);
             }
         }
         let day = folder.index.cosigned.to_jiff().strftime("%F").to_string().parse().ok();
+        let Index { federation, size, root, ref withheld, .. } = folder.index;
+        let content = Content::Agreed { federation, size, root, withheld: withheld.clone() };
         Self {
-            info: ListInfo::new(SourceRecord::AGREED, day, entries.len(), now),
+            info: ListInfo::new(SourceRecord::AGREED, day, entries.len(), content, now),
             entries: entries.into_values().collect(),
         }
     }
@@ -129,15 +152,24 @@ impl List {
     /// Those of [`comity_import::read`].
     pub fn official(ListFile { format, path }: &ListFile, now: Timestamp) -> Result<Self, ImportError> {
         let files = std::slice::from_ref(path);
+        let all_files = format.files_at(path);
+        let before = FileTimes::of(&all_files);
         let name = format.list_in(files);
         let slug = name.parse().map_err(|_| ImportError::Files { expected: "a known list", found: name.to_owned() })?;
         let mut entries = Vec::new();
-        let tally = comity_import::read(*format, slug, files, &Progress::default(), &mut |designation| {
+        // Not the clock: a receipt is verified as of its own day.
+        let hints = Hints { as_of: now.to_jiff().strftime("%F").to_string().parse().ok(), ..Hints::default() };
+        let tally = comity_import::read_with(&hints, *format, slug, files, &Progress::default(), &mut |designation| {
             let entry = Entry::official(&designation, format.member(), now);
             entries.push((entry, Subject { notes: Vec::new(), ..designation.subject }));
             Ok(())
         })?;
-        let info = ListInfo::new(name, tally.published, entries.len(), now);
+        let content = Content::of_files(*format, &all_files)?;
+        if FileTimes::of(&all_files) != before {
+            let source = std::io::Error::other("it changed while it was read");
+            return Err(ImportError::Read { file: path.clone(), source });
+        }
+        let info = ListInfo::new(name, tally.published, entries.len(), content, now);
         Ok(Self {
             info: ListInfo { left_out: tally.left_out, taken_out: tally.taken_out, ended: format.ended(), ..info },
             entries,
@@ -158,7 +190,8 @@ impl Entry {
         });
         let SourceRecord { list, id: record } = SourceRecord::of_entry(&entry.id);
         let former = entry.status != PublishedStatus::Listed;
-        Self { list, record, primary_name: subject.primary_name().to_owned(), former, measures: measures.collect() }
+        let (primary_name, other_text) = (subject.primary_name().to_owned(), digest(&entry.public_part));
+        Self { list, record, primary_name, former, measures: measures.collect(), merged: Vec::new(), other_text }
     }
 
     fn official(designation: &Designation, state: Option<MemberId>, now: Timestamp) -> Self {
@@ -168,6 +201,12 @@ impl Entry {
             StateMeasure { state, imposes: designation.imposes.clone(), begins, legal_act: designation.legal_act() };
         let SourceRecord { list, id: record } = designation.record.clone();
         let primary_name = designation.subject.primary_name().to_owned();
-        Self { list, record, primary_name, former, measures: if former { Vec::new() } else { vec![measure] } }
+        let (measures, other_text) =
+            (Vec::from_iter((!former).then_some(measure)), digest(&[&designation.reasons, &designation.subject.notes]));
+        Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text }
     }
+}
+
+fn digest(text: &impl Serialize) -> Hex32 {
+    Hex32(comity_core::sha256(&canonical::to_vec(text)))
 }

@@ -4,68 +4,75 @@ use std::convert::Infallible;
 
 use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
-use comity_import::{ImportError, StreamedRow};
-use comity_names::Screener;
+use comity_core::subject::Subject;
+use comity_import::StreamedRow;
+use comity_names::{Hit, Screener};
 use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, Unchecked};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow};
-use crate::lists::{Entry, List, ListFile, ListInfo};
+use crate::lists::{Entry, List, ListInfo};
+
+/// Below this score, names have too little in common to be found by the index.
+pub const LOWEST_MIN_SCORE: u8 = 50;
 
 /// Lists that are ready for screening.
 pub struct Screening {
     lists: Vec<ListInfo>,
-    entries: Vec<Entry>,
+    pub(crate) entries: Vec<Entry>,
     screener: Screener,
-    min_score: u8,
-    now: Timestamp,
+    pub(crate) min_score: u8,
+    pub(crate) now: Timestamp,
 }
 
 impl Screening {
-    /// Reads the official lists, and indexes them with the agreed one. `min_score` is the lowest score of a hit, up to 100.
-    ///
-    /// # Errors
-    /// A list cannot be read.
-    pub fn new(
-        agreed: Option<List>,
-        official: &[ListFile],
-        min_score: u8,
-        now: Timestamp,
-    ) -> Result<Self, ImportError> {
-        let official = map_in_parallel(official, |file| List::official(file, now))?;
+    /// Indexes the lists. `min_score` is the lowest score of a hit, up to 100.
+    pub fn new(read: Vec<List>, min_score: u8, now: Timestamp) -> Self {
         let (mut lists, mut entries, mut subjects) = (Vec::new(), Vec::new(), Vec::new());
-        for list in agreed.into_iter().chain(official) {
+        for list in read {
             lists.push(list.info);
             for (entry, subject) in list.entries {
                 subjects.push((subject, entry.former));
                 entries.push(entry);
             }
         }
-        Ok(Self { lists, entries, screener: Screener::new(subjects), min_score, now })
+        Self { lists, entries, screener: Screener::new(subjects), min_score, now }
     }
 
-    /// The agreed list is the first.
+    /// In the order in which they were given.
     pub fn lists(&self) -> &[ListInfo] {
         &self.lists
     }
 
+    pub(crate) fn entry(&self, position: usize) -> Option<(&Entry, &Subject)> {
+        self.entries.get(position).zip(self.screener.subject(position))
+    }
+
     /// Screens one customer.
-    pub fn answer(&self, CustomerRow { id, row, mut customer, mut unread, is_broken }: CustomerRow) -> Answer<'_> {
+    pub fn answer(&self, row: CustomerRow) -> Answer<'_> {
+        self.answer_down_to(row, self.min_score)
+    }
+
+    pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
+        let CustomerRow { id, row, mut customer, mut unread, is_broken } = row;
         let is_left_out =
             customer.birth_dates.extract_if(.., |date| is_placeholder(date) || date.from.is_after(self.now)).count()
                 > 0;
         if is_left_out && !unread.contains(&CustomerField::BirthDate) {
             unread.push(CustomerField::BirthDate);
         }
-        let finding = self.screener.screen(&customer, self.min_score);
+        let finding = self.screener.screen(&customer, min_score);
         let verdict = finding.verdict();
         let not_checked = if is_broken { Some(Unchecked::BrokenRow) } else { finding.not_checked.map(Unchecked::Name) };
         let hits = finding.hits.into_iter().filter_map(|hit| {
-            let (entry, score) = (self.entries.get(hit.subject)?, f64::from(hit.score) / 100.0);
-            Some(ListHit { entry, matched_name: hit.name, verdict: hit.verdict, score, reasons: hit.reasons })
+            let ((entry, subject), score) = (self.entry(hit.subject)?, f64::from(hit.score) / 100.0);
+            let Hit { name: matched_name, verdict, reasons, .. } = hit;
+            Some(ListHit { entry, matched_name, verdict, score, reasons, alert: None, dismissal: None, subject })
         });
-        Answer { id, row, name: customer.name, verdict, not_checked, unread, hits: hits.collect() }
+        let (has_id, name, hits) = (id.is_some(), customer.name.clone(), hits.collect());
+        let id = id.unwrap_or_else(|| row.unwrap_or(1).to_string());
+        Answer { id, row, name, verdict, not_checked, unread, hits, dismissed: Vec::new(), has_id, customer }
     }
 
     /// Screens rows of a file on all processors, and keeps their order.

@@ -53,9 +53,10 @@ impl Unchecked {
 }
 
 impl ListHit<'_> {
-    /// `certain`, `possible` or `former entry`.
+    /// `certain`, `possible`, `former entry` or `dismissed`.
     pub fn verdict_in_words(&self) -> &'static str {
         match self.verdict {
+            _ if self.dismissal.is_some() => "dismissed",
             _ if self.entry.former => "former entry",
             Verdict::Certain => "certain",
             Verdict::Possible | Verdict::None => "possible",

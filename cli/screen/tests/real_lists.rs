@@ -10,6 +10,7 @@ use comity_import::spreadsheet::ColumnMap;
 use comity_import::{Hints, Progress};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
 use comity_screen::{CustomerFile, CustomerRow, List, ListFile, Screening};
+use comity_system::parallel::map_in_parallel;
 use comity_testkit::{Need, need};
 
 const US: &str = "ofac-csv:us-ofac-sdn-2021-07";
@@ -52,7 +53,10 @@ fn the_built_in_counts_of_words_are_those_of_five_lists() {
 fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
     let Some(cases) = need(Need::Slow).and_then(|_| need(Need::Shared("data/screening/cases.csv"))) else { return };
     let Some(folder) = need(Need::Shared("data/lists")) else { return };
-    let screening = |lists| Screening::new(None, &files(&folder, lists), DEFAULT_MIN_SCORE, Timestamp::MAX).unwrap();
+    let screening = |lists| {
+        let lists = map_in_parallel(&files(&folder, lists), |file| List::official(file, Timestamp::MAX)).unwrap();
+        Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX)
+    };
     let runs = BTreeMap::from([("us", screening(&[US])), ("au", screening(&[AU])), ("all", screening(&[US, UN, AU]))]);
     let opened =
         CustomerFile::open(Path::new(&cases), None, &ColumnMap::default(), &Hints::default(), &Progress::default());

@@ -62,7 +62,7 @@ fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
 }
 
 /// Verifies a published folder. The error names the file that does not match the proof.
-pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, Failure> {
+pub(crate) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, Failure> {
     comity_publish::verify(dir, genesis, known).map_err(|unproven| {
         if let UnprovenFolder::Proof(proof) = &unproven
             && let Some(failure) = genesis_saved_again(dir, genesis, proof)

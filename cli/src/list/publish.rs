@@ -43,6 +43,6 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
 }
 
 /// A path that always leads to a complete publication, even if the command began inside the folder.
-pub(super) fn stable_path(dir: &Path) -> PathBuf {
+pub(crate) fn stable_path(dir: &Path) -> PathBuf {
     std::env::current_dir().map_or_else(|_| dir.to_owned(), |here| comity_publish::stable_path(&here, dir))
 }

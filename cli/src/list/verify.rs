@@ -66,11 +66,21 @@ pub(crate) fn verified_folder(
     require_pages: bool,
 ) -> Result<VerifiedFolder, Failure> {
     let folder = proven_folder(dir, genesis, &compared.known(session, genesis))?;
+    accepted_folder(session, dir, folder, require_pages)
+}
+
+/// Compares a proven folder with what this machine has verified before, and remembers it.
+pub(crate) fn accepted_folder(
+    session: &mut Session<'_>,
+    dir: &Path,
+    folder: VerifiedFolder,
+    require_pages: bool,
+) -> Result<VerifiedFolder, Failure> {
     editions::check_and_remember(session, dir, &folder.index)?;
     if require_pages && !folder.pages_proven {
         return Err(unproven_pages(dir, &folder));
     }
-    known_voters::remember(session, genesis, folder.proven.list());
+    known_voters::remember(session, folder.proven.genesis(), folder.proven.list());
     Ok(folder)
 }
 

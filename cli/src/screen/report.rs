@@ -1,6 +1,7 @@
 //! Writes the answers of a screening as they come, and sums them up.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use comity_core::{counted, csv};
 use comity_names::{MATCHER_VERSION, Verdict};
@@ -27,6 +28,10 @@ pub(super) struct Report<'a> {
     rows: Vec<Vec<String>>,
     duties: BTreeSet<String>,
     counts: Counts,
+    has_receipt: bool,
+    /// The code of each hit in the table, with its customer and entry. They are not in the table, where a code could be wrapped.
+    alerts: String,
+    has_hits_without_id: bool,
     /// How many customers had a value that was left out, and the id of the first.
     unread: BTreeMap<CustomerField, (u64, String)>,
 }
@@ -38,6 +43,7 @@ struct Counts {
     certain: u64,
     possible: u64,
     not_checked: u64,
+    dismissed: u64,
     nothing_found: u64,
 }
 
@@ -50,14 +56,21 @@ struct Settings<'a> {
 }
 
 impl<'a> Report<'a> {
-    pub(super) fn begin(output: &'a mut Output, lists: &[ListInfo], min_score: u8) -> Result<Self, Failure> {
+    pub(super) fn begin(
+        output: &'a mut Output,
+        lists: &[ListInfo],
+        min_score: u8,
+        has_receipt: bool,
+    ) -> Result<Self, Failure> {
         lists.iter().flat_map(ListInfo::warnings).for_each(|warning| output.note(&format!("warning: {warning}")));
         let min_score = f64::from(min_score) / 100.0;
         let settings = Settings { lists, matcher: MATCHER_VERSION, min_score, owners_checked: false };
         let start = match output.format() {
             Format::Table | Format::Jsonl => String::new(),
             // Excel reads a file as UTF-8 only if it begins with a byte order mark.
-            Format::Csv => format!("\u{feff}{}\r\n", CSV_HEADER.join(",")),
+            Format::Csv => {
+                format!("\u{feff}{}{}\r\n", CSV_HEADER.join(","), if has_receipt { ",alert,dismissal" } else { "" })
+            }
             Format::Json => format!("{{\"screening\":{},\"customers\":[", json_line(&settings)?),
             Format::Yaml => yaml(&BTreeMap::from([("screening", settings)]))? + "customers:\n",
         };
@@ -69,6 +82,9 @@ impl<'a> Report<'a> {
             rows: Vec::new(),
             duties: BTreeSet::new(),
             counts: Counts::default(),
+            has_receipt,
+            alerts: String::new(),
+            has_hits_without_id: false,
             unread: BTreeMap::new(),
         })
     }
@@ -102,8 +118,10 @@ impl<'a> Report<'a> {
             (Verdict::Certain, _) => &mut self.counts.certain,
             (Verdict::Possible, _) => &mut self.counts.possible,
             (Verdict::None, Some(_)) => &mut self.counts.not_checked,
-            (Verdict::None, None) => &mut self.counts.nothing_found,
+            (Verdict::None, None) if answer.dismissed.is_empty() => &mut self.counts.nothing_found,
+            (Verdict::None, None) => &mut self.counts.dismissed,
         } += 1;
+        self.has_hits_without_id |= !answer.has_id && !answer.hits.is_empty();
         for field in &answer.unread {
             self.unread.entry(*field).or_insert_with(|| (0, one_line(&answer.id))).0 += 1;
         }
@@ -115,44 +133,63 @@ impl<'a> Report<'a> {
         let rows =
             results(answer).map(|(cells, _)| [&customer].into_iter().chain(&cells).map(|it| one_line(it)).collect());
         self.rows.extend(rows);
+        for (alert, entry) in answer.hits.iter().filter_map(|hit| Some((hit.alert?, hit.entry))) {
+            self.alerts += &one_line(&format!("Alert {alert}: {} and {}:{}", answer.id, entry.list, entry.record));
+            self.alerts.push('\n');
+        }
         self.duties.extend(answer.hits.iter().flat_map(|hit| hit.entry.duties()));
     }
 
     fn take_table(&mut self) -> String {
         let rows = std::mem::take(&mut self.rows);
-        if rows.is_empty() { String::new() } else { table(&self.output.style(), &HEADINGS, rows) + "\n\n" }
+        let alerts = std::mem::take(&mut self.alerts);
+        if rows.is_empty() {
+            String::new()
+        } else {
+            format!("{}\n{alerts}\n", table(&self.output.style(), &HEADINGS, rows))
+        }
     }
 
     fn csv_rows(&self, answer: &Answer<'_>) -> impl Iterator<Item = String> {
-        let is_clear = answer.hits.is_empty() && answer.not_checked.is_none();
+        let is_clear = answer.hits.is_empty() && answer.dismissed.is_empty() && answer.not_checked.is_none();
         let clear =
             is_clear.then(|| without_hit("nothing found", &format!("in {}; owners are not checked", self.lists)));
-        results(answer).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
+        let dismissed = answer.dismissed.iter().map(with_cells);
+        results(answer).chain(dismissed).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
             let duties: BTreeSet<String> = hit.iter().flat_map(|hit| hit.entry.duties()).collect();
             let more =
                 [Vec::from_iter(duties).join(" "), hit.map(|hit| hit.entry.primary_name.clone()).unwrap_or_default()];
-            let cells = [&answer.id, &answer.name].into_iter().chain(&cells).chain(&more);
+            let alert = hit.and_then(|hit| hit.alert).map(|alert| alert.to_string());
+            let dismissal = hit.and_then(|hit| hit.dismissal.as_ref());
+            let dismissal =
+                dismissal.map(|it| format!("{} ({}, {})", it.reason, it.by, it.at.to_jiff().strftime("%F")));
+            let review = self.has_receipt.then(|| [alert, dismissal].map(Option::unwrap_or_default));
+            let cells =
+                [&answer.id, &answer.name].into_iter().chain(&cells).chain(&more).chain(review.iter().flatten());
             let cells: Vec<String> = cells.map(|cell| csv::guarded(&one_line(cell))).collect();
             csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
         })
     }
 
     /// A hit is returned as a failure, for its exit code.
-    pub(super) fn finish(mut self) -> Result<(), Failure> {
-        let Counts { customers, certain, possible, not_checked, nothing_found } = self.counts;
+    pub(super) fn finish(mut self, receipt: Option<&Path>) -> Result<(), Failure> {
+        let Counts { customers, certain, possible, not_checked, dismissed, nothing_found } = self.counts;
+        let receipt = receipt.map(|path| path.display().to_string());
         let counts = [
             (certain, "certain"),
             (possible, "possible"),
             (not_checked, "NOT CHECKED"),
+            (dismissed, "dismissed"),
             (nothing_found, "with nothing found"),
         ];
         let counts: String =
             counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!(", {count} {what}")).collect();
         let summary = format!(
-            "{}{}.\nLists: {}.\n{OWNERS}",
+            "{}{}.\nLists: {}.\n{OWNERS}{}",
             counted(customers, "customer"),
             counts.replacen(',', ":", 1),
-            self.lists
+            self.lists,
+            receipt.as_ref().map(|path| format!("\nReceipt: {path}")).unwrap_or_default()
         );
         let end = match self.output.format() {
             Format::Table => {
@@ -160,8 +197,12 @@ impl<'a> Report<'a> {
                 format!("{}{duties}{summary}\n", self.take_table())
             }
             Format::Csv | Format::Jsonl => String::new(),
-            Format::Json => format!("\n],\"counts\":{}}}\n", json_line(&self.counts)?),
-            Format::Yaml => yaml(&BTreeMap::from([("counts", &self.counts)]))?,
+            Format::Json => {
+                format!("\n],\"counts\":{},\"receipt\":{}}}\n", json_line(&self.counts)?, json_line(&receipt)?)
+            }
+            Format::Yaml => {
+                yaml(&BTreeMap::from([("counts", &self.counts)]))? + &yaml(&BTreeMap::from([("receipt", receipt)]))?
+            }
         };
         self.output.bytes(end.as_bytes())?;
         self.output.flush()?;
@@ -174,9 +215,12 @@ impl<'a> Report<'a> {
                 "warning: {field}: a value of {customers} is not usable and was left out, first at id {first}"
             ));
         }
+        if self.has_receipt && self.has_hits_without_id {
+            self.output.note("hits of customers without an id cannot be dismissed: give --id, or add a column id");
+        }
         match certain + possible {
             0 if customers == 0 => Err(Failure::error("the file has no rows below its header")),
-            0 if nothing_found == 0 => Err(Failure::error("no customer could be checked")),
+            0 if nothing_found + dismissed == 0 => Err(Failure::error("no customer could be checked")),
             0 => Ok(()),
             hits => Err(Failure::new(Exit::Hit, format!("{} to review", counted(hits, "customer")))),
         }
@@ -185,18 +229,20 @@ impl<'a> Report<'a> {
 
 /// The cells from the verdict to the measures: for each hit, and for a customer that was not checked.
 fn results<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
-    let hits = answer.hits.iter().map(|hit| {
-        let cells = [
-            hit.verdict_in_words().to_owned(),
-            format!("{:.0}", hit.score * 100.0),
-            format!("{}:{}", hit.entry.list, hit.entry.record),
-            hit.matched_name.as_ref().unwrap_or(&hit.entry.primary_name).clone(),
-            hit.reasons_in_words(),
-            hit.entry.measures_in_words(),
-        ];
-        (cells, Some(hit))
-    });
+    let hits = answer.hits.iter().map(with_cells);
     hits.chain(answer.not_checked.map(|cause| (without_hit("not checked", &cause.in_words()), None)))
+}
+
+fn with_cells<'a>(hit: &'a ListHit<'a>) -> ([String; 6], Option<&'a ListHit<'a>>) {
+    let cells = [
+        hit.verdict_in_words().to_owned(),
+        format!("{:.0}", hit.score * 100.0),
+        format!("{}:{}", hit.entry.list, hit.entry.record),
+        hit.matched_name.as_ref().unwrap_or(&hit.entry.primary_name).clone(),
+        hit.reasons_in_words(),
+        hit.entry.measures_in_words(),
+    ];
+    (cells, Some(hit))
 }
 
 fn without_hit(verdict: &str, reason: &str) -> [String; 6] {

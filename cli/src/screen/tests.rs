@@ -1,5 +1,9 @@
+mod receipts;
+mod service;
+
 use std::fs;
 
+use comity_core::EntryId;
 use comity_core::list::{Ground, Motion};
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use comity_publish::{How, Pages, Proven, publish};
@@ -9,18 +13,17 @@ use tempfile::TempDir;
 use crate::demonstration::no_demonstration;
 use crate::{Captured, Exit, Output};
 
+const FOLDER: &str = "--folder ~/list --genesis ~/genesis.json --state ~/state";
+
 /// A published folder with a listed, a merged, a delisted and an annulled entry.
 fn published() -> TempDir {
+    published_with_history().0
+}
+
+fn published_with_history() -> (TempDir, History) {
     let mut history = History::new(Federation::ruled(3, "quorum(1/2)"));
     let [listed, merged, delisted, annulled] = ["DRAVENNE, Oskar", "QUILLON, Bram", "HALDEN, Ivo", "ORLANTE, Mira"]
-        .map(|name| {
-            let subject =
-                json!({"kind": "person", "names": [{"full": name, "kind": "primary"}], "birth_dates": ["1961-03-04"]});
-            history.list_text(
-                member("FR"),
-                json!({"subject": subject, "statement_of_case": "Invented."}).to_string().into(),
-            )
-        });
+        .map(|name| list_person(&mut history, name));
     for (state, from) in [("FR", "2020-01-01"), ("DE", "2020-01-01"), ("CA", "2099-01-01")] {
         let mut measure = measure("A");
         (measure.imposes, measure.from) = (vec!["asset_freeze".parse().unwrap()], from.parse().unwrap());
@@ -30,20 +33,36 @@ fn published() -> TempDir {
     history.decide(member("DE"), Motion::Delist { entry: delisted, ground: Ground::Death });
     history.decide(member("DE"), Motion::Delist { entry: annulled, ground: Ground::MistakenIdentity });
     let (home, genesis) = (tempfile::tempdir().unwrap(), &history.federation.genesis);
-    let proven = Proven::new(&history.export(Depth::Public, &history.federation.voters()).to_bytes(), genesis).unwrap();
-    publish(&home.path().join("list"), &proven, How { pages: Pages::Without, replaces_edited: false }).unwrap();
+    republish(&home, &history);
     fs::write(home.path().join("genesis.json"), comity_core::canonical::to_vec(genesis.document())).unwrap();
-    home
+    (home, history)
+}
+
+fn list_person(history: &mut History, name: &str) -> EntryId {
+    let subject =
+        json!({"kind": "person", "names": [{"full": name, "kind": "primary"}], "birth_dates": ["1961-03-04"]});
+    history.list_text(member("FR"), json!({"subject": subject, "statement_of_case": "Invented."}).to_string().into())
+}
+
+fn republish(home: &TempDir, history: &History) {
+    let export = history.export(Depth::Public, &history.federation.voters()).to_bytes();
+    let proven = Proven::new(&export, &history.federation.genesis).unwrap();
+    publish(&home.path().join("list"), &proven, How { pages: Pages::Without, replaces_edited: false }).unwrap();
+}
+
+fn arguments(home: &TempDir, options: &str) -> Vec<String> {
+    let words = ["comity", "screen"].into_iter().chain(options.split_whitespace());
+    words.map(|word| word.replace('~', home.path().to_str().unwrap())).collect()
+}
+
+async fn comity(home: &TempDir, options: &str) -> (Exit, Captured) {
+    let (mut output, captured) = Output::captured();
+    (crate::run(arguments(home, options), &mut output, no_demonstration).await, captured)
 }
 
 async fn screen(home: &TempDir, customers: &str, options: &str) -> (Exit, Captured) {
     fs::write(home.path().join("customers.csv"), customers).unwrap();
-    let line = format!(
-        "comity screen --folder ~/list --genesis ~/genesis.json --state ~/state --customers ~/customers.csv {options}"
-    );
-    let args = line.split_whitespace().map(|word| word.replace('~', home.path().to_str().unwrap()));
-    let (mut output, captured) = Output::captured();
-    (crate::run(args, &mut output, no_demonstration).await, captured)
+    comity(home, &format!("{FOLDER} --customers ~/customers.csv {options}")).await
 }
 
 const CUSTOMERS: &str = "id,name,birth_date\na,Oskar Dravenne,1961-03-04\nb,Bram Quillon,\nc,Ivo Halden,1961-03-04\n\

@@ -103,6 +103,11 @@ impl Screener {
         Self { subjects, indexes, by_letters, by_identifier }
     }
 
+    /// The subject of a hit.
+    pub fn subject(&self, position: usize) -> Option<&Subject> {
+        self.subjects.get(position).map(|(subject, _)| subject)
+    }
+
     /// Whether an identifier is long enough to be compared, and neither rounded nor typed only to fill a field.
     pub fn compares_identifier(identifier: &str) -> bool {
         comparable(identifier).is_some()

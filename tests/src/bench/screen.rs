@@ -1,4 +1,6 @@
-//! `screen`: the whole command for many customers, and rapidfuzz for some of them.
+//! `screen`: the whole command for many customers, and rapidfuzz and the service for some of them.
+
+mod service;
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -81,6 +83,7 @@ pub(super) fn run(options: &ScreenOptions) -> Result<(Vec<Row>, Vec<String>), Pr
         }
         None => "rapidfuzz was not measured: pip install rapidfuzz numpy, or use --python".to_owned(),
     });
+    lines.push(service::measure(command()?, &sample)?);
     Ok((vec![ready, all], lines))
 }
 
@@ -111,10 +114,15 @@ fn write_customers(file: &Path, count: usize) -> Result<Vec<String>, Problem> {
     Ok(sample)
 }
 
-fn screen(case: &str, customers: &Path, operations: u64) -> Result<Row, Problem> {
+fn command() -> Result<Command, Problem> {
     let mut command = Command::new(std::env::current_exe()?);
-    command.args([COMMAND, "screen", "-o", "jsonl", "--customers"]).arg(customers);
-    command.args(LISTS.map(|(format, path)| format!("--list={format}:{DATA}/lists/{path}")));
+    command.args([COMMAND, "screen"]).args(LISTS.map(|(format, path)| format!("--list={format}:{DATA}/lists/{path}")));
+    Ok(command)
+}
+
+fn screen(case: &str, customers: &Path, operations: u64) -> Result<Row, Problem> {
+    let mut command = command()?;
+    command.args(["-o", "jsonl", "--customers"]).arg(customers);
     let (begin, before, mut rss_mb) = (Instant::now(), children_cpu_seconds(), 0.0);
     let mut child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
     while child.try_wait()?.is_none() {

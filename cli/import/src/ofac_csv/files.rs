@@ -26,15 +26,7 @@ pub(super) struct Files {
 impl Files {
     /// Finds them among those that were given, or in the folder.
     pub(super) fn find(source: &Source<'_>) -> Result<Self, ImportError> {
-        let listed = match source.files {
-            [folder] if folder.is_dir() => in_folder(folder)?,
-            // If one file of the set is given, look for the others beside it.
-            [file] if file.is_file() && SDN.iter().chain(&CONSOLIDATED).any(|name| is_named(file, name)) => {
-                let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
-                in_folder(folder.unwrap_or(Path::new(".")))?
-            }
-            files => files.to_vec(),
-        };
+        let listed = listed(source.files)?;
         // A folder may hold both lists.
         let sets = if source.list.as_str() == ofac::CONSOLIDATED { [CONSOLIDATED, SDN] } else { [SDN, CONSOLIDATED] };
         let find = |name: &str| listed.iter().find(|file| is_named(file, name)).cloned();
@@ -63,6 +55,27 @@ impl Files {
             },
             &self.main,
         )
+    }
+}
+
+/// The files of either set that a path stands for, in a fixed order.
+pub(crate) fn files_at(path: &Path) -> Vec<PathBuf> {
+    let listed = listed(&[path.to_owned()]).unwrap_or_default();
+    SDN.iter()
+        .chain(&CONSOLIDATED)
+        .filter_map(|name| listed.iter().find(|file| is_named(file, name)).cloned())
+        .collect()
+}
+
+fn listed(given: &[PathBuf]) -> Result<Vec<PathBuf>, ImportError> {
+    match given {
+        [folder] if folder.is_dir() => in_folder(folder),
+        // If one file of the set is given, look for the others beside it.
+        [file] if file.is_file() && SDN.iter().chain(&CONSOLIDATED).any(|name| is_named(file, name)) => {
+            let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
+            in_folder(folder.unwrap_or(Path::new(".")))
+        }
+        files => Ok(files.to_vec()),
     }
 }
 

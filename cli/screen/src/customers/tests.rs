@@ -35,7 +35,7 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
         comity_publish::text_workbook("Customers", header.split(',').map(|it| (it, 20)).collect(), &cells).unwrap(),
     ] {
         let rows = read_with(&bytes, &ColumnMap::default()).unwrap();
-        assert_eq!(rows, [CustomerRow { id: "7".into(), row: rows[0].row, customer: expected.clone(), ..CustomerRow::default() }]);
+        assert_eq!(rows, [CustomerRow { id: Some("7".into()), row: rows[0].row, customer: expected.clone(), ..CustomerRow::default() }]);
     }
 }
 

@@ -38,7 +38,8 @@ pub struct Entity {
 }
 
 impl Entity {
-    pub(super) fn new(id: String, schema: &'static str) -> Self {
+    /// An entity without properties.
+    pub fn new(id: String, schema: &'static str) -> Self {
         Self {
             id,
             caption: String::new(),

@@ -54,3 +54,8 @@ pub(super) fn kind_in(property: &str, subject: SubjectKind) -> Option<&'static s
 pub(super) fn properties() -> impl Iterator<Item = &'static str> {
     PROPERTIES.iter().map(|(_, property, _)| *property)
 }
+
+/// Whether a property contains the number of a passport, a registration or the like.
+pub fn is_identifier(property: &str) -> bool {
+    properties().any(|known| known == property)
+}

@@ -1,0 +1,62 @@
+//! The bank's secret key. Without it, nobody can try out which names a receipt is about.
+
+use std::str::FromStr;
+
+use comity_core::canonical::{self, Hex32};
+use comity_names::Customer;
+use hmac::{Hmac, Mac as _};
+use serde::Serialize;
+use sha2::Sha256;
+
+use crate::alert::Alert;
+use crate::answer::{Answer, ListHit};
+
+const PREFIX: &str = "comity-screening-key-";
+
+/// A key for HMAC-SHA-256.
+pub struct ReceiptKey(Hmac<Sha256>);
+
+/// A text is not that of a key file.
+#[derive(Debug, thiserror::Error)]
+#[error("not a key for receipts: expected one line that begins with {PREFIX}")]
+pub struct InvalidKey;
+
+impl FromStr for ReceiptKey {
+    type Err = InvalidKey;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let bytes: Hex32 = text.trim().strip_prefix(PREFIX).and_then(|it| it.parse().ok()).ok_or(InvalidKey)?;
+        Hmac::new_from_slice(&bytes.0).map(Self).map_err(|_| InvalidKey)
+    }
+}
+
+impl ReceiptKey {
+    /// The text of a new key file.
+    pub fn file_text(random: [u8; 32]) -> String {
+        format!("{PREFIX}{}\n", Hex32(random))
+    }
+
+    /// Tells keys apart.
+    pub(crate) fn id(&self) -> Hex32 {
+        self.hash("key", &())
+    }
+
+    /// The id and everything that was compared. The number of the row is left out, because files get sorted.
+    pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
+        let Customer { name, aliases, kind, birth_dates, countries, identifiers } = &answer.customer;
+        let id = answer.has_id.then_some(&answer.id);
+        self.hash("customer", &(id, name, aliases, kind, birth_dates, countries, identifiers, &answer.unread))
+    }
+
+    /// INVARIANT: it changes with the customer, the entry's text and the verdict, so a dismissal covers only what a person has seen.
+    /// Measures are left out: they do not say who the subject is.
+    pub(crate) fn alert(&self, customer: Hex32, hit: &ListHit<'_>) -> Alert {
+        let entry = hit.entry;
+        let listed = (&entry.list, &entry.record, entry.former, entry.other_text, hit.subject);
+        Alert::of(self.hash("alert", &(customer, listed, hit.verdict)))
+    }
+
+    pub(crate) fn hash(&self, purpose: &str, data: &impl Serialize) -> Hex32 {
+        Hex32(self.0.clone().chain_update(canonical::to_vec(&(purpose, data))).finalize().into_bytes().into())
+    }
+}

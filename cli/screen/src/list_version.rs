@@ -1,0 +1,74 @@
+//! What tells one day's list from every other.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::fs::File;
+use std::path::PathBuf;
+use std::time::SystemTime;
+use std::{fmt, io};
+
+use comity_core::EntryId;
+use comity_core::canonical::Hex32;
+use comity_core::edtf::PartialDate;
+use comity_import::{Format, ImportError};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+/// A list as a receipt names it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ListVersion {
+    pub list: String,
+    pub date: Option<PartialDate>,
+    pub entries: usize,
+    pub content: Content,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "snake_case")]
+pub enum Content {
+    /// The same in every member's folder of this position.
+    Agreed { federation: Hex32, size: u64, root: Hex32, withheld: Vec<EntryId> },
+    /// `sha256` is empty if the list came through a pipe, which can be read only once.
+    Files { format: String, sha256: Vec<Hex32> },
+}
+
+impl Content {
+    pub(crate) fn of_files(format: Format, files: &[PathBuf]) -> Result<Self, ImportError> {
+        let digest = |file: &PathBuf| {
+            let mut hasher = Sha256::new();
+            let read = File::open(file).and_then(|mut file| io::copy(&mut file, &mut hasher));
+            read.map(|_| Hex32(hasher.finalize().into()))
+                .map_err(|source| ImportError::Read { file: file.clone(), source })
+        };
+        let sha256 = files.iter().filter(|file| file.is_file()).map(digest).collect::<Result<_, _>>()?;
+        Ok(Self::Files { format: format.to_string(), sha256 })
+    }
+
+    pub fn is_known(&self) -> bool {
+        !matches!(self, Self::Files { sha256, .. } if sha256.is_empty())
+    }
+}
+
+impl fmt::Display for ListVersion {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.list, self.date.map(|date| format!(" of {date}")).unwrap_or_default())?;
+        match &self.content {
+            Content::Agreed { size, root, .. } => write!(f, " (position {size}:{root})"),
+            Content::Files { sha256, .. } => {
+                write!(f, " (SHA-256 {})", sha256.iter().map(Hex32::to_string).collect::<Vec<_>>().join(", "))
+            }
+        }
+    }
+}
+
+/// The sizes and times of files, by which a change is noticed without reading them.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct FileTimes(Vec<(u64, Option<SystemTime>, Option<SystemTime>)>);
+
+impl FileTimes {
+    pub fn of(files: &[PathBuf]) -> Self {
+        let found = files.iter().filter_map(|file| file.metadata().ok()).filter(|file| file.is_file());
+        Self(found.map(|file| (file.len(), file.modified().ok(), file.created().ok())).collect())
+    }
+}

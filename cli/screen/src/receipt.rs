@@ -1,0 +1,11 @@
+//! The receipt of a screening: lines of JSON. The first has the run, the next ones a customer each, and the last a keyed hash of all.
+//!
+//! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
+
+mod lines;
+mod reader;
+mod writer;
+
+pub use self::lines::{FileSettings, Run};
+pub use self::reader::{Difference, InvalidReceipt, Receipt};
+pub use self::writer::{ReceiptWriter, has_receipts};

@@ -1,0 +1,95 @@
+//! What the lines of a receipt contain.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::BTreeMap;
+
+use comity_core::Timestamp;
+use comity_core::canonical::Hex32;
+use comity_names::Verdict;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+use crate::alert::Alert;
+use crate::answer::Answer;
+use crate::customer_field::CustomerField;
+use crate::key::ReceiptKey;
+use crate::list_version::ListVersion;
+
+pub(super) const FORMAT: &str = "comity-screening-receipt/1";
+
+/// The first line. With the customers and the lists, it is all that the results depend on.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Run {
+    pub(super) format: String,
+    /// By the clock of the machine that screened.
+    pub at: Timestamp,
+    /// The version of `comity`.
+    pub program: String,
+    pub matcher: u32,
+    pub min_score: u8,
+    pub file: FileSettings,
+    pub lists: Vec<ListVersion>,
+    pub(super) key_id: Hex32,
+}
+
+/// How the file of customers is read, as the options say it.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FileSettings {
+    pub map: Option<BTreeMap<String, CustomerField>>,
+    pub sheet: Option<String>,
+    pub dates: Option<String>,
+    pub encoding: Option<String>,
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CustomerLine {
+    pub(super) customer: Hex32,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    not_checked: bool,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) hits: Vec<HitLine>,
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct HitLine {
+    pub(super) alert: Alert,
+    certain: bool,
+    score: u8,
+    pub(super) dismissed: bool,
+}
+
+impl CustomerLine {
+    /// Its hits have the order of the answer's, and none is dismissed.
+    pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
+        let customer = key.customer(answer);
+        let hits = answer.hits.iter().map(|hit| HitLine {
+            alert: key.alert(customer, hit),
+            certain: hit.verdict == Verdict::Certain,
+            score: (hit.score * 100.0).round() as u8,
+            dismissed: false,
+        });
+        Self { customer, not_checked: answer.not_checked.is_some(), hits: hits.collect() }
+    }
+}
+
+/// The hash of the lines so far. Their ends count as line feeds, so that a copy through Windows stays valid.
+#[derive(Default)]
+pub(super) struct Seal(Sha256);
+
+impl Seal {
+    pub(super) fn add(&mut self, line: &[u8]) {
+        self.0.update(line);
+        self.0.update(b"\n");
+    }
+
+    /// The keyed hash, and the last line with it.
+    pub(super) fn finish(self, key: &ReceiptKey) -> (Hex32, String) {
+        let seal = key.hash("receipt", &Hex32(self.0.finalize().into()));
+        (seal, format!("{{\"seal\":\"{seal}\"}}"))
+    }
+}

@@ -1,0 +1,93 @@
+//! Writes a receipt while the customers are screened, and sets dismissed hits aside.
+
+use std::fs;
+use std::io::{self, BufWriter, Write as _};
+use std::path::{Path, PathBuf};
+
+use comity_core::{Timestamp, canonical};
+use comity_names::{MATCHER_VERSION, Verdict};
+use comity_system::file::{NewFile, ORDINARY};
+use serde::Serialize;
+
+use super::lines::{CustomerLine, FORMAT, FileSettings, Run, Seal};
+use crate::answer::Answer;
+use crate::dismissals::Dismissals;
+use crate::key::ReceiptKey;
+use crate::screening::Screening;
+
+const NAME_START: &str = "receipt-";
+
+/// A receipt that leaves no file unless it is finished.
+pub struct ReceiptWriter {
+    folder: PathBuf,
+    at: Timestamp,
+    key: ReceiptKey,
+    dismissals: Dismissals,
+    file: BufWriter<NewFile>,
+    seal: Seal,
+}
+
+impl ReceiptWriter {
+    /// Creates the folder if it is missing.
+    pub fn begin(
+        folder: &Path,
+        key: ReceiptKey,
+        dismissals: Dismissals,
+        screening: &Screening,
+        file: FileSettings,
+    ) -> io::Result<Self> {
+        let run = Run {
+            format: FORMAT.to_owned(),
+            at: screening.now,
+            program: env!("CARGO_PKG_VERSION").to_owned(),
+            matcher: MATCHER_VERSION,
+            min_score: screening.min_score,
+            file,
+            lists: screening.lists().iter().map(|list| list.version()).collect(),
+            key_id: key.id(),
+        };
+        fs::create_dir_all(folder)?;
+        let file = BufWriter::new(NewFile::beside(&folder.join("unfinished"), ORDINARY)?);
+        let mut writer = Self { folder: folder.to_owned(), at: run.at, key, dismissals, file, seal: Seal::default() };
+        writer.write(&run)?;
+        Ok(writer)
+    }
+
+    /// Records an answer, gives its hits their codes, and moves the dismissed ones out of them.
+    pub fn add(&mut self, answer: &mut Answer<'_>) -> io::Result<()> {
+        let mut line = CustomerLine::of(&self.key, answer);
+        // INVARIANT: only a customer with an id has dismissals. Otherwise one namesake would clear the listed person, too.
+        if answer.has_id {
+            for (hit, recorded) in answer.hits.iter_mut().zip(&mut line.hits) {
+                (hit.alert, hit.dismissal) = (Some(recorded.alert), self.dismissals.get(recorded.alert).cloned());
+                recorded.dismissed = hit.dismissal.is_some();
+            }
+            answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
+            answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
+        }
+        self.write(&line)
+    }
+
+    /// Returns the path of the synced file.
+    pub fn finish(mut self) -> io::Result<PathBuf> {
+        let (seal, line) = self.seal.finish(&self.key);
+        writeln!(self.file, "{line}")?;
+        let time = self.at.to_jiff().strftime("%Y%m%dT%H%M%SZ");
+        let path = self.folder.join(format!("{NAME_START}{time}-{:.12}.jsonl", seal.to_string()));
+        self.file.into_inner().map_err(io::IntoInnerError::into_error)?.keep(&path)?;
+        Ok(path)
+    }
+
+    fn write(&mut self, line: &impl Serialize) -> io::Result<()> {
+        let line = canonical::to_vec(line);
+        self.seal.add(&line);
+        self.file.write_all(&line)?;
+        self.file.write_all(b"\n")
+    }
+}
+
+/// Whether a screening has left a receipt in this folder.
+pub fn has_receipts(folder: &Path) -> bool {
+    let mut files = fs::read_dir(folder).into_iter().flatten().flatten();
+    files.any(|file| file.file_name().to_string_lossy().starts_with(NAME_START))
+}

@@ -1,0 +1,91 @@
+//! `comity screen --serve`: answers the programs of this machine, and follows renewed lists.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use comity_screen::Screening;
+use comity_screen::yente::Service;
+use tokio::net::TcpListener;
+use tokio::sync::watch;
+
+use super::lists::ListOptions;
+use super::renewal::{Source, WatchedList, off_thread};
+use super::routes::{Served, router};
+use crate::failure::Failure;
+use crate::list::stable_path;
+use crate::session::Session;
+
+const LOOK_EVERY: Duration = Duration::from_secs(1);
+
+pub(super) async fn run(
+    address: SocketAddr,
+    options: &ListOptions,
+    min_score: u8,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    if !address.ip().is_loopback() {
+        return Err(Failure::usage(format!("{address}: customers' names would cross the network unencrypted"))
+            .next("serve at 127.0.0.1, behind your own proxy with TLS if other machines need it"));
+    }
+    let failed =
+        |error| Failure::error(format!("{address}: {error}")).next("name another port: --serve 127.0.0.1:PORT");
+    session.output.working("reading the lists");
+    let folder =
+        options.folder()?.map(|(dir, genesis)| Source::Folder(stable_path(dir), genesis, options.compared.clone()));
+    let mut lists = Vec::new();
+    for source in folder.into_iter().chain(options.list.iter().cloned().map(Source::Official)) {
+        lists.push(WatchedList::open(source, session).await?);
+    }
+    let served = watch::Sender::new(Served { service: index(&lists, min_score).await?, warnings: Vec::new() });
+    warn(&lists, &served, session);
+    let listener = TcpListener::bind(address).await.map_err(failed)?;
+    let url = format!("http://{}", listener.local_addr().map_err(failed)?);
+    session.output.show(&BTreeMap::from([("address", &url)]), |_| format!("Serving at {url}. Ctrl-C stops it."))?;
+    session.output.flush()?;
+    tokio::select! {
+        ended = axum::serve(listener, router(served.subscribe())).into_future() => ended.map_err(failed),
+        ended = follow(lists, min_score, &served, session) => ended,
+        _ = tokio::signal::ctrl_c() => Ok(()),
+    }
+}
+
+async fn follow(
+    mut lists: Vec<WatchedList>,
+    min_score: u8,
+    served: &watch::Sender<Served>,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    loop {
+        tokio::time::sleep(LOOK_EVERY).await;
+        let mut renewed = Vec::new();
+        for watched in &mut lists {
+            if watched.renew(session).await {
+                renewed.push(watched.list.info.version());
+            }
+        }
+        if !renewed.is_empty() {
+            let mut service = index(&lists, min_score).await?;
+            served.send_modify(|served| std::mem::swap(&mut served.service, &mut service));
+            renewed
+                .iter()
+                .for_each(|list| session.output.note(&format!("{}: now serving {list}", comity_system::now())));
+            off_thread(move || drop(service)).await?;
+        }
+        warn(&lists, served, session);
+    }
+}
+
+async fn index(lists: &[WatchedList], min_score: u8) -> Result<Arc<Service>, Failure> {
+    let lists = lists.iter().map(|watched| watched.list.clone()).collect();
+    off_thread(move || Arc::new(Service::new(Screening::new(lists, min_score, comity_system::now())))).await
+}
+
+/// Prints the warnings that are new, and gives all to the health routes.
+fn warn(lists: &[WatchedList], served: &watch::Sender<Served>, session: &mut Session<'_>) {
+    let warnings: Vec<String> = lists.iter().flat_map(WatchedList::warnings).collect();
+    let mut known = warnings.clone();
+    served.send_modify(|served| std::mem::swap(&mut served.warnings, &mut known));
+    warnings.iter().filter(|it| !known.contains(it)).for_each(|it| session.output.note(&format!("warning: {it}")));
+}

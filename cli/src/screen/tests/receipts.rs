@@ -1,0 +1,116 @@
+//! Receipts and dismissals.
+
+use super::*;
+
+const RECEIPTS: &str = "--receipts ~/receipts --key ~/key";
+const UN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/import/samples/un-xml/consolidated.xml");
+
+async fn with_receipt(home: &TempDir, customers: &str, options: &str) -> (Exit, Value) {
+    let (exit, said) = screen(home, customers, &format!("{RECEIPTS} -o json {options}")).await;
+    (exit, serde_json::from_str(&said.out()).unwrap_or_else(|_| panic!("{}", said.err())))
+}
+
+async fn verify(home: &TempDir, results: &Value, customers: &str, options: &str) -> (Exit, String) {
+    fs::write(home.path().join("then.csv"), customers).unwrap();
+    let receipt = results["receipt"].as_str().unwrap();
+    let (exit, said) = comity(home, &format!("verify {receipt} --customers ~/then.csv {FOLDER} {options}")).await;
+    (exit, said.out() + &said.err())
+}
+
+#[tokio::test]
+async fn a_receipt_names_nobody_and_fits_only_its_own_customers_lists_and_key() {
+    let (home, mut history) = published_with_history();
+    for (file, expected) in [("key", Exit::Ok), ("other", Exit::Ok), ("key", Exit::Error)] {
+        assert_eq!(comity(&home, &format!("key ~/{file}")).await.0, expected);
+    }
+    let (exit, results) = with_receipt(&home, CUSTOMERS, &format!("--list un-xml:{UN} --min-score 70")).await;
+    let path = results["receipt"].as_str().unwrap();
+    let text = fs::read_to_string(path).unwrap();
+    let entry = results["customers"][0]["hits"][0]["record"].as_str().unwrap();
+    assert!(
+        exit == Exit::Hit && ["ravenne", "RAVENNE", "1961-03", entry].iter().all(|it| !text.contains(it)),
+        "{text}"
+    );
+
+    fs::write(home.path().join("un.xml"), fs::read_to_string(UN).unwrap() + "\n").unwrap();
+    let same = &format!("--key ~/key --list un-xml:{UN}");
+    for (customers, options, expected, words) in [
+        (CUSTOMERS, same.as_str(), Exit::Ok, "does not prove"),
+        (&CUSTOMERS.replace(',', ";"), same, Exit::Ok, "--min-score 70"),
+        (&CUSTOMERS.replace("Mira", "Mina"), same, Exit::Different, "row 5, id d"),
+        (&format!("{CUSTOMERS}g,Ada Tern,\n"), same, Exit::Different, "ends before"),
+        (CUSTOMERS.split("=1").next().unwrap(), same, Exit::Different, "6 customers"),
+        (CUSTOMERS, "--key ~/key --list un-xml:~/un.xml", Exit::Different, "it has un-sc"),
+        (CUSTOMERS, &format!("{same} --list un-xml:~/un.xml"), Exit::Different, "does not have un-sc"),
+        (CUSTOMERS, "--key ~/other", Exit::VerificationFailed, "another key"),
+    ] {
+        let (exit, said) = verify(&home, &results, customers, options).await;
+        assert!(exit == expected && said.contains(words), "{words}: {said}");
+    }
+    history.list(member("FR"));
+    republish(&home, &history);
+    assert!(verify(&home, &results, CUSTOMERS, same).await.1.contains("it has agreed"));
+    fs::write(path, text.replace("\"min_score\":70", "\"min_score\":60")).unwrap();
+    assert_eq!(verify(&home, &results, CUSTOMERS, same).await.0, Exit::VerificationFailed);
+}
+
+#[tokio::test]
+async fn a_run_without_a_hit_has_a_receipt_with_its_settings_and_an_unfinished_run_has_none() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let unfinished = format!("id,name\n{}2,\"Ivo\nHalden\n", "1,Mira Orlante\n".repeat(1_200));
+    assert_eq!(screen(&home, &unfinished, RECEIPTS).await.0, Exit::Error);
+    assert_eq!(fs::read_dir(home.path().join("receipts")).unwrap().count(), 0);
+    assert_eq!(screen(&home, CUSTOMERS, "--receipts ~ --key ~/key").await.0, Exit::Usage);
+
+    fs::write(home.path().join("map"), "Wer = 'name'\nWann = 'birth_date'").unwrap();
+    let customers = "Wer,Wann\nAda Tern,03/04/1961\n";
+    let (exit, results) = with_receipt(&home, customers, "--map ~/map --dates month-first --encoding cp850").await;
+    assert_eq!((exit, verify(&home, &results, customers, "--key ~/key").await.0), (Exit::Ok, Exit::Ok));
+}
+
+#[tokio::test]
+async fn a_false_alarm_stays_dismissed_until_the_customer_or_the_entry_changes() {
+    const ONE: &str = "id,name\nK1,Oskar Dravenne\n";
+    let (home, mut history) = published_with_history();
+    comity(&home, "key ~/key").await;
+    let hit = with_receipt(&home, ONE, "").await.1["customers"][0]["hits"][0].clone();
+    let dismiss = async |alert: &Value, more: &str| {
+        let line =
+            format!("dismiss {} --receipts ~/receipts --by Ada --reason namesake {more}", alert.as_str().unwrap());
+        comity(&home, &line).await.1.out()
+    };
+    assert!(dismiss(&hit["alert"], "").await.contains("is dismissed"));
+    assert!(dismiss(&hit["alert"], "").await.contains("already"));
+    let (exit, results) = with_receipt(&home, ONE, "").await;
+    assert_eq!((exit, &results["customers"][0]["dismissed"][0]["dismissal"]["by"]), (Exit::Ok, &json!("Ada")));
+    assert!(screen(&home, ONE, &format!("{RECEIPTS} -o csv")).await.1.out().contains("namesake (Ada, "));
+    for (customers, expected) in [
+        ("id,name\nK0,Ada Tern\nK1,Oskar Dravenne\n", Exit::Ok),
+        ("id,name\nK2,Oskar Dravenne\n", Exit::Hit),
+        ("id,name,dob\nK1,Oskar Dravenne,1961\n", Exit::Hit),
+    ] {
+        assert_eq!(with_receipt(&home, customers, "").await.0, expected, "{customers}");
+    }
+    dismiss(&hit["alert"], "--undo").await;
+    assert_eq!(with_receipt(&home, ONE, "").await.0, Exit::Hit);
+    assert!(verify(&home, &results, ONE, "--key ~/key").await.1.contains("1 dismissed"));
+
+    // Not even with the code from the receipt.
+    let without_id = with_receipt(&home, "name\nOskar Dravenne\n", "").await.1;
+    let receipt = fs::read_to_string(without_id["receipt"].as_str().unwrap()).unwrap();
+    dismiss(&serde_json::from_str::<Value>(receipt.lines().nth(1).unwrap()).unwrap()["hits"][0]["alert"], "").await;
+    assert_eq!(with_receipt(&home, "name\nOskar Dravenne\n", "").await.0, Exit::Hit);
+
+    dismiss(&hit["alert"], "").await;
+    let entry = list_person(&mut history, "TERN, Ada");
+    republish(&home, &history);
+    assert_eq!(with_receipt(&home, ONE, "").await.0, Exit::Ok);
+    history.decide(member("FR"), Motion::Merge { entry, into: hit["record"].as_str().unwrap().parse().unwrap() });
+    republish(&home, &history);
+    assert_eq!(with_receipt(&home, ONE, "").await.0, Exit::Hit);
+
+    let file = home.path().join("receipts/dismissals.jsonl");
+    fs::write(&file, format!("\u{feff}{}{{\r\n", fs::read_to_string(&file).unwrap())).unwrap();
+    assert!(screen(&home, ONE, RECEIPTS).await.1.err().contains("dismissals.jsonl: line 5"));
+}
