@@ -98,6 +98,9 @@ pub(crate) enum Noun {
     /// Check whether customers are on the agreed list or on official lists, without a node or a network
     #[command(after_long_help = screen::HELP)]
     Screen(Box<screen::ScreenOptions>),
+    /// Requests for assistance: ask partners for records, answer, decline
+    #[command(subcommand)]
+    Inquiry(records::inquiry::InquiryCommand),
     /// Delisting requests: register, answer
     #[command(subcommand)]
     Delisting(delisting::DelistingCommand),
@@ -170,6 +173,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
     match noun {
         Noun::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
         Noun::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,
+        Noun::Inquiry(command) => Box::pin(records::inquiry::run(command, session)).await,
         Noun::Incident(command) => Box::pin(records::incident::run(command, session)).await,
         Noun::Evidence(command) => Box::pin(records::evidence::run(command, session)).await,
         Noun::Release(command) => Box::pin(release::run(command, session)).await,

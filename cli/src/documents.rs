@@ -50,6 +50,20 @@ fn body(page: &mut Page, body: &ReadBody) {
             page.heading(&format!("Refusal of the delisting request {}", body.request));
             page.prose(&body.reason);
         }
+        ReadBody::Inquiry(body) => {
+            page.heading("Request for assistance");
+            page.field("case", &body.case);
+            page.fields("entries", body.entries.iter().map(ToString::to_string));
+            page.fields("subjects", body.subjects.iter().cloned());
+            page.field("use", body.intended_use.in_words());
+            page.field("reply due", body.due.to_string());
+            page.prose(&body.wanted);
+            mentions(page, &body.incidents);
+        }
+        ReadBody::InquiryReply(body) => {
+            page.heading(&format!("Reply to the request for assistance {}", body.about));
+            page.prose(if body.declined { "It is declined." } else { "It is answered by sharing records." });
+        }
         ReadBody::Incident(body) => {
             page.heading("Incident");
             page.field("date", body.date.in_words());
@@ -294,6 +308,10 @@ fn case(
             page.prose(&format!("{}{note}", measure.kind.as_str().replace('_', " ")));
         }
     }
+    mentions(page, incidents);
+}
+
+fn mentions(page: &mut Page, incidents: &[IncidentMention]) {
     if !incidents.is_empty() {
         page.heading("Incidents");
         for incident in incidents {

@@ -34,6 +34,9 @@ pub const EXAMPLE: &str = include_str!("draft_file/example.yaml");
 /// An example of an incident.
 pub const INCIDENT_EXAMPLE: &str = include_str!("draft_file/incident.yaml");
 
+/// An example of a request for assistance.
+pub(crate) const INQUIRY_EXAMPLE: &str = include_str!("draft_file/inquiry.yaml");
+
 /// An example of an evidence reference.
 pub const EVIDENCE_EXAMPLE: &str = include_str!("draft_file/evidence.yaml");
 
@@ -164,6 +167,8 @@ impl DraftText {
             RecordKind::Recall => self.parse_kind(Document::Recall),
             RecordKind::DelistingRequest => self.parse_kind(Document::DelistingRequest),
             RecordKind::DelistingRefusal => self.parse_kind(Document::DelistingRefusal),
+            RecordKind::Inquiry => self.parse_kind(Document::Inquiry),
+            RecordKind::InquiryReply => self.parse_kind(Document::InquiryReply),
         }?;
         let checked = match &document {
             Document::Proposal(proposal) => check(proposal),

@@ -1,8 +1,9 @@
-//! Records: what the nouns `proposal`, `incident`, `evidence` and `opinion` have in common.
+//! Records: what the nouns `proposal`, `incident`, `evidence`, `opinion` and `inquiry` have in common.
 
 mod editing;
 pub(crate) mod evidence;
 pub(crate) mod incident;
+pub(crate) mod inquiry;
 pub(crate) mod opinion;
 pub(crate) mod proposal;
 mod tabling;
@@ -97,6 +98,7 @@ fn noun(kind: RecordKind) -> &'static str {
     match kind {
         RecordKind::Proposal => "proposal",
         RecordKind::Opinion | RecordKind::DelistingRequest | RecordKind::DelistingRefusal => "opinion",
+        RecordKind::Inquiry | RecordKind::InquiryReply => "inquiry",
         RecordKind::Incident => "incident",
         RecordKind::Evidence => "evidence",
         RecordKind::Request | RecordKind::Grant => "release",
@@ -113,6 +115,8 @@ pub(crate) fn show_command(id: RecordId) -> String {
         | RecordKind::Opinion
         | RecordKind::DelistingRequest
         | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
+        | RecordKind::InquiryReply
         | RecordKind::Incident
         | RecordKind::Evidence => {
             format!("comity {} show {id}", noun(id.kind()))
@@ -126,7 +130,7 @@ pub(crate) fn asked(id: RecordId) -> Asked {
 
 /// Refuses an id of another kind before the node is called.
 fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
-    if id.kind() == kind {
+    if id.kind() == kind.base() {
         return Ok(());
     }
     Err(Failure::usage(format!("{id} is of the kind {}: expected {kind}", id.kind())).next(show_command(id)))
@@ -169,14 +173,19 @@ pub(crate) async fn create(
 }
 
 async fn get(node: &Node, id: RecordId) -> Result<Record, Failure> {
-    let asked = Asked::about(format!("{} {id}", id.kind()), format!("comity {} list", noun(id.kind())));
+    get_as(node, id.kind(), id).await
+}
+
+/// A refusal names this kind, which can be more exact than the id's.
+async fn get_as(node: &Node, kind: RecordKind, id: RecordId) -> Result<Record, Failure> {
+    let asked = Asked::about(format!("{kind} {id}"), format!("comity {} list", noun(kind)));
     Record::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
 async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Result<(), Failure> {
     ensure_kind(kind, id)?;
     let node = session.node().await?;
-    let record = get(&node, id).await?;
+    let record = get_as(&node, kind, id).await?;
     let status = statuses(session.output.format(), &node, std::slice::from_ref(&record)).await?.pop();
     session.output.show(&record, |style| view::page(style, &record, status.as_ref()))?;
     crate::links::show_ends(session, &node, &record).await
@@ -234,7 +243,7 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     for id in &options.ids {
         ensure_kind(kind, *id)?;
         // Share the current version, which the approver will see.
-        records.push((*id, Some(get(&node, *id).await?.etag)));
+        records.push((*id, Some(get_as(&node, kind, *id).await?.etag)));
     }
     let parties = party_groups::expand(session, &options.with).await?;
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
@@ -272,7 +281,7 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     ensure_kind(kind, id)?;
     session.confirm(&format!("{id} will be withdrawn, which cannot be undone"), &id.to_string(), yes)?;
     let node = session.node().await?;
-    let Record { etag, shared_with, .. } = get(&node, id).await?;
+    let Record { etag, shared_with, .. } = get_as(&node, kind, id).await?;
     let when = match Record::withdraw(&node, id, etag).await.map_err(|e| asked(id).refused(e))? {
         RecordChange::Pending(approval) => {
             approve::deferred(session, &node, (*approval).clone(), |command| approval.withdraws(&node, command, id))

@@ -39,11 +39,11 @@ impl Replaced<'_> {
     pub(super) fn etag(self, record: &Record) -> Result<VersionId, Failure> {
         // The node refuses to change a partner's record, with a better reason.
         let in_file = self.in_file.filter(|_| record.document.is_some());
-        Self { in_file, ..self }.choose(record.id, record.etag)
+        Self { in_file, ..self }.choose(record.kind, record.id, record.etag)
     }
 
-    fn choose(self, id: RecordId, current: VersionId) -> Result<VersionId, Failure> {
-        let next = format!("comity {} show {id} --document", noun(id.kind()));
+    fn choose(self, kind: RecordKind, id: RecordId, current: VersionId) -> Result<VersionId, Failure> {
+        let next = format!("comity {} show {id} --document", noun(kind));
         match (self.etag, self.in_file) {
             (Some(etag), _) => etag.parse().map_err(|error| Failure::error(format!("--etag: {error}")).next(next)),
             (None, Some(in_file)) if in_file != current => {
@@ -109,7 +109,7 @@ fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::
             shares.entry(until).or_default().push(share.party.as_str());
         }
     }
-    let noun = noun(id.kind());
+    let noun = noun(document.kind());
     let shares =
         shares.iter().map(|(until, with)| format!("comity {noun} share {id} --with {}{until}", with.join(",")));
     let commands: Vec<String> = shares.chain(grants).collect();
@@ -129,8 +129,9 @@ mod tests {
     #[test]
     fn a_file_of_another_version_is_refused_unless_the_option_names_one() {
         let (old, new) = (VersionId::new([1; 16]), VersionId::new([2; 16]));
-        let etag =
-            |etag: Option<String>, in_file| Replaced { etag, file: "f", in_file }.choose(ID.parse().unwrap(), new);
+        let etag = |etag: Option<String>, in_file| {
+            Replaced { etag, file: "f", in_file }.choose(RecordKind::Proposal, ID.parse().unwrap(), new)
+        };
         assert_eq!(etag(None, Some(old)).unwrap_err().exit(), Exit::Conflict);
         assert!(etag(Some("latest".to_owned()), None).is_err());
         for (option, in_file) in [(None, None), (None, Some(new)), (Some(new.to_string()), Some(old))] {

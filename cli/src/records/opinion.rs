@@ -36,7 +36,7 @@ pub(crate) enum OpinionCommand {
         /// The opinion
         id: RecordId,
     },
-    /// List opinions that this member gave and received, with delisting requests and their refusals, newest first
+    /// List opinions that this member gave and received, with requests for delisting or assistance and the replies, newest first
     List {
         /// Only those on this proposal
         #[arg(long, value_name = "PROPOSAL")]

@@ -134,7 +134,10 @@ impl Approvals {
         let signing = self.signing(&approval, &action, whole).await?;
         let (act, mut banner) = self.act(&action).await?;
         if (whole && matches!(action, Action::Set(_))) || matches!(action, Action::Record(RecordAction::Dossier(_))) {
-            banner = self.banner_of_all(&action.records()).await?;
+            banner = self.banner_of_all(&action.records(), None).await?;
+        }
+        if let Action::Record(RecordAction::Reply(planned)) = &action {
+            banner = self.banner_of_all(&action.records(), Some(planned.reply.marking.clone())).await?;
         }
         let is_to_decide = whole && approval.state == ApprovalState::Pending;
         let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
@@ -239,7 +242,16 @@ impl Approvals {
         if matches!(action, Action::Set(_)) {
             return self.records.may_see_all_proposals(person, &about.records).await;
         }
-        for record in about.records {
+        let mut records = about.records;
+        // The reply has the request's marking, and keeps it after the asker has withdrawn the request.
+        if let Action::Record(RecordAction::Reply(planned)) = action {
+            let reply = &planned.reply;
+            if !self.policies.is_cleared(person, reply.about.originator(), &reply.marking, comity_system::now()) {
+                return Ok(false);
+            }
+            records.retain(|record| *record != reply.about);
+        }
+        for record in records {
             if !self.records.may_know(person, record).await? {
                 return Ok(false);
             }

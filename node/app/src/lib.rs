@@ -79,6 +79,7 @@ pub use records::delistings::{DelistingOutcome, DelistingState, DelistingView, N
 pub use records::dossier_export::Enclosures;
 pub use records::dossier_selection::NewDossier;
 pub use records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+pub use records::inquiries::{InquiryState, InquiryView};
 pub use records::onward::{NewGrant, OnwardState, OnwardView, RecordPosition};
 pub use records::titles::RecordTitle;
 pub use records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordPage, RecordStanding, RecordView};

@@ -11,6 +11,8 @@ pub(crate) mod dossier_export;
 pub(crate) mod dossier_selection;
 mod draft_pages;
 pub(crate) mod draft_writes;
+pub(crate) mod inquiries;
+mod inquiry_replies;
 mod links;
 pub(crate) mod notes;
 pub(crate) mod onward;
@@ -150,6 +152,10 @@ impl Records {
         document: &[u8],
     ) -> Result<OwnRecord, AppError> {
         let before = self.own_row(author, id).await?;
+        if before.document.kind() == RecordKind::InquiryReply {
+            let problem = format!("{id} is a reply, which cannot be edited: withdraw it, and reply again");
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+        }
         let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
         let revision = Revision {
@@ -377,6 +383,7 @@ impl Records {
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
                 self.grant(author, grant, (*id, *version, *grant_version), *salts).await
             }
+            RecordAction::Reply(planned) => self.reply(author, planned).await,
             RecordAction::Dossier(selection) => {
                 self.exhibit_rows(author, selection).await.map(|_| Outcome::DossierApproved)
             }
@@ -412,11 +419,12 @@ impl Position {
 /// Whether records of a kind are made only by an approved action, and never as drafts.
 fn has_own_command(kind: RecordKind) -> bool {
     match kind {
-        RecordKind::Grant | RecordKind::Recall => true,
+        RecordKind::Grant | RecordKind::Recall | RecordKind::InquiryReply => true,
         RecordKind::Proposal
         | RecordKind::Opinion
         | RecordKind::DelistingRequest
         | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
         | RecordKind::Incident
         | RecordKind::Evidence
         | RecordKind::Request => false,

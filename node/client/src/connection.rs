@@ -335,6 +335,12 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    /// Requests for assistance.
+    pub fn inquiries(&self) -> v1::inquiry_service_client::InquiryServiceClient<Calls> {
+        v1::inquiry_service_client::InquiryServiceClient::new(self.calls.clone())
+            .max_decoding_message_size(ANSWER_MAX_BYTES)
+    }
+
     /// The members of the federation.
     pub fn members(&self) -> v1::member_service_client::MemberServiceClient<Calls> {
         v1::member_service_client::MemberServiceClient::new(self.calls.clone())

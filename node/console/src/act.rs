@@ -24,6 +24,8 @@ texts! { struct Words {
     opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
     grant: "Release {}: “{}”", "Communiquer {} : « {} »";
     refuse_grant: "Refuse to release {}: “{}”", "Refuser de communiquer {} : « {} »";
+    answer_inquiry: "Answer a request for assistance from {} by sharing records", "Répondre par des documents à une demande d’assistance émise par {}";
+    decline_inquiry: "Decline a request for assistance from {}", "Décliner une demande d’assistance émise par {}";
     custody: "Record a handover of “{}”, whose reference stays shared with {}", "Consigner une remise de la pièce « {} », dont la référence reste partagée avec {}";
     names_in_links: "Links would publish names without a number ({}): {}. Such a name stays in the proof for ever, even if its subject’s entry is annulled. The proposer can avoid that by linking to the number of a listed subject.", "Des liens publieraient des noms sans numéro ({}) : {}. Un tel nom reste pour toujours dans la preuve, même si son inscription est ensuite annulée. L’État proposant peut l’éviter en indiquant le numéro d’une personne ou d’une entité inscrite.";
     still_named: "These entries also name the subject, and the annulment does not change them: {}. Their proposers will get a task to amend them.", "Ces inscriptions nomment aussi la personne ou l’entité, et l’annulation ne les modifie pas : {}. Les États qui les ont proposées seront invités à les modifier.";
@@ -217,6 +219,8 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[to, name]),
         ActKind::Grant(GrantDecision::Refused) => fill(words.refuse_grant, &[to, name]),
         ActKind::Dossier { authority } => fill(words.dossier, &[name, authority]),
+        ActKind::AnswerInquiry => fill(words.answer_inquiry, &[parties]),
+        ActKind::DeclineInquiry => fill(words.decline_inquiry, &[parties]),
         ActKind::Custody => fill(words.custody, &[name, parties]),
         ActKind::Table => match &act.entry {
             None => fill(words.table, &[name]),
@@ -277,8 +281,9 @@ mod tests {
     #[test]
     fn each_kind_of_approval_is_described_in_both_languages() {
         for name in ActionName::ALL {
-            let kind =
-                ["", "yes", "granted", "retain", "table"].into_iter().find_map(|word| ActKind::from_parts(*name, word));
+            let kind = ["", "yes", "granted", "retain", "table", "answer"]
+                .into_iter()
+                .find_map(|word| ActKind::from_parts(*name, word));
             let act = Act { kind: kind.unwrap(), ..share(None, "X") };
             let [english, french] = Language::ALL.map(|language| sentence(language, &act, PROPOSAL, None));
             assert!(english != french && !english.contains("{}") && !french.contains("{}"), "{english} {french}");

@@ -161,7 +161,7 @@ pub(crate) fn source_cell(language: Language, source: &Source) -> Cell {
     Cell::from(&source.description).note(details.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }
 
-fn incident_cell(language: Language, incident: &IncidentMention) -> Cell {
+pub(crate) fn incident_cell(language: Language, incident: &IncidentMention) -> Cell {
     let country = incident.country.map(|country| language.member(country.as_str()).to_owned());
     let parts = [Some(language.dates(incident.date)), Some(incident.place.clone()), country, incident.agent.clone()];
     let line = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");

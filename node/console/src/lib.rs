@@ -40,6 +40,7 @@ mod field_problem;
 mod fields;
 mod frame;
 mod guard;
+mod inquiry_facts;
 mod language;
 mod link_file;
 mod links;

@@ -8,6 +8,7 @@ mod cases;
 mod editor;
 mod handover;
 mod incidents;
+mod inquiries;
 mod list;
 mod more;
 mod navigation;

@@ -15,11 +15,13 @@ pub enum Records {
     Evidence,
     /// Opinions, requests and replies. Those on a partner's record can only go to that partner.
     Answers,
+    /// This member's requests for assistance. Its replies to those of the partner are answers.
+    Inquiries,
 }
 
 impl Records {
     /// All of them.
-    pub const ALL: [Self; 4] = [Self::Proposals, Self::Incidents, Self::Evidence, Self::Answers];
+    pub const ALL: [Self; 5] = [Self::Proposals, Self::Incidents, Self::Evidence, Self::Answers, Self::Inquiries];
 
     /// The name in a rule's id and in forms.
     pub(crate) const fn as_str(self) -> &'static str {
@@ -28,6 +30,7 @@ impl Records {
             Self::Incidents => "incidents",
             Self::Evidence => "evidence",
             Self::Answers => "answers",
+            Self::Inquiries => "inquiries",
         }
     }
 
@@ -38,6 +41,7 @@ impl Records {
             Self::Incidents => RecordKind::Incident,
             Self::Evidence => RecordKind::Evidence,
             Self::Answers => return "resource.answers".to_owned(),
+            Self::Inquiries => return "resource.kind == \"opinion\" && !resource.answers".to_owned(),
         };
         format!("resource.kind == \"{kind}\"")
     }

@@ -15,6 +15,9 @@ texts! { struct Words {
     release_request: "a request to release {} onward {}", "une demande de transmission de {} {}";
     release_granted: "the consent to release {} onward {}", "l’accord pour transmettre {} {}";
     release_refused: "the refusal to release {} onward {}", "le refus de transmettre {} {}";
+    inquiry: "request for assistance {}", "demande d’assistance {}";
+    inquiry_answered: "the answer to the request for assistance {}", "la réponse à la demande d’assistance {}";
+    inquiry_declined: "the refusal of the request for assistance {}", "le refus de la demande d’assistance {}";
     recall: "the recall of {}", "le rappel de {}";
     request_text: "A request to delist {} was received on {}; an answer is due by {}.", "Une demande de radiation de {} a été reçue le {} ; une réponse est attendue pour le {}.";
     refusal_text: "The delisting request is refused. Reason: {}", "La demande de radiation est rejetée. Motif : {}";
@@ -44,6 +47,9 @@ impl Language {
             Title::ReleaseRequest { record, to } => (words.release_request, record.to_string(), Some(to)),
             Title::ReleaseGranted { record, to } => (words.release_granted, record.to_string(), Some(to)),
             Title::ReleaseRefused { record, to } => (words.release_refused, record.to_string(), Some(to)),
+            Title::Inquiry { case } => (words.inquiry, case.clone(), None),
+            Title::InquiryAnswered { inquiry } => (words.inquiry_answered, inquiry.to_string(), None),
+            Title::InquiryDeclined { inquiry } => (words.inquiry_declined, inquiry.to_string(), None),
             Title::Recall { record } => (words.recall, record.to_string(), None),
         };
         fill(text, &[&id, &party.map(|party| self.to_state(party.as_str())).unwrap_or_default()])
@@ -64,6 +70,8 @@ impl Language {
             | ReadBody::Incident(_)
             | ReadBody::Evidence(_)
             | ReadBody::Request(_)
+            | ReadBody::Inquiry(_)
+            | ReadBody::InquiryReply(_)
             | ReadBody::Grant(_)
             | ReadBody::Recall(_) => None,
         }

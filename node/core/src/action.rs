@@ -23,7 +23,7 @@ pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::RecallAction;
-pub use self::records::{RecordAction, SharedVersion};
+pub use self::records::{PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
 use crate::record::RecordId;
@@ -161,6 +161,12 @@ mod tests {
                 let fields =
                     format!(r#""record":"{id}","event":{event},"parties":["DE"],"version":"{version}",{salts}"#);
                 (ApprovalKind::Share, id, format!(r#"{{"custody":{{{fields}}}}}"#))
+            }
+            ActionName::Reply => {
+                let reply =
+                    format!(r#"{{"marking":{marking},"about":"{id}","about_version":"{version}","declined":true}}"#);
+                let fields = format!(r#""reply":{reply},"id":"{id}","version":"{version}",{salts}"#);
+                (ApprovalKind::Share, id, format!(r#"{{"reply":{{{fields}}}}}"#))
             }
             ActionName::Dossier => {
                 let terms = r#""to":{"authority":"a","case":"c"},"intended_use":"lead","clearance":{"tier":"secret"}"#;

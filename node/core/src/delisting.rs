@@ -4,7 +4,6 @@
 //! tables the delisting or refuses it.
 
 use jiff::civil::Date;
-use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use crate::list::EntryId;
@@ -50,8 +49,7 @@ pub struct DelistingRefusal {
 impl DelistingRequest {
     /// The end of the last day, in UTC.
     pub fn due_time(&self) -> Timestamp {
-        let end = self.due.tomorrow().and_then(|next| next.to_zoned_datetime(TimeZone::UTC));
-        end.map_or(Timestamp::MAX, |end| Timestamp::from_jiff(end.timestamp()))
+        Timestamp::end_of_day(self.due)
     }
 }
 

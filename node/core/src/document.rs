@@ -6,6 +6,7 @@ mod delisting;
 mod evidence;
 mod evidence_sources;
 mod incident;
+mod inquiry;
 mod known_fields;
 mod link_target;
 mod onward;
@@ -24,6 +25,7 @@ pub use content::SourcesBody;
 pub use evidence::{Evidence, EvidenceRead, NotAppended};
 pub use evidence_sources::{Collected, CustodyEvent, EvidenceSources};
 pub use incident::{Attribution, Incident, IncidentRead};
+pub use inquiry::{Inquiry, InquiryReply};
 pub use link_target::{InvalidLinkTarget, LinkTarget};
 pub use onward::{Grant, GrantDecision, Request};
 pub use opinion::Opinion;
@@ -157,6 +159,7 @@ impl Document {
             | Self::Grant(_)
             | Self::Recall(_) => DocumentVersion::FIRST,
             Self::DelistingRequest(_) | Self::DelistingRefusal(_) => DocumentVersion::SECOND,
+            Self::Inquiry(_) | Self::InquiryReply(_) => DocumentVersion::THIRD,
         }
     }
 

@@ -18,8 +18,10 @@ impl DocumentVersion {
     pub const FIRST: Self = Self(NonZeroU32::MIN);
     /// Adds requests for delisting and their refusals.
     pub const SECOND: Self = Self(Self::FIRST.0.saturating_add(1));
+    /// Adds requests for assistance and their replies.
+    pub const THIRD: Self = Self(Self::SECOND.0.saturating_add(1));
     /// The newest version that this software reads and writes.
-    pub const CURRENT: Self = Self::SECOND;
+    pub const CURRENT: Self = Self::THIRD;
 
     /// `None` for 0.
     pub fn new(number: u32) -> Option<Self> {

@@ -32,6 +32,7 @@ crate::code::codes! {
         /// The originator of a proposal answered.
         Answered = "ANSWERED",
         DelistingRefused = "DELISTING_REFUSED",
+        InquiryReplied = "INQUIRY_REPLIED",
         ReleaseGranted = "RELEASE_GRANTED",
         ReleaseRefused = "RELEASE_REFUSED",
         Recalled = "RECALLED",

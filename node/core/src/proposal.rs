@@ -284,15 +284,19 @@ impl PublicPart {
             }
         }
         check_count(violations, "incidents", self.incidents.len());
-        for (i, incident) in self.incidents.iter().take(Proposal::MAX_ITEMS).enumerate() {
-            let at = format!("incidents[{i}]");
-            check_text(violations, &format!("{at}.place"), &incident.place, Subject::TEXT_MAX_CHARS);
-            if let Some(agent) = &incident.agent {
-                check_text(violations, &format!("{at}.agent"), agent, Subject::TEXT_MAX_CHARS);
-            }
-            if let Some(finding) = &incident.finding {
-                check_prose(violations, &format!("{at}.finding"), finding, Proposal::PROSE_MAX_CHARS);
-            }
+        check_incidents(violations, self.incidents);
+    }
+}
+
+pub(crate) fn check_incidents(violations: &mut Violations, incidents: &[IncidentMention]) {
+    for (i, incident) in incidents.iter().take(Proposal::MAX_ITEMS).enumerate() {
+        let at = format!("incidents[{i}]");
+        check_text(violations, &format!("{at}.place"), &incident.place, Subject::TEXT_MAX_CHARS);
+        if let Some(agent) = &incident.agent {
+            check_text(violations, &format!("{at}.agent"), agent, Subject::TEXT_MAX_CHARS);
+        }
+        if let Some(finding) = &incident.finding {
+            check_prose(violations, &format!("{at}.finding"), finding, Proposal::PROSE_MAX_CHARS);
         }
     }
 }

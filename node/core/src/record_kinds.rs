@@ -24,6 +24,10 @@ macro_rules! record_kinds {
             DelistingRequest, "delisting_request", "O", DelistingRequest, DelistingRequest;
             /// The answer that the entry stays on the list.
             DelistingRefusal, "delisting_refusal", "O", DelistingRefusal, DelistingRefusal;
+            /// A request for assistance.
+            Inquiry, "inquiry", "O", Inquiry, Inquiry;
+            /// That a request for assistance was answered by sharing records, or is declined.
+            InquiryReply, "inquiry_reply", "O", InquiryReply, InquiryReply;
         }
     };
 }

@@ -107,6 +107,9 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ListService/EndMeasure", OPERATORS, ["asked to end a measure", "demande de levée d’une mesure"]).needs_list().repeatable(),
     Rpc::for_people("ListService/ReviewEntry", OPERATORS, ["asked to record a review", "demande de consignation d’un réexamen"]).needs_list().repeatable(),
 
+    Rpc::for_people("InquiryService/ListInquiries", READERS, ["viewed requests for assistance", "consultation des demandes d’assistance"]),
+    Rpc::for_people("InquiryService/ListFittingRecords", READERS, ["listed records that may fit a request for assistance", "recherche de documents pour une demande d’assistance"]),
+    Rpc::for_people("InquiryService/ReplyToInquiry", OPERATORS, ["asked to reply to a request for assistance", "projet de réponse à une demande d’assistance"]).repeatable(),
     Rpc::for_people("DelistingService/RegisterDelistingRequest", OPERATORS, ["registered a delisting request", "enregistrement d’une demande de radiation"]).needs_list().repeatable(),
     Rpc::for_people("DelistingService/RefuseDelistingRequest", OPERATORS, ["refused a delisting request", "refus d’une demande de radiation"]).needs_list().repeatable(),
     Rpc::for_people("DelistingService/ListDelistingRequests", READERS, ["viewed delisting requests", "consultation des demandes de radiation"]).needs_list(),

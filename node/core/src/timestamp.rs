@@ -51,6 +51,12 @@ impl Timestamp {
     pub fn year(self) -> i16 {
         self.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).year()
     }
+
+    /// In UTC.
+    pub fn end_of_day(day: jiff::civil::Date) -> Self {
+        let end = day.tomorrow().and_then(|next| next.to_zoned_datetime(jiff::tz::TimeZone::UTC));
+        end.map_or(Self::MAX, |end| Self::from_jiff(end.timestamp()))
+    }
 }
 
 impl fmt::Display for Timestamp {

@@ -1360,6 +1360,9 @@ pub enum RecordKind {
     /// These two have ids like opinions, and policies decide them as opinions. Only partners that read document version 2 get them.
     DelistingRequest = 8,
     DelistingRefusal = 9,
+    /// A request for assistance, and the reply to one. The same holds for them, with document version 3.
+    Inquiry = 10,
+    InquiryReply = 11,
 }
 impl RecordKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -1378,6 +1381,8 @@ impl RecordKind {
             Self::Recall => "RECORD_KIND_RECALL",
             Self::DelistingRequest => "RECORD_KIND_DELISTING_REQUEST",
             Self::DelistingRefusal => "RECORD_KIND_DELISTING_REFUSAL",
+            Self::Inquiry => "RECORD_KIND_INQUIRY",
+            Self::InquiryReply => "RECORD_KIND_INQUIRY_REPLY",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -1393,6 +1398,8 @@ impl RecordKind {
             "RECORD_KIND_RECALL" => Some(Self::Recall),
             "RECORD_KIND_DELISTING_REQUEST" => Some(Self::DelistingRequest),
             "RECORD_KIND_DELISTING_REFUSAL" => Some(Self::DelistingRefusal),
+            "RECORD_KIND_INQUIRY" => Some(Self::Inquiry),
+            "RECORD_KIND_INQUIRY_REPLY" => Some(Self::InquiryReply),
             _ => None,
         }
     }
@@ -6538,7 +6545,8 @@ pub struct GetNewsResponse {
 /// One event, or the newest of several like ones.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NewsLine {
-    /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COMMENTED, ANSWERED, DELISTING_REFUSED, RELEASE_GRANTED, RELEASE_REFUSED, RECALLED,
+    /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COMMENTED, ANSWERED, DELISTING_REFUSED, INQUIRY_REPLIED,
+    /// RELEASE_GRANTED, RELEASE_REFUSED, RECALLED,
     /// LISTED, DELISTED, ANNULLED, ADOPTED, REJECTED or WITHDRAWN.
     #[prost(message, optional, tag = "1")]
     pub kind: ::core::option::Option<Code>,
@@ -11575,6 +11583,569 @@ pub mod import_service_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "comity.v1.ImportService";
     impl<T> tonic::server::NamedService for ImportServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Inquiry {
+    /// Without its document.
+    #[prost(message, optional, tag = "1")]
+    pub record: ::core::option::Option<Record>,
+    /// The last day for a reply, for example 2027-03-01.
+    #[prost(string, tag = "2")]
+    pub due: ::prost::alloc::string::String,
+    /// For an own request, each party that it is shared with. For a received one, only this member.
+    #[prost(message, repeated, tag = "3")]
+    pub asked: ::prost::alloc::vec::Vec<AskedParty>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AskedParty {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    #[prost(enumeration = "InquiryState", tag = "2")]
+    pub state: i32,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListInquiriesRequest {
+    /// At most 1000, which is the default.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Only this request, if it is not empty.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListInquiriesResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub inquiries: ::prost::alloc::vec::Vec<Inquiry>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListFittingRecordsRequest {
+    /// The request.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// At most 1000, which is the default.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReplyToInquiryRequest {
+    /// The request.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that was read. Empty for the present one.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// For an answer: 1 to 500 of this member's records. Fails with NOT_RELEASABLE if the asker would see nothing of one.
+    #[prost(message, repeated, tag = "3")]
+    pub records: ::prost::alloc::vec::Vec<RecordVersion>,
+    /// A decline has no records.
+    #[prost(bool, tag = "4")]
+    pub decline: bool,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum InquiryState {
+    Unspecified = 0,
+    /// The party does not see the request: no policy allows it, the share has ended, or the party's node is too old.
+    NotSent = 1,
+    Waiting = 2,
+    /// This member has replied, and the asker does not see the reply.
+    ReplyNotSent = 3,
+    Declined = 4,
+    Answered = 5,
+}
+impl InquiryState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "INQUIRY_STATE_UNSPECIFIED",
+            Self::NotSent => "INQUIRY_STATE_NOT_SENT",
+            Self::Waiting => "INQUIRY_STATE_WAITING",
+            Self::ReplyNotSent => "INQUIRY_STATE_REPLY_NOT_SENT",
+            Self::Declined => "INQUIRY_STATE_DECLINED",
+            Self::Answered => "INQUIRY_STATE_ANSWERED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "INQUIRY_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "INQUIRY_STATE_NOT_SENT" => Some(Self::NotSent),
+            "INQUIRY_STATE_WAITING" => Some(Self::Waiting),
+            "INQUIRY_STATE_REPLY_NOT_SENT" => Some(Self::ReplyNotSent),
+            "INQUIRY_STATE_DECLINED" => Some(Self::Declined),
+            "INQUIRY_STATE_ANSWERED" => Some(Self::Answered),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod inquiry_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Requests for assistance. They are drafted, shared, read and withdrawn with RecordService, as RECORD_KIND_INQUIRY. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct InquiryServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl InquiryServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> InquiryServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InquiryServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            InquiryServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// This member's requests and those that it received, the one that is due first at the top.
+        pub async fn list_inquiries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListInquiriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListInquiriesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.InquiryService/ListInquiries",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.InquiryService", "ListInquiries"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The records on this node that may fit a request, as far as the caller is cleared for them. Nothing is sent to anybody.
+        pub async fn list_fitting_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListFittingRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.InquiryService/ListFittingRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.InquiryService", "ListFittingRecords"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks to answer a received request by sharing records, or to decline it. Waits for another person.
+        pub async fn reply_to_inquiry(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReplyToInquiryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.InquiryService/ReplyToInquiry",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.InquiryService", "ReplyToInquiry"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod inquiry_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with InquiryServiceServer.
+    #[async_trait]
+    pub trait InquiryService: std::marker::Send + std::marker::Sync + 'static {
+        /// This member's requests and those that it received, the one that is due first at the top.
+        async fn list_inquiries(
+            &self,
+            request: tonic::Request<super::ListInquiriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListInquiriesResponse>,
+            tonic::Status,
+        >;
+        /// The records on this node that may fit a request, as far as the caller is cleared for them. Nothing is sent to anybody.
+        async fn list_fitting_records(
+            &self,
+            request: tonic::Request<super::ListFittingRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        >;
+        /// Asks to answer a received request by sharing records, or to decline it. Waits for another person.
+        async fn reply_to_inquiry(
+            &self,
+            request: tonic::Request<super::ReplyToInquiryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+    }
+    /// Requests for assistance. They are drafted, shared, read and withdrawn with RecordService, as RECORD_KIND_INQUIRY. Operator port.
+    #[derive(Debug)]
+    pub struct InquiryServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> InquiryServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for InquiryServiceServer<T>
+    where
+        T: InquiryService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.InquiryService/ListInquiries" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListInquiriesSvc<T: InquiryService>(pub Arc<T>);
+                    impl<
+                        T: InquiryService,
+                    > tonic::server::UnaryService<super::ListInquiriesRequest>
+                    for ListInquiriesSvc<T> {
+                        type Response = super::ListInquiriesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListInquiriesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as InquiryService>::list_inquiries(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListInquiriesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.InquiryService/ListFittingRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListFittingRecordsSvc<T: InquiryService>(pub Arc<T>);
+                    impl<
+                        T: InquiryService,
+                    > tonic::server::UnaryService<super::ListFittingRecordsRequest>
+                    for ListFittingRecordsSvc<T> {
+                        type Response = super::ListRecordsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListFittingRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as InquiryService>::list_fitting_records(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListFittingRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.InquiryService/ReplyToInquiry" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReplyToInquirySvc<T: InquiryService>(pub Arc<T>);
+                    impl<
+                        T: InquiryService,
+                    > tonic::server::UnaryService<super::ReplyToInquiryRequest>
+                    for ReplyToInquirySvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReplyToInquiryRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as InquiryService>::reply_to_inquiry(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReplyToInquirySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for InquiryServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.InquiryService";
+    impl<T> tonic::server::NamedService for InquiryServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

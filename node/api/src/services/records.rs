@@ -31,7 +31,7 @@ pub(crate) fn record_id(field: &str, text: &str, scope: &AccessScope) -> Result<
 }
 
 /// The shown version of a record and, for a partner's record, how much of it this member has.
-fn seen(record: &RecordView) -> Touched {
+pub(crate) fn seen(record: &RecordView) -> Touched {
     match record {
         RecordView::Own(own) => Touched::record(own.row.id, Some(own.row.version)),
         RecordView::Received(copy) => {
@@ -42,15 +42,23 @@ fn seen(record: &RecordView) -> Touched {
     }
 }
 
+pub(crate) fn record_versions(
+    named: &[v1::RecordVersion],
+    scope: &AccessScope,
+) -> Result<Vec<(RecordId, Option<VersionId>)>, Status> {
+    let mut records = Vec::with_capacity(named.len().min(1_000));
+    for (i, record) in named.iter().enumerate() {
+        let id = record_id(&format!("records[{i}].id"), &record.id, scope)?;
+        records.push((id, parse_optional(&format!("records[{i}].etag"), &record.etag)?));
+    }
+    Ok(records)
+}
+
 /// Records with the versions that were looked at, parties, and until when.
 type Sharing = (Vec<(RecordId, Option<VersionId>)>, Vec<MemberId>, Option<Timestamp>);
 
 fn sharing(request: v1::ShareRecordsRequest, scope: &AccessScope) -> Result<Sharing, Status> {
-    let mut records = Vec::with_capacity(request.records.len().min(1_000));
-    for (i, record) in request.records.iter().enumerate() {
-        let id = record_id(&format!("records[{i}].id"), &record.id, scope)?;
-        records.push((id, parse_optional(&format!("records[{i}].etag"), &record.etag)?));
-    }
+    let records = record_versions(&request.records, scope)?;
     let parties = request.parties.iter().enumerate();
     let parties = parties.map(|(i, party)| parse::<MemberId>(&format!("parties[{i}]"), party));
     Ok((records, parties.collect::<Result<_, _>>()?, convert::from_time("until", request.until)?))

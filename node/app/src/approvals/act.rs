@@ -51,10 +51,15 @@ impl Approvals {
         Ok((act, banner))
     }
 
-    /// The banner line that covers all these own records; empty if there are none.
-    pub(super) async fn banner_of_all(&self, records: &[RecordId]) -> Result<String, AppError> {
+    /// The banner line that covers all these own records and a further marking; empty if there are none.
+    pub(super) async fn banner_of_all(
+        &self,
+        records: &[RecordId],
+        also: Option<comity_core::Marking>,
+    ) -> Result<String, AppError> {
         let markings = self.store.records().markings(records).await.map_err(InternalError::Store)?;
-        let combined = markings.into_iter().map(|(_, marking, _)| marking).reduce(|all, next| all.combine(&next));
+        let combined =
+            markings.into_iter().map(|(_, marking, _)| marking).chain(also).reduce(|all, next| all.combine(&next));
         Ok(combined.map(|marking| marking.to_string()).unwrap_or_default())
     }
 

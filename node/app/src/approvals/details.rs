@@ -95,9 +95,15 @@ impl Approvals {
         for id in about.records.into_iter().take(shown) {
             let view = match self.records.record(person, id).await {
                 // It is deleted, or only retained. The action still shows its id.
-                Err(AppError::NotFound(_)) => continue,
+                Err(AppError::NotFound(_)) => {
+                    details.changed_since.extend(version_replied_to(action, id).map(|_| id.to_string()));
+                    continue;
+                }
                 view => view?,
             };
+            if version_replied_to(action, id).is_some_and(|version| version != view.version()) {
+                details.changed_since.push(id.to_string());
+            }
             let kind = view.kind();
             let document = match view {
                 RecordView::Own(own) => {
@@ -221,6 +227,10 @@ impl Approvals {
             Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
                 (vec![grant.to], vec![grant.about], Share { until: grant.until, granted: true })
             }
+            Action::Record(RecordAction::Reply(planned)) => {
+                let records = planned.records.iter().map(|shared| shared.record).take(DETAILS_MAX_RECORDS).collect();
+                (vec![planned.reply.about.originator()], records, Share::PLAIN)
+            }
             Action::Record(RecordAction::Custody { record, parties, .. }) => {
                 return self.reached_by_shares(*record, parties).await;
             }
@@ -270,9 +280,18 @@ fn version_asked(action: &Action, id: RecordId) -> Option<VersionId> {
         Action::Record(RecordAction::Dossier(selection)) => {
             selection.exhibits.iter().find(|it| it.record == id).map(|it| it.version)
         }
+        Action::Record(RecordAction::Reply(planned)) => {
+            planned.all_records().find(|it| it.record == id).map(|it| it.version)
+        }
         Action::Record(RecordAction::Grant { grant, version, .. }) if grant.about == id => Some(*version),
         _ => None,
     }
+}
+
+/// The version of a request for assistance to which the action replies.
+fn version_replied_to(action: &Action, id: RecordId) -> Option<VersionId> {
+    let Action::Record(RecordAction::Reply(planned)) = action else { return None };
+    (planned.reply.about == id).then_some(planned.reply.about_version)
 }
 
 fn is_refusal(action: &Action) -> bool {

@@ -93,6 +93,8 @@ fn shared_as(record: RecordId) -> Option<NewsKind> {
         RecordKind::Opinion
         | RecordKind::DelistingRequest
         | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
+        | RecordKind::InquiryReply
         | RecordKind::Request
         | RecordKind::Grant
         | RecordKind::Recall => None,
@@ -113,8 +115,13 @@ fn meaning(copy: ReceivedCopy) -> Option<(NewsKind, RecordId)> {
         Title::DelistingRefusal { request } => Some((NewsKind::DelistingRefused, request)),
         Title::ReleaseGranted { record, .. } => Some((NewsKind::ReleaseGranted, record)),
         Title::ReleaseRefused { record, .. } => Some((NewsKind::ReleaseRefused, record)),
-        Title::Text { .. } | Title::DelistingRequest { .. } | Title::ReleaseRequest { .. } | Title::Recall { .. } => {
-            None
+        Title::InquiryAnswered { inquiry } | Title::InquiryDeclined { inquiry } => {
+            Some((NewsKind::InquiryReplied, inquiry))
         }
+        Title::Text { .. }
+        | Title::Inquiry { .. }
+        | Title::DelistingRequest { .. }
+        | Title::ReleaseRequest { .. }
+        | Title::Recall { .. } => None,
     }
 }

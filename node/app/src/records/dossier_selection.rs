@@ -10,7 +10,7 @@ use comity_core::dossier::{Addressee, Chosen, Omission, Omitted, Selection};
 use comity_core::list::{EntryId, EntryStatus};
 use comity_core::marking::Handling;
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, RecordId, SpiffeId, Violations, canonical, counted};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, canonical, counted};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
@@ -115,7 +115,9 @@ impl Records {
         related: &Related,
     ) -> Result<Vec<StoredRecord>, AppError> {
         let (mut rows, mut incidents) = (Vec::new(), BTreeSet::new());
-        for view in self.evidence_of(author, &|it| related.has(it), Position::OWN).await?.into_iter().rev() {
+        for view in
+            self.all_of(author, RecordKind::Evidence, &|it| related.has(it), Position::OWN).await?.into_iter().rev()
+        {
             if let RecordView::Own(own) = &view {
                 incidents.extend(view.incidents().filter(|_| new.omission(&own.row).is_none()));
                 rows.push(own.row.clone());
@@ -135,7 +137,7 @@ impl Records {
         let was_edited =
             |view: &RecordView| matches!(view, RecordView::Own(own) if own.row.ordinal > 1) && !related.has(view);
         let (records, mut rows) = (self.store.records(), Vec::new());
-        for view in self.evidence_of(author, &was_edited, Position::OWN).await? {
+        for view in self.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
             let RecordView::Own(own) = view else { continue };
             for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {
                 if let Some(document) =

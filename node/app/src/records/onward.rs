@@ -379,7 +379,11 @@ impl Records {
     }
 }
 
-fn ensure_use_allowed(record: RecordId, marking: &Marking, intended_use: Option<IntendedUse>) -> Result<(), AppError> {
+pub(super) fn ensure_use_allowed(
+    record: RecordId,
+    marking: &Marking,
+    intended_use: Option<IntendedUse>,
+) -> Result<(), AppError> {
     if intended_use.is_none_or(|it| it.is_allowed_by(marking.handling)) {
         return Ok(());
     }

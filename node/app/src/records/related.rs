@@ -6,7 +6,7 @@ use comity_core::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
-use crate::records::view::{RecordStanding, RecordView};
+use crate::records::view::RecordView;
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 /// INVARIANT: nothing belongs through a record that the person may not know of.
@@ -14,7 +14,7 @@ use crate::records::{Position, ROWS_PER_PAGE, Records};
 pub(super) struct Related {
     about: LinkTarget,
     /// Evidence belongs if it links to one of these.
-    targets: BTreeSet<LinkTarget>,
+    pub(super) targets: BTreeSet<LinkTarget>,
     incidents: BTreeSet<RecordId>,
 }
 
@@ -54,25 +54,26 @@ impl Records {
         let mut related = Related { about: about.clone(), targets, incidents: BTreeSet::new() };
         if kind == Some(RecordKind::Incident) {
             for place in [Position::OWN, Position::RECEIVED] {
-                let evidence = self.evidence_of(person, &|it| related.has(it), place).await?;
-                let counts =
-                    |it: &&RecordView| !matches!(it.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled);
-                related.incidents.extend(evidence.iter().filter(counts).flat_map(RecordView::incidents));
+                let evidence = self.all_of(person, RecordKind::Evidence, &|it| related.has(it), place).await?;
+                related
+                    .incidents
+                    .extend(evidence.iter().filter(|it| !it.is_taken_back()).flat_map(RecordView::incidents));
             }
         }
         Ok(related)
     }
 
-    /// Own or received evidence that is wanted, and that the person may see.
-    pub(super) async fn evidence_of(
+    /// Own or received records of a base kind that are wanted, and that the person may see.
+    pub(super) async fn all_of(
         &self,
         person: &SpiffeId,
+        kind: RecordKind,
         is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
         mut place: Position,
     ) -> Result<Vec<RecordView>, AppError> {
         let mut found = Vec::new();
         loop {
-            let rows = self.rows_from(Some(RecordKind::Evidence), place).await?;
+            let rows = self.rows_from(Some(kind), place).await?;
             place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
             found.extend(
                 rows.into_iter()

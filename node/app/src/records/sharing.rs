@@ -155,11 +155,20 @@ impl Records {
         };
         self.store.records().share(new).await?;
         let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
+        self.outcome_of_share(&ids, parties, until).await
+    }
+
+    pub(super) async fn outcome_of_share(
+        &self,
+        ids: &[RecordId],
+        parties: &[MemberId],
+        until: Option<Timestamp>,
+    ) -> Result<Outcome, AppError> {
         let (record, count) = (ids.first().copied().filter(|_| ids.len() == 1), ids.len());
         if let Some(until) = until.filter(|until| *until <= comity_system::now()) {
             return Ok(Outcome::ShareExpired { record, count, until });
         }
-        let reached = self.policies.reached(parties, &ids, Share { until, granted: false }).await?;
+        let reached = self.policies.reached(parties, ids, Share { until, granted: false }).await?;
         let (mut seeing, mut partly, mut denied, mut held_back) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for &party in parties {
             let of_party = || reached.iter().filter(move |it| it.party == party);

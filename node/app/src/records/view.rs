@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use comity_core::document::{LinkTarget, ReadBody, Title};
 use comity_core::list::BallotId;
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
-use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
+use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
@@ -125,6 +125,10 @@ pub struct RecordPage {
 }
 
 impl OwnRecord {
+    pub(super) fn is_seen_by(&self, party: MemberId) -> bool {
+        self.row.shares.contains_key(&party) && !self.blind.contains_key(&party)
+    }
+
     pub fn standing(&self) -> RecordStanding {
         match self.row.state {
             _ if self.row.recalled.is_some() => RecordStanding::Recalled,
@@ -146,6 +150,25 @@ impl RecordView {
         match self {
             Self::Own(own) => own.standing(),
             Self::Received(_) => RecordStanding::Received,
+        }
+    }
+
+    pub(super) fn is_taken_back(&self) -> bool {
+        matches!(self.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled)
+    }
+
+    pub(crate) fn version(&self) -> VersionId {
+        match self {
+            Self::Own(own) => own.row.version,
+            Self::Received(copy) => copy.discover.version,
+        }
+    }
+
+    /// `None` if only its existence was released.
+    pub(super) fn body(&self) -> Option<ReadBody> {
+        match self {
+            Self::Own(own) => Some(own.row.document.read_body()),
+            Self::Received(copy) => copy.body.clone(),
         }
     }
 

@@ -89,12 +89,14 @@ impl Rooms {
         let recalls = self.recalls.destroyed_since(person, since).await?;
         let delistings = self.records.delistings_to_answer(person).await?;
         let delistings = delistings.into_iter().map(|(id, due)| Waiting::new("delisting", id, Some(due)));
+        let inquiries = self.records.inquiries_to_answer(person).await?;
+        let inquiries = inquiries.into_iter().map(|(id, due)| Waiting::new("inquiry", id, Some(due)));
         let records = asked.into_iter().chain(recalls).map(|record| Waiting::new("record", record, None));
         let to_amend = self.ballots.naming_annulled(true).await?;
         let to_amend = to_amend.iter().flat_map(|(id, annulled)| {
             annulled.iter().map(move |it| Waiting::new("amend", format!("{id}/{it}"), None))
         });
-        Ok(ballots.chain(delistings).chain(records).chain(to_amend).collect())
+        Ok(ballots.chain(delistings).chain(inquiries).chain(records).chain(to_amend).collect())
     }
 }
 

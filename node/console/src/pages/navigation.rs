@@ -12,6 +12,7 @@ pub(super) static SUBJECTS: &[Subject] = &[
     ballots::SUBJECT,
     list::SUBJECT,
     requests::SUBJECT,
+    super::inquiries::SUBJECT,
     recalls::SUBJECT,
     releases::SUBJECT,
     super::record_actions::SUBJECT,

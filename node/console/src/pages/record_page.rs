@@ -1,4 +1,4 @@
-//! What the pages for withdrawals, recalls and onward releases have in common: `records/action.html`.
+//! What the pages for withdrawals, recalls, onward releases and requests for assistance have in common: `records/action.html`.
 
 use askama::Template;
 use comity_client::answer::{Record, Titles};
@@ -59,6 +59,7 @@ pub(super) fn page_of(record: &Record) -> String {
     match (record.kind, record.about) {
         (RecordKind::Opinion, Some(about)) => format!("/cases/{about}"),
         (RecordKind::DelistingRequest | RecordKind::DelistingRefusal, _) => "/requests".to_owned(),
+        (RecordKind::Inquiry | RecordKind::InquiryReply, about) => format!("/inquiries/{}", about.unwrap_or(record.id)),
         _ => address_of(record.id).unwrap_or_else(|| "/".to_owned()),
     }
 }
@@ -71,7 +72,11 @@ pub(super) fn address_of(id: RecordId) -> Option<String> {
         RecordKind::Evidence => Some(format!("/evidence/{id}")),
         RecordKind::Request | RecordKind::Grant => Some(format!("/releases/{id}")),
         RecordKind::Recall => Some(format!("/recalls/{id}")),
-        RecordKind::Opinion | RecordKind::DelistingRequest | RecordKind::DelistingRefusal => None,
+        RecordKind::Opinion
+        | RecordKind::DelistingRequest
+        | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
+        | RecordKind::InquiryReply => None,
     }
 }
 

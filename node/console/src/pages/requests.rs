@@ -83,9 +83,7 @@ fn task(language: Language, request: DelistingRequest, name: &str, not_sent: Opt
         None if request.ballot.is_some() => (fill(words.task, &[name]), words.after_ballot.to_owned()),
         None => (fill(words.task, &[name]), fill(words.registered_by, &[&language.the(request.member.as_str())])),
     };
-    // The end of the day in the reader's time zone, so that every page names the same day.
-    let next_day = request.due.tomorrow();
-    let due = next_day.and_then(|day| day.to_zoned_datetime(time_zone::local())).ok().map(|end| end.timestamp());
+    let due = time_zone::end_of_day(request.due);
     Task { text, to: format!("/requests/{}", request.id), note, due, banner: request.banner }
 }
 

@@ -10,6 +10,7 @@ texts! { struct Words {
     proposals: "our proposals", "nos propositions";
     incidents: "our incident reports", "nos rapports d’incident";
     evidence: "our evidence references", "nos références de preuves";
+    inquiries: "our requests for assistance", "nos demandes d’assistance";
     answers: "our replies and requests", "nos réponses et demandes";
     group: "each member of the group", "chaque membre du groupe";
     may: "may", "peut";
@@ -41,6 +42,7 @@ impl Access {
             Records::Incidents => words.incidents,
             Records::Evidence => words.evidence,
             Records::Answers => words.answers,
+            Records::Inquiries => words.inquiries,
         };
         let records = language.and_list(self.records.iter().map(name).map(str::to_owned).collect());
         let sources = if self.has_sources { words.sources } else { words.no_sources };

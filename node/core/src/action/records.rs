@@ -6,7 +6,7 @@ use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
-use crate::document::{CustodyEvent, Grant, GrantDecision, Purpose};
+use crate::document::{CustodyEvent, Grant, GrantDecision, InquiryReply, Purpose};
 use crate::dossier::Selection;
 use crate::{MemberId, RecordId, Timestamp, VersionId};
 
@@ -47,6 +47,30 @@ pub enum RecordAction {
     },
     /// Allow its author to write a dossier.
     Dossier(Box<Selection>),
+    /// Answer a request for assistance, or decline it.
+    Reply(Box<PlannedReply>),
+}
+
+/// A reply with the id, version and salts that its record will have.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PlannedReply {
+    pub reply: InquiryReply,
+    pub id: RecordId,
+    pub version: VersionId,
+    pub salts: [Hex32; 2],
+    /// The records that are shared together with it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub records: Vec<SharedVersion>,
+    /// Those that the asker has already. They keep their terms.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shared_before: Vec<SharedVersion>,
+}
+
+impl PlannedReply {
+    pub fn all_records(&self) -> impl Iterator<Item = &SharedVersion> {
+        self.records.iter().chain(&self.shared_before)
+    }
 }
 
 /// The version of a record that the author saw and asked to share.
@@ -72,6 +96,10 @@ impl RecordAction {
                 records: selection.records().collect(),
                 ..About::entry(ApprovalKind::Dossier, &selection.entry)
             },
+            Self::Reply(planned) => About {
+                records: [planned.reply.about].into_iter().chain(planned.all_records().map(|it| it.record)).collect(),
+                ..About::record(ApprovalKind::Share, planned.reply.about)
+            },
             Self::Custody { record, .. } => About::record(ApprovalKind::Share, *record),
         }
     }
@@ -90,6 +118,10 @@ impl RecordAction {
                 intended_use: Some(selection.intended_use),
                 ..Act::new(ActKind::Dossier { authority: selection.to.authority.clone() })
             },
+            Self::Reply(planned) => {
+                let kind = if planned.reply.declined { ActKind::DeclineInquiry } else { ActKind::AnswerInquiry };
+                Act { parties: vec![planned.reply.about.originator()], ..Act::new(kind) }
+            }
             Self::Custody { parties, .. } => Act { parties: parties.clone(), ..Act::new(ActKind::Custody) },
         }
     }

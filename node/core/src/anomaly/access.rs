@@ -10,6 +10,8 @@ use crate::spiffe::Role;
 pub(super) const READS: &[&str] = &[
     "RecordService/GetRecord",
     "RecordService/ListRecords",
+    "InquiryService/ListInquiries",
+    "InquiryService/ListFittingRecords",
     "ApprovalService/GetApproval",
     "SetService/ListApprovalItems",
     "RecordService/ListDrafts",

@@ -5,7 +5,7 @@
 
 use super::{
     Attribution, Collected, CustodyEvent, Evidence, EvidenceRead, EvidenceSources, Grant, GrantDecision, Incident,
-    IncidentRead, Opinion, Recall, Request, Stance,
+    IncidentRead, Inquiry, InquiryReply, IntendedUse, Opinion, Recall, Request, Stance,
 };
 use crate::delisting::{DelistingRefusal, DelistingRequest};
 use crate::marking::{Caveat, Handling, Marking, Tier};
@@ -91,6 +91,8 @@ fields! {
     Recall { marking, about, reason }
     DelistingRequest { marking, about, entry, received, due, note }
     DelistingRefusal { marking, about, request, reason }
+    Inquiry { marking, case, entries, subjects, incidents, wanted, intended_use, due }
+    InquiryReply { marking, about, about_version, declined }
 }
 values! {
     Tier { Public, Official, Restricted, Confidential, Secret, TopSecret }
@@ -99,6 +101,7 @@ values! {
     Reliability { A, B, C, D, E, F }
     Stance { Support, CoSponsor, Question, Concern }
     GrantDecision { Granted, Refused }
+    IntendedUse { Lead, Proceedings }
 }
 
 #[cfg(test)]

@@ -28,13 +28,13 @@ impl FromStr for LinkTarget {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         if let Ok(record) = text.parse::<RecordId>() {
             use RecordKind::{
-                DelistingRefusal, DelistingRequest, Evidence, Grant, Incident, Opinion, Proposal, Recall, Request,
+                DelistingRefusal, DelistingRequest, Evidence, Grant, Incident, Inquiry, InquiryReply, Opinion,
+                Proposal, Recall, Request,
             };
             return match record.kind() {
                 Proposal | Incident => Ok(Self::Record(record)),
-                Opinion | DelistingRequest | DelistingRefusal | Evidence | Request | Grant | Recall => {
-                    Err(InvalidLinkTarget)
-                }
+                Opinion | DelistingRequest | DelistingRefusal | Inquiry | InquiryReply | Evidence | Request | Grant
+                | Recall => Err(InvalidLinkTarget),
             };
         }
         text.parse().map(Self::Entry).map_err(|_| InvalidLinkTarget)

@@ -140,6 +140,8 @@ fn check_releasable(about: RecordId, violations: &mut Violations) {
         RecordKind::Opinion
         | RecordKind::DelistingRequest
         | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
+        | RecordKind::InquiryReply
         | RecordKind::Request
         | RecordKind::Grant
         | RecordKind::Recall => false,

@@ -78,6 +78,8 @@ fn a_document_that_is_written_and_read_is_the_same() {
         (RecordKind::Recall, r#"{"marking":{"tier":"official"},"about":"FR-E-0000000000000001","reason":"a source is at risk"}"#.to_owned()),
         (RecordKind::DelistingRequest, r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","entry":"CW-2026-0001","received":"2026-12-01","due":"2027-03-01"}"#.to_owned()),
         (RecordKind::DelistingRefusal, r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","request":"DE-O-0000000000000001","reason":"no"}"#.to_owned()),
+        (RecordKind::Inquiry, r#"{"marking":{"tier":"official"},"case":"14","subjects":["A"],"wanted":"All.","use":"lead","due":"2027-03-01"}"#.to_owned()),
+        (RecordKind::InquiryReply, r#"{"marking":{"tier":"official"},"about":"DE-O-0000000000000001","about_version":"00000000000000000000000000000001","declined":true}"#.to_owned()),
     ];
     assert_eq!(texts.len(), RecordKind::ALL.len());
     for (kind, text) in &texts {

@@ -17,6 +17,12 @@ crate::code::codes! {
         DelistingRequest = "DELISTING_REQUEST" { entry: EntryId },
         #[error("refusal of delisting request {request}")]
         DelistingRefusal = "DELISTING_REFUSAL" { request: RecordId },
+        #[error("request for assistance {case}")]
+        Inquiry = "INQUIRY" { case: String },
+        #[error("request for assistance {inquiry}: answered")]
+        InquiryAnswered = "INQUIRY_ANSWERED" { inquiry: RecordId },
+        #[error("request for assistance {inquiry}: declined")]
+        InquiryDeclined = "INQUIRY_DECLINED" { inquiry: RecordId },
         #[error("{record} for {to}")]
         ReleaseRequest = "RELEASE_REQUEST" { record: RecordId, to: MemberId },
         #[error("{record} for {to}: granted")]

@@ -133,15 +133,20 @@ impl Space {
         let fits_kind = !has(Aspect::Answers)
             || match kind {
                 Some(
-                    RecordKind::Opinion
+                    RecordKind::InquiryReply
                     | RecordKind::DelistingRequest
                     | RecordKind::DelistingRefusal
                     | RecordKind::Request,
                 ) => header.about.is_some(),
-                Some(RecordKind::Grant) | None => true,
-                Some(RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence | RecordKind::Recall) => {
-                    header.about.is_none()
-                }
+                // A request for assistance counts as an opinion, and answers nothing.
+                Some(RecordKind::Opinion | RecordKind::Grant) | None => true,
+                Some(
+                    RecordKind::Proposal
+                    | RecordKind::Incident
+                    | RecordKind::Evidence
+                    | RecordKind::Recall
+                    | RecordKind::Inquiry,
+                ) => header.about.is_none(),
             };
         let below_ceiling = !has(Aspect::Tier) || !has(Aspect::Ceiling) || header.tier <= sample.party.ceiling;
         let releasable = !has(Aspect::ReleasableTo)

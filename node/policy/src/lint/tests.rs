@@ -198,7 +198,12 @@ fn policy() -> impl Strategy<Value = String> {
 fn questions() -> Vec<(RecordHeader, bool)> {
     let mut questions = Vec::new();
     let compartments: [&[&str]; 5] = [&[], &["TIGER"], &["LION"], &["LION", "TIGER"], &["OWL"]];
-    let kinds = [(RecordKind::Proposal, false), (RecordKind::Opinion, true), (RecordKind::Grant, true)];
+    let kinds = [
+        (RecordKind::Proposal, false),
+        (RecordKind::Opinion, true),
+        (RecordKind::Opinion, false),
+        (RecordKind::Grant, true),
+    ];
     for tier in Tier::ALL {
         for (handling, (kind, answers)) in
             [Handling::Free, Handling::Never].into_iter().flat_map(|h| kinds.map(|k| (h, k)))

@@ -28,7 +28,11 @@ async fn decide(setup: &Setup, member: &str, answer: &[&str]) {
 
 /// Fills in the form of a partner or group, requests approval, and returns the preview.
 fn request(visitor: &Visitor, page: &str) -> String {
-    let preview = visitor.send(&format!("{page}/change"), CHOICES).text;
+    request_with(visitor, page, CHOICES)
+}
+
+pub(super) fn request_with(visitor: &Visitor, page: &str, choices: &str) -> String {
+    let preview = visitor.send(&format!("{page}/change"), choices).text;
     let action = format!("{page}/preview");
     let sent = visitor.ask("POST", &action, &keys(&preview, &action));
     assert_eq!(sent.goes_on.as_deref(), Some(page), "{}", sent.text);

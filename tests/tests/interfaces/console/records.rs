@@ -14,7 +14,7 @@ const GERMANY: &str = "de-operator-desk-1";
 const REQUEST: &str = "to=CA&purpose=For+its+own+listing.&intended_use=lead&until=";
 
 /// The page, once it has these words.
-async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
+pub(super) async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
     wait_until(words, async || {
         let text = visitor.get(page).text;
         if text.contains(words) { Ok(text) } else { Err(text) }
@@ -23,13 +23,13 @@ async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
 }
 
 /// The id of the member's only pending approval.
-async fn pending(setup: &Setup, member: &str) -> String {
+pub(super) async fn pending(setup: &Setup, member: &str) -> String {
     let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
     assert_eq!(waiting["approvals"].as_array().unwrap().len(), 1, "{waiting}");
     waiting["approvals"][0]["id"].as_str().unwrap().to_owned()
 }
 
-async fn approve(setup: &Setup, member: &str) {
+pub(super) async fn approve(setup: &Setup, member: &str) {
     setup.ok(member, Approver, &["approve", "yes", &pending(setup, member).await]).await;
 }
 

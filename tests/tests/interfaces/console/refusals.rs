@@ -24,7 +24,7 @@ fn example(path: &str) -> String {
         path if path.starts_with("/releases") => "DE-Q-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/ballots") => "3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a",
         path if path.starts_with("/list") || path.starts_with("/requests/register") => "CW-2026-9999",
-        path if path.starts_with("/requests") => "DE-O-8K3M9QXT2V4N6R7W",
+        path if path.starts_with("/requests") || path.starts_with("/inquiries") => "DE-O-8K3M9QXT2V4N6R7W",
         _ => "DE",
     };
     path.split('/').map(|part| if part.starts_with('{') { id } else { part }).collect::<Vec<_>>().join("/")

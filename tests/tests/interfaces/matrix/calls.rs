@@ -327,6 +327,15 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "InquiryService/ListInquiries" => {
+                v1::ListInquiriesRequest { id: record, ..Default::default() }.encode_to_vec()
+            }
+            "InquiryService/ListFittingRecords" => {
+                v1::ListFittingRecordsRequest { id: record, ..Default::default() }.encode_to_vec()
+            }
+            "InquiryService/ReplyToInquiry" => {
+                v1::ReplyToInquiryRequest { id: record, decline: true, ..Default::default() }.encode_to_vec()
+            }
             "DelistingService/ListDelistingRequests" => v1::ListDelistingRequestsRequest::default().encode_to_vec(),
             "DossierService/RequestDossier" => v1::RequestDossierRequest {
                 entry: entry.clone(),

@@ -36,8 +36,8 @@ async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_
         let host = setup.host_of("FR");
         setup.federation.set_program(host, todays());
         restart(&mut setup, "FR").await;
-        version_is_known(&setup, "CA", "FR", 2).await;
-        version_is_known(&setup, "FR", "CA", 2).await;
+        version_is_known(&setup, "CA", "FR", 3).await;
+        version_is_known(&setup, "FR", "CA", 3).await;
         let as_request = register(&setup, &entry).await;
         // The first request is not sent again in the new form.
         received_at_fr(&setup, "opinion", &[&as_opinion, &held_back, &as_request]).await;
@@ -62,6 +62,31 @@ async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_
                 .await;
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_version_two() {
+    let Some(_) = need(Need::Slow) else { return };
+    let (release, folder) = (Release::named("b081b2f0"), tempfile::tempdir().unwrap());
+    let Some(old) = Programs::unpack(&release, folder.path()) else { return };
+    let mut setup = old.federation(release.rules_version()).await;
+    let earlier = exchange(&setup, "CA", "FR").await;
+    let file = setup.file("request.yaml", &setup.read("CA", Operator, &["inquiry", "add", "--example"]).await);
+    let id = setup.ok("CA", Operator, &["inquiry", "add", "-f", &file]).await["id"].as_str().unwrap().to_owned();
+    setup.approved("CA", Operator, &["inquiry", "share", &id, "--with", "FR"]).await;
+    let later = setup.draft("CA", &["FR"]).await;
+    setup.approved("CA", Operator, &["proposal", "share", &later, "--with", "FR"]).await;
+    received_at_fr(&setup, "proposal", &[&earlier, &later]).await;
+    assert_eq!(setup.ok("FR", Operator, &["opinion", "list"]).await["records"], json!([]));
+    assert_eq!(setup.ok("CA", Operator, &["inquiry", "list"]).await["inquiries"][0]["asked"]["FR"], "not_sent");
+
+    let host = setup.host_of("FR");
+    setup.federation.set_program(host, todays());
+    restart(&mut setup, "FR").await;
+    received_at_fr(&setup, "opinion", &[&id]).await;
+    assert_eq!(old.run(&setup, "FR", Operator, &["opinion", "show", &id])["id"], id.as_str());
+    let asked = setup.ok("FR", Operator, &["inquiry", "decline", &id]).await;
+    assert_eq!(old.run(&setup, "FR", Approver, &["approve", "list"])["approvals"][0]["id"], asked["id"]);
 }
 
 /// Shares a request in the new form with FR. The preview says why FR does not get it.

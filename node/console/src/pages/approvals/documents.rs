@@ -1,9 +1,10 @@
 //! The records of an approval that are not shown as a case: opinions, delisting requests, evidence, incidents and others.
 
 use comity_core::approval::RecordDetails;
-use comity_core::document::{Document, Purpose};
+use comity_core::document::{Document, Purpose, ReadBody};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
+use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
 use crate::parts::{Cell, Fact, facts_of};
 use crate::texts::texts;
@@ -57,6 +58,10 @@ pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails)
                 Fact::new(words.reason, &refusal.reason),
             ];
             facts.into_iter().chain(ending(refusal.about, &refusal.marking)).collect()
+        }
+        Some(Document::Inquiry(inquiry)) => inquiry_facts(language, own, &inquiry, false),
+        None if let Ok(ReadBody::Inquiry(inquiry)) = serde_json::from_value(record.document.clone()) => {
+            inquiry_facts(language, record.id.originator(), &inquiry, false)
         }
         Some(Document::Opinion(opinion)) if record.is_answer() => {
             let text = opinion.text.as_ref().map(|text| Fact::new(words.text, text));

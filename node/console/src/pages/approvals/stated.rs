@@ -57,6 +57,8 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_) | PolicyAction::People { .. }) => {
             Vec::new()
         }
+        // The request and the records are shown as documents.
+        Action::Record(RecordAction::Reply(_)) => Vec::new(),
         // Each item has details of its own.
         Action::Set(_) => Vec::new(),
     };

@@ -22,6 +22,8 @@ texts! { struct Words {
     comments: "Questions and opinions sent by {}: {} in all", "Questions et avis transmis par {} : {} au total";
     answer: "Reply sent by {}: {}", "Réponse transmise par {} : {}";
     answers: "Replies sent by {}: {} in all", "Réponses transmises par {} : {} au total";
+    reply: "Reply sent by {}: {}", "Réponse envoyée par {} : {}";
+    replies: "Replies to requests for assistance sent by {}: {} in all", "Réponses à des demandes d’assistance envoyées par {} : {} au total";
     refusal: "Delisting request refused by {}: {}", "Demande de radiation rejetée par {} : {}";
     refusals: "Delisting requests refused by {}: {} in all", "Demandes de radiation rejetées par {} : {} au total";
     grant: "Onward release authorised by {}: {}", "Transmission à un tiers autorisée par {} : {}";
@@ -78,12 +80,13 @@ fn address(line: &NewsLine) -> String {
 }
 
 fn of_record(kind: NewsKind, id: RecordId) -> String {
-    match id.kind() {
+    match if kind == NewsKind::InquiryReplied { RecordKind::Inquiry } else { id.kind() } {
         _ if matches!(kind, NewsKind::ReleaseGranted | NewsKind::ReleaseRefused) => "/releases".to_owned(),
         RecordKind::Proposal if kind == NewsKind::ProposalShared => format!("/cases/{id}"),
         RecordKind::Proposal => format!("/cases/{id}#questions"),
         RecordKind::Incident => format!("/incidents/{id}"),
         RecordKind::Evidence => format!("/evidence/{id}"),
+        RecordKind::Inquiry | RecordKind::InquiryReply => format!("/inquiries/{id}"),
         RecordKind::Recall => format!("/recalls/{id}"),
         RecordKind::Opinion | RecordKind::DelistingRequest | RecordKind::DelistingRefusal => format!("/requests/{id}"),
         RecordKind::Request | RecordKind::Grant => "/releases".to_owned(),
@@ -101,6 +104,7 @@ const fn templates(words: &Words, kind: NewsKind) -> (&'static str, &'static str
         NewsKind::DelistingRefused => (words.refusal, words.refusals),
         NewsKind::ReleaseGranted => (words.grant, words.grants),
         NewsKind::ReleaseRefused => (words.denial, words.denials),
+        NewsKind::InquiryReplied => (words.reply, words.replies),
         NewsKind::Recalled => (words.recall, words.recalls),
         NewsKind::Listed => (words.listing, words.listings),
         NewsKind::Delisted => (words.delisting, words.delistings),

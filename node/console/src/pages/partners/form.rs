@@ -22,8 +22,10 @@ texts! { struct Words {
     incidents_note: "The date, location and agent of an attack, and the findings on it.", "La date, le lieu et l’agent d’une attaque, ainsi que les constatations faites.";
     evidence: "Evidence references", "Références de preuves";
     evidence_note: "Descriptions of evidence. The material itself never leaves your ministry.", "La description des preuves. Les pièces elles-mêmes ne quittent jamais votre ministère.";
+    inquiries: "Our requests for assistance", "Nos demandes d’assistance";
+    inquiries_note: "What we ask the partner for, in which case, and about whom.", "Ce que nous demandons au partenaire, dans quelle affaire et au sujet de qui.";
     answers: "Replies and requests", "Réponses et demandes";
-    answers_note: "Our questions and opinions on the partner’s proposals, our delisting and release requests, and our replies to its own questions and requests. Without this, none of them is delivered.", "Nos questions et avis sur les propositions du partenaire, nos demandes de radiation et de transmission, et nos réponses à ses propres questions et demandes. À défaut, aucun de ces messages ne lui parvient.";
+    answers_note: "Our questions and opinions on the partner’s proposals, our delisting and release requests, and our replies to its own questions and requests, including that we answer or decline a request for assistance. Without this, none of them is delivered.", "Nos questions et avis sur les propositions du partenaire, nos demandes de radiation et de transmission, et nos réponses à ses propres questions et demandes, y compris la suite donnée à une demande d’assistance. À défaut, aucun de ces messages ne lui parvient.";
     up_to: "What is the highest tier that may be read?", "Quel est le niveau le plus élevé autorisé ?";
     sources: "May their sources be read?", "Leurs sources peuvent-elles être consultées ?";
     yes: "Yes", "Oui";
@@ -63,6 +65,7 @@ pub(super) fn offer(visit: &Visit, in_force: Option<&Access>) -> AccessForm {
             Records::Incidents => (words.incidents, words.incidents_note),
             Records::Evidence => (words.evidence, words.evidence_note),
             Records::Answers => (words.answers, words.answers_note),
+            Records::Inquiries => (words.inquiries, words.inquiries_note),
         };
         mark(Choice::new(records.as_str(), label).note(note), chosen.records.contains(&records))
     });

@@ -1,0 +1,92 @@
+//! `InquiryService`.
+
+use std::sync::Arc;
+
+use comity_app::{InquiryState, InquiryView, Node, RecordView};
+use comity_core::access::Touched;
+use comity_core::{FieldProblem, MemberId, RecordId};
+use comity_proto::v1;
+use comity_system::now;
+use tonic::{Request, Response, Status};
+
+use crate::caller::context;
+use crate::convert::{self, parse_optional};
+use crate::paging::{PAGE_MAX, page};
+use crate::repeated::Repeatable;
+use crate::services::records::{record_id, record_versions, seen};
+use crate::services::service::service;
+use crate::status;
+
+service!(Inquiries);
+
+#[tonic::async_trait]
+impl v1::inquiry_service_server::InquiryService for Inquiries {
+    async fn list_inquiries(
+        &self,
+        request: Request<v1::ListInquiriesRequest>,
+    ) -> Result<Response<v1::ListInquiriesResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListInquiriesRequest { page_size, page_token, id } = request.into_inner();
+        let id: Option<RecordId> = parse_optional("id", &id)?;
+        let mut found = self.node.records.inquiries(&caller.peer.id).await.map_err(status::of)?;
+        found.retain(|view| id.is_none_or(|id| view.record.id() == id));
+        let place = |view: &InquiryView| (view.due, view.record.id());
+        let (found, next_page_token) = page(found, (limited(page_size), &page_token), place)?;
+        scope.touch_all(found.iter().map(|view| seen(&view.record)));
+        let inquiries = found.into_iter().map(|view| v1::Inquiry {
+            record: Some(convert::record(view.record, false)),
+            due: view.due.to_string(),
+            asked: view.asked.into_iter().map(asked_party).collect(),
+        });
+        Ok(Response::new(v1::ListInquiriesResponse { inquiries: inquiries.collect(), next_page_token }))
+    }
+
+    async fn list_fitting_records(
+        &self,
+        request: Request<v1::ListFittingRecordsRequest>,
+    ) -> Result<Response<v1::ListRecordsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListFittingRecordsRequest { id, page_size, page_token } = request.into_inner();
+        let found = self.node.records.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
+        let (found, next_page_token) =
+            page(found.map_err(status::of)?, (limited(page_size), &page_token), RecordView::id)?;
+        scope.touch_all(found.iter().map(seen));
+        let records = found.into_iter().map(|record| convert::record(record, false)).collect();
+        Ok(Response::new(v1::ListRecordsResponse { records, next_page_token }))
+    }
+
+    async fn reply_to_inquiry(
+        &self,
+        request: Request<v1::ReplyToInquiryRequest>,
+    ) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let inquiry = (record_id("id", &request.id, &scope)?, parse_optional("etag", &request.etag)?);
+        let records = record_versions(&request.records, &scope)?;
+        if records.is_empty() != request.decline {
+            let problem = if request.decline { FieldProblem::NotAllowed } else { FieldProblem::Required };
+            return Err(status::field("records", problem.explained("an answer has records, and a decline has none")));
+        }
+        let asked = call.ask_once(self.node.records.ask_reply(&caller.peer.id, inquiry, records)).await;
+        let asked = asked.map_err(status::of)?;
+        scope.touch(Touched::resource(&asked.approval.id));
+        Ok(Response::new(convert::approval(asked, true, now())))
+    }
+}
+
+/// An access record names only so many records, so no page has more.
+fn limited(page_size: i32) -> i32 {
+    if page_size == 0 { PAGE_MAX as i32 } else { page_size }
+}
+
+fn asked_party((party, state): (MemberId, InquiryState)) -> v1::AskedParty {
+    let state = match state {
+        InquiryState::NotSent => v1::InquiryState::NotSent,
+        InquiryState::Waiting => v1::InquiryState::Waiting,
+        InquiryState::ReplyNotSent => v1::InquiryState::ReplyNotSent,
+        InquiryState::Declined => v1::InquiryState::Declined,
+        InquiryState::Answered => v1::InquiryState::Answered,
+    };
+    v1::AskedParty { party: party.to_string(), state: state.into() }
+}

@@ -1,0 +1,140 @@
+//! Requests for assistance: who has replied, and which records may fit.
+//!
+//! INVARIANT: records are searched only in a call of this member's own people. A request that arrives is stored like any other copy.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::document::{Inquiry, LinkTarget, ReadBody};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use jiff::civil::Date;
+
+use crate::boxed::boxed;
+use crate::error::AppError;
+use crate::records::view::RecordView;
+use crate::records::{Position, Records};
+
+#[derive(Debug, Clone)]
+pub struct InquiryView {
+    pub record: RecordView,
+    pub due: Date,
+    /// For a received request, only this member.
+    pub asked: BTreeMap<MemberId, InquiryState>,
+}
+
+/// What has become of a request at one party. Of several that apply, the last counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum InquiryState {
+    NotSent,
+    Waiting,
+    ReplyNotSent,
+    Declined,
+    Answered,
+}
+
+impl Records {
+    /// The requests that a person may see, the one that is due first at the top.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn inquiries(&self, person: &SpiffeId) -> Result<Vec<InquiryView>, AppError> {
+        let is_wanted = |it: &RecordView| matches!(it.kind(), RecordKind::Inquiry | RecordKind::InquiryReply);
+        let (mut views, mut replies) = (BTreeMap::new(), Vec::new());
+        for record in self.in_force(person, RecordKind::Inquiry, &is_wanted).await? {
+            match record.body() {
+                Some(ReadBody::Inquiry(Inquiry { due, .. })) => {
+                    views.insert(
+                        (record.id(), record.version()),
+                        InquiryView { asked: self.asked_by(&record), record, due },
+                    );
+                }
+                Some(ReadBody::InquiryReply(reply)) => replies.push((record, reply)),
+                _ => {}
+            }
+        }
+        for (record, reply) in replies {
+            let state = match &record {
+                RecordView::Own(own) if !own.is_seen_by(reply.about.originator()) => InquiryState::ReplyNotSent,
+                _ if reply.declined => InquiryState::Declined,
+                _ => InquiryState::Answered,
+            };
+            // INVARIANT: a reply counts only for the party that wrote it, and only if that party was asked.
+            let view = views.get_mut(&(reply.about, reply.about_version));
+            if let Some(known) = view.and_then(|view| view.asked.get_mut(&record.id().originator())) {
+                *known = state.max(*known);
+            }
+        }
+        let mut views: Vec<InquiryView> = views.into_values().collect();
+        views.sort_by_key(|view| (view.due, view.record.id()));
+        Ok(views)
+    }
+
+    fn asked_by(&self, inquiry: &RecordView) -> BTreeMap<MemberId, InquiryState> {
+        let RecordView::Own(own) = inquiry else { return [(self.members.member(), InquiryState::Waiting)].into() };
+        let state = |party| if own.is_seen_by(party) { InquiryState::Waiting } else { InquiryState::NotSent };
+        own.row.shares.keys().map(|party| (*party, state(*party))).collect()
+    }
+
+    /// The requests without a reply of this member, and until when it is due.
+    pub(crate) async fn inquiries_to_answer(&self, person: &SpiffeId) -> Result<Vec<(RecordId, Timestamp)>, AppError> {
+        let waits = |it: &InquiryView| it.asked.get(&self.members.member()) == Some(&InquiryState::Waiting);
+        let waiting = self.inquiries(person).await?.into_iter().filter(waits);
+        Ok(waiting.map(|it| (it.record.id(), Timestamp::end_of_day(it.due))).collect())
+    }
+
+    /// The proposals and the evidence on a request's entries, the incidents of that evidence, and the incidents of its dates and countries
+    /// with their evidence. They are ordered by id.
+    ///
+    /// # Errors
+    /// There is no such request that this person may see.
+    #[boxed]
+    pub async fn fitting_records(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
+        let (_, inquiry) = self.inquiry(person, id).await?;
+        let mut on_entries = BTreeSet::new();
+        for entry in &inquiry.entries {
+            on_entries.extend(self.related(person, &LinkTarget::Entry(entry.clone()), None).await?.targets);
+        }
+        let is_meant = |it: &RecordView| matches!(it.body(), Some(ReadBody::Incident(body)) if inquiry.may_mean(&body));
+        let mut found = self.in_force(person, RecordKind::Incident, &is_meant).await?;
+        let attacks: BTreeSet<LinkTarget> = found.iter().map(|it| LinkTarget::Record(it.id())).collect();
+        let links_to = |it: &RecordView, targets: &BTreeSet<_>| it.links().iter().any(|link| targets.contains(link));
+        let fits = |it: &RecordView| links_to(it, &on_entries) || links_to(it, &attacks);
+        found.extend(self.in_force(person, RecordKind::Evidence, &fits).await?);
+        let incidents = found.iter().filter(|it| links_to(it, &on_entries)).flat_map(RecordView::incidents);
+        let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(on_entries.clone()).collect();
+        for target in linked.difference(&attacks) {
+            let LinkTarget::Record(id) = target else { continue };
+            match self.record(person, *id).await {
+                Err(AppError::NotFound(_)) => {}
+                record => found.extend(Some(record?).filter(|it| !it.is_taken_back())),
+            }
+        }
+        found.sort_by_key(RecordView::id);
+        Ok(found)
+    }
+
+    pub(super) async fn inquiry(&self, person: &SpiffeId, id: RecordId) -> Result<(RecordView, Inquiry), AppError> {
+        let missing = AppError::NotFound("request");
+        let record = match self.record(person, id).await {
+            Err(AppError::NotFound(_)) => return Err(missing),
+            record => record?,
+        };
+        let Some(ReadBody::Inquiry(inquiry)) = record.body() else { return Err(missing) };
+        Ok((record, inquiry))
+    }
+
+    /// Own and received records that are neither withdrawn nor recalled.
+    async fn in_force(
+        &self,
+        person: &SpiffeId,
+        kind: RecordKind,
+        is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
+    ) -> Result<Vec<RecordView>, AppError> {
+        let mut found = self.all_of(person, kind.base(), is_wanted, Position::OWN).await?;
+        found.retain(|record| !record.is_taken_back());
+        found.extend(self.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
+        Ok(found)
+    }
+}

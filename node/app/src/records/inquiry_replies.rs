@@ -1,0 +1,127 @@
+//! Answering a request for assistance by sharing records, or declining it. Both need two people.
+
+use std::collections::BTreeMap;
+
+use comity_core::action::{PlannedReply, RecordAction, SharedVersion};
+use comity_core::document::{Document, InquiryReply, answer_marking};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::release::Share;
+use comity_core::{Cause, FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
+use comity_store::records::{NewRecord, NewShare, StoredShare};
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::records::inquiries::InquiryState;
+use crate::records::onward::ensure_use_allowed;
+use crate::records::{Records, changed, ensure_not_taken_back};
+
+const RECORDS_MAX: usize = 500;
+
+impl Records {
+    /// Asks that a request be answered with these records. Without any, it is declined.
+    ///
+    /// # Errors
+    /// There is no such request, it has changed, a record would not reach the asker, or a decline would follow another reply.
+    #[boxed]
+    pub async fn ask_reply(
+        &self,
+        author: &SpiffeId,
+        (about, expected): (RecordId, Option<VersionId>),
+        records: Vec<(RecordId, Option<VersionId>)>,
+    ) -> Result<Asked, AppError> {
+        let ((copy, inquiry), asker) = (self.inquiry(author, about).await?, about.originator());
+        if asker == self.members.member() {
+            let problem =
+                FieldProblem::OwnRecord.explained(format!("{about} is this member's own: its partners reply"));
+            return Err(Violations::one("id", problem).into());
+        }
+        if records.len() > RECORDS_MAX {
+            return Err(Violations::one("records", FieldProblem::TooMany { max: RECORDS_MAX }).into());
+        }
+        let mut marking = answer_marking(about, &self.marking_of(author, about).await?);
+        // The asker's national wording may mean a higher tier, and in this member's record it would not.
+        marking.tier = self.policies.equivalences.tier(asker, &marking, comity_system::now());
+        let (about_version, declined) = (expected.unwrap_or(copy.version()), records.is_empty());
+        let mut planned = PlannedReply {
+            reply: InquiryReply { marking, about, about_version, declined },
+            id: fresh::record(self.members.member(), RecordKind::InquiryReply)?,
+            version: fresh::version()?,
+            salts: [fresh::salt()?, fresh::salt()?],
+            records: Vec::new(),
+            shared_before: Vec::new(),
+        };
+        for (record, version) in BTreeMap::from_iter(records) {
+            if !matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence) {
+                let problem = format!("{record}: expected a proposal, an incident or an evidence reference");
+                return Err(Violations::one("records", Cause::RecordKind.explained(problem)).into());
+            }
+            let own = self.own(self.current(author, record, version).await?).await?;
+            ensure_use_allowed(record, own.row.document.marking(), Some(inquiry.intended_use))?;
+            let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
+            part.push(SharedVersion { record, version: own.row.version });
+        }
+        self.ensure_reply_is_possible(author, &planned).await?;
+        let summary = match planned.all_records().count() {
+            0 => format!("decline the request for assistance {about}"),
+            count => format!("answer the request for assistance {about} with {}", counted(count, "record")),
+        };
+        Ok(Asked::new(author, RecordAction::Reply(Box::new(planned)), summary, None))
+    }
+
+    /// Checked at the request, and again at the approval.
+    async fn ensure_reply_is_possible(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
+        let (reply, asker) = (&planned.reply, planned.reply.about.originator());
+        let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id() == reply.about);
+        let inquiry = inquiry.ok_or(AppError::NotFound("request"))?;
+        if inquiry.record.version() != reply.about_version {
+            return Err(changed(reply.about));
+        }
+        if reply.declined && inquiry.asked.values().any(|state| *state != InquiryState::Waiting) {
+            let problem = format!("{} has this member's reply already", reply.about);
+            return Err(AppError::Conflict { reason: Reason::AlreadyAnswered, problem });
+        }
+        // INVARIANT: the asker is told of an answer only together with its records. Otherwise it would learn that hidden ones exist.
+        let hidden = |record: RecordId, why: &str| AppError::Precondition {
+            reason: Reason::NotReleasable,
+            problem: format!("{asker} would see nothing of {record}: {why}"),
+        };
+        for shared in planned.all_records() {
+            let row = self.current(author, shared.record, Some(shared.version)).await?;
+            ensure_not_taken_back(&row)?;
+            if planned.shared_before.contains(shared) {
+                if !self.own(row).await?.is_seen_by(asker) {
+                    return Err(hidden(shared.record, "its earlier access has ended"));
+                }
+            // INVARIANT: an answer never lifts the end or the purpose of a share.
+            } else if row.shares.get(&asker).is_some_and(|share| share.until.is_some() || share.onward.is_some()) {
+                let problem = format!(
+                    "{} was given to {asker} with an end or a purpose, which an answer must not lift: renew that if it has ended, and answer again",
+                    shared.record
+                );
+                return Err(AppError::Precondition { reason: Reason::NotReleasable, problem });
+            }
+        }
+        let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
+        let reached = self.policies.reached(&[asker], &new, Share::PLAIN).await?;
+        reached.iter().find(|it| it.sees.is_none()).map_or(Ok(()), |it| Err(hidden(it.record, &it.missing.join("; "))))
+    }
+
+    pub(super) async fn reply(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<Outcome, AppError> {
+        let (&PlannedReply { id, version, salts, .. }, asker) = (planned, planned.reply.about.originator());
+        let shared = planned.records.iter().map(|shared| (shared.record, shared.version));
+        let records: Vec<(RecordId, VersionId)> = shared.chain([(id, version)]).collect();
+        let ids: Vec<RecordId> = records.iter().map(|(record, _)| *record).collect();
+        // It exists if this is carried out again after a crash.
+        if self.store.records().get(id).await.map_err(InternalError::Store)?.is_none() {
+            self.ensure_reply_is_possible(author, planned).await?;
+            let (document, at) = (Document::InquiryReply(planned.reply.clone()), comity_system::now());
+            let new = NewRecord { id, version, document, author: author.clone(), at, salts, request_id: None };
+            let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
+            self.store.records().create_and_share(vec![new], vec![share]).await?;
+        }
+        self.outcome_of_share(&ids, &[asker], None).await
+    }
+}

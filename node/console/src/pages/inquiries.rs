@@ -1,0 +1,182 @@
+//! Requests for assistance: the tasks, the list, and one request with the records that may fit.
+
+mod reply;
+
+use comity_client::StatusCode;
+use comity_client::answer::{InquiryState, InquiryStatus, Record};
+use comity_core::Role;
+use comity_core::document::ReadBody;
+use comity_core::rpc::Rpc;
+
+use super::record_page::{self, RecordPage, page_of};
+use super::subject::{Subject, Task};
+use crate::inquiry_facts::inquiry_facts;
+use crate::language::{Language, capitalised};
+use crate::marking::HighestMarking;
+use crate::page::{Page, PageContent};
+use crate::parts::{Cell, Fact, Table, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::time_zone;
+use crate::visit::Visit;
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
+
+const PAGES: &[Page] = &[
+    Page {
+        path: "/inquiries",
+        call: Rpc::named("InquiryService/ListInquiries"),
+        in_navigation: Some(|language| Words::of(language).title),
+        show: |visit| Box::pin(list(visit)),
+        send: None,
+    },
+    Page {
+        path: "/inquiries/{id}",
+        call: Rpc::named("InquiryService/ListFittingRecords"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit)),
+        send: None,
+    },
+    Page {
+        path: "/inquiries/{id}/answer",
+        call: Rpc::named("InquiryService/ReplyToInquiry"),
+        in_navigation: None,
+        show: |visit| Box::pin(reply::answer_form(visit)),
+        send: Some(|visit| Box::pin(reply::answer(visit))),
+    },
+    Page {
+        path: "/inquiries/{id}/decline",
+        call: Rpc::named("InquiryService/ReplyToInquiry"),
+        in_navigation: None,
+        show: |visit| Box::pin(reply::decline_form(visit)),
+        send: Some(|visit| Box::pin(reply::send(visit, None))),
+    },
+];
+
+texts! { struct Words {
+    title: "Requests for assistance", "Demandes d’assistance";
+    by_due: "Received and own requests, by due date", "Demandes reçues et émises, par échéance";
+    task: "Reply to the {}", "Répondre à la {}";
+    from: "From {}", "Émise par {}";
+    request: "Request", "Demande";
+    due: "Reply due by", "Échéance de la réponse";
+    draft: "Draft", "Brouillon";
+    replied: "Replies: {} of {}", "Réponses : {} sur {}";
+    not_sent: "Not sent", "Non transmise";
+    not_sent_note: "Your sharing policy does not allow it, the share has ended, or that node needs an upgrade.", "Votre politique de partage ne le permet pas, le partage a pris fin ou ce nœud doit être mis à jour.";
+    waiting: "Awaiting a reply", "En attente de réponse";
+    reply_not_sent: "Reply not delivered", "Réponse non transmise";
+    reply_not_sent_note: "Your reply was approved, but the requester cannot see it. Ask your policy officer whether replies are allowed.", "Votre réponse a été approuvée, mais le demandeur n’y a pas accès. Demandez à votre responsable des politiques de partage si les réponses sont autorisées.";
+    declined: "Declined", "Déclinée";
+    answered: "Answered", "Documents communiqués";
+    taken_back: "Your ministry has withdrawn this request.", "Votre ministère a retiré cette demande.";
+    fitting: "Records that may fit", "Documents susceptibles de correspondre";
+    fitting_note: "Nobody outside your ministry learns of this list. It has only records that you are cleared for, found by entry, date and country. Names are not compared.", "Nul n’a connaissance de cette liste hors de votre ministère. Elle ne contient que les documents auxquels votre habilitation donne accès, trouvés par inscription, date et pays. Les noms ne sont pas comparés.";
+    originator: "Originator", "Émetteur";
+    marking: "Marking", "Marquage";
+    answer: "Answer with records", "Répondre par des documents";
+    decline: "Decline", "Décliner";
+    withdraw: "Withdraw the request", "Retirer la demande";
+} }
+
+async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
+    if visit.person.role != Role::Operator {
+        return Ok(Vec::new());
+    }
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let task = |InquiryStatus { record, due, asked }| {
+        let note = match asked.get(&visit.person.member)? {
+            InquiryState::Waiting => fill(words.from, &[&language.the(record.originator.as_str())]),
+            InquiryState::ReplyNotSent => words.reply_not_sent_note.to_owned(),
+            InquiryState::NotSent | InquiryState::Declined | InquiryState::Answered | InquiryState::Unknown => {
+                return None;
+            }
+        };
+        let (text, due) = (fill(words.task, &[&language.record_title(&record)]), time_zone::end_of_day(due));
+        Some(Task { text, to: page_of(&record), note, due, banner: record.banner })
+    };
+    Ok(all(visit).await?.into_iter().filter_map(task).collect())
+}
+
+async fn all(visit: &Visit) -> Result<Vec<InquiryStatus>, Problem> {
+    match InquiryStatus::list(visit.node(), None).await {
+        // No request reaches a node before 0.4.0.
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => Ok(Vec::new()),
+        inquiries => Ok(inquiries?),
+    }
+}
+
+async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let inquiries = all(visit).await?;
+    let rows = inquiries.iter().map(|InquiryStatus { record, due, asked }| {
+        let replies = asked.values().filter(|it| matches!(it, InquiryState::Answered | InquiryState::Declined)).count();
+        let status = match asked.get(&visit.person.member) {
+            Some(state) => tag(language, *state),
+            None if asked.is_empty() => Cell::tag(words.draft, Tone::Neutral),
+            None => fill(words.replied, &[&replies.to_string(), &asked.len().to_string()]).into(),
+        };
+        let from = fill(words.from, &[&language.the(record.originator.as_str())]);
+        vec![
+            Cell::link(capitalised(&language.record_title(record)), page_of(record)).note(from),
+            status,
+            language.day(*due).into(),
+        ]
+    });
+    let columns = [words.request, record_page::Words::of(language).status, words.due];
+    let listings = vec![visit.listing(Table::new(language, words.by_due, &columns, rows.collect()))];
+    let marking = HighestMarking::of(inquiries.iter().map(|it| it.record.banner.as_str()));
+    PageContent::new(words.title, marking, &RecordPage { listings, ..RecordPage::default() })
+}
+
+async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, node, id) = (visit.language, Words::of(visit.language), visit.node(), visit.parsed_id("id")?);
+    let (mut status, fitting) =
+        futures::try_join!(InquiryStatus::list(node, Some(id)), InquiryStatus::fitting_records(node, id))?;
+    let record = Record::get(node, id).await?;
+    let Some(ReadBody::Inquiry(inquiry)) = record.body() else { return Err(Problem::Missing) };
+    let asked = status.pop().map(|it| it.asked).unwrap_or_default();
+    let mut about = inquiry_facts(language, record.originator, &inquiry, node.row().voting);
+    about.extend(asked.iter().map(|(party, state)| Fact::new(language.member(party.as_str()), tag(language, *state))));
+    let answer = Cell::link(words.answer, format!("/inquiries/{id}/answer"));
+    let links = match asked.get(&visit.person.member).map(|state| *state == InquiryState::Waiting) {
+        _ if visit.person.role != Role::Operator || record.is_withdrawn_or_recalled() => Vec::new(),
+        Some(true) => vec![answer, Cell::link(words.decline, format!("/inquiries/{id}/decline"))],
+        Some(false) => vec![answer],
+        None => vec![Cell::link(words.withdraw, format!("/records/{id}/withdraw"))],
+    };
+    let rows = fitting.iter().map(|it| {
+        let title = Some(language.record_title(it)).filter(|title| !title.is_empty());
+        vec![
+            Cell::link(title.unwrap_or_else(|| it.id.to_string()), page_of(it))
+                .note(language.term("record", it.kind.as_str())),
+            language.member(it.originator.as_str()).into(),
+            Cell::marking(&it.banner),
+        ]
+    });
+    let columns = [record_page::Words::of(language).record, words.originator, words.marking];
+    let page = RecordPage {
+        warning: if record.is_withdrawn_or_recalled() { words.taken_back } else { "" }.to_owned(),
+        about,
+        listings: vec![visit.listing(Table::new(language, words.fitting, &columns, rows.collect()))],
+        note: words.fitting_note.to_owned(),
+        links,
+        ..RecordPage::default()
+    };
+    let marking = HighestMarking::of(fitting.iter().chain([&record]).map(|it| it.banner.as_str()));
+    let content = PageContent::new(capitalised(&language.record_title(&record)), marking, &page)?;
+    Box::pin(content.breadcrumbs(vec![(words.title.to_owned(), "/inquiries".to_owned())]).with_undecided(visit, id))
+        .await
+}
+
+fn tag(language: Language, state: InquiryState) -> Cell {
+    let words = Words::of(language);
+    match state {
+        InquiryState::NotSent => Cell::tag(words.not_sent, Tone::Alarm).note(words.not_sent_note),
+        InquiryState::Waiting => Cell::tag(words.waiting, Tone::Waiting),
+        InquiryState::ReplyNotSent => Cell::tag(words.reply_not_sent, Tone::Alarm).note(words.reply_not_sent_note),
+        InquiryState::Declined => Cell::tag(words.declined, Tone::Neutral),
+        InquiryState::Answered => Cell::tag(words.answered, Tone::Active),
+        InquiryState::Unknown => Cell::tag(record_page::Words::of(language).unknown, Tone::Neutral),
+    }
+}
