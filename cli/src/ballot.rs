@@ -147,12 +147,16 @@ pub(crate) enum BallotCommand {
         #[arg(long)]
         yes: bool,
     },
-    /// Withdraw this member's motion; another person must approve
-    #[command(after_long_help = "Examples:\n  comity ballot withdraw 3f9a01")]
+    /// Withdraw this member's motion, or up to 1000 of its listings and amendments; another person must approve
+    #[command(
+        after_long_help = "Examples:\n  comity ballot withdraw 3f9a01\n  comity ballot withdraw --all-open --except 3f9a01"
+    )]
     Withdraw {
-        /// The ballot's id, or its first digits
+        /// The ballots' ids, or their first digits
         #[arg(value_parser = typed::ballot)]
-        ballot: String,
+        ballot: Vec<String>,
+        #[command(flatten)]
+        many: ManyBallots,
         /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
@@ -196,7 +200,10 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
         BallotCommand::Object { ballot, reason, yes } => {
             ask(session, &ballot, BallotAction::Object { reason }, yes).await
         }
-        BallotCommand::Withdraw { ballot, yes } => ask(session, &ballot, BallotAction::Withdraw, yes).await,
+        BallotCommand::Withdraw { ballot, many, yes } => match many.with(ballot)? {
+            Named::One(ballot) => ask(session, &ballot, BallotAction::Withdraw, yes).await,
+            Named::Many(chosen) => many::withdraw(session, chosen, yes).await,
+        },
     }
 }
 

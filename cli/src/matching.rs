@@ -8,8 +8,9 @@ mod transfer;
 mod undecided;
 
 use clap::{Args, Subcommand};
-use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, NewMatchDecision};
+use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision};
 use comity_client::{Node, StatusCode};
+use comity_core::document::LinkTarget;
 use comity_core::subject::SourceRecord;
 use serde::Serialize;
 
@@ -167,18 +168,45 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
 async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let DecideOptions { a, b, reason, force } = options;
     let decision = NewMatchDecision { a, b, is_same, reason, force };
-    let answer = MatchDecision::decide(&session.node().await?, &decision).await;
-    let view = answer.map_err(|error| refused(&decision, error))?;
+    let node = session.node_for_long().await?;
+    let view = MatchDecision::decide(&node, &decision).await.map_err(|error| refused(&decision, error))?;
+    let mixed = if is_same { Ok(Vec::new()) } else { MixedText::list(&node, Some(&decision.a)).await };
+    let mixed = mixed.unwrap_or_else(|error| {
+        session
+            .output
+            .note(&format!("warning: the decision is stored, but drafts and entries were not checked: {error}"));
+        Vec::new()
+    });
     let in_words = |decision: &MatchDecision| {
         let what = if decision.is_same { "one subject" } else { "two subjects" };
         format!("{} and {} are {what}", decision.a, decision.b)
     };
-    session.output.show(&view, |_| {
+    session.output.show(&DecidedView { decision: &view, mixed: &mixed }, |_| {
         let withdrawn = view.withdrawn.iter().map(|earlier| format!("withdrawn: {}", in_words(earlier)));
-        std::iter::once(in_words(&view)).chain(withdrawn).collect::<Vec<_>>().join("\n")
+        std::iter::once(in_words(&view))
+            .chain(withdrawn)
+            .chain(mixed.iter().map(mixed_in_words))
+            .collect::<Vec<_>>()
+            .join("\n")
     })?;
     session.output.note(&format!("next:  comity match show {}", decision.a));
     Ok(())
+}
+
+#[derive(Serialize)]
+struct DecidedView<'a> {
+    #[serde(flatten)]
+    decision: &'a MatchDecision,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    mixed: &'a [MixedText],
+}
+
+fn mixed_in_words(MixedText { id, name, records }: &MixedText) -> String {
+    let next = match id {
+        LinkTarget::Record(_) => "edit the proposal, or withdraw it and draft again",
+        LinkTarget::Entry(_) => "amend the entry",
+    };
+    crate::page::one_line(&format!("{id} ({name}) mixes {}: {next}", records.join(" and ")))
 }
 
 async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {

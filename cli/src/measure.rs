@@ -3,7 +3,7 @@
 pub(crate) mod lines;
 mod many;
 
-use clap::Subcommand;
+use clap::{ArgGroup, Subcommand};
 use comity_client::answer;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
@@ -68,14 +68,27 @@ pub(crate) enum MeasureCommand {
         #[arg(long, value_name = "DATE")]
         until: Option<PartialDate>,
     },
-    /// End one of this member's measures; another person must approve
-    #[command(after_long_help = "Examples:\n  comity measure end CW-2026-0001 --id DGT-2026-0014 --ended 2026-11-24")]
+    /// End one of this member's measures, or up to 1000 with one approval; another person must approve
+    #[command(
+        after_long_help = "Examples:\n  comity measure end CW-2026-0001 --id DGT-2026-0014 --ended 2026-11-24\n  comity measure end -f entries.txt --id D-14 --ended 2026-11-24\n  comity measure end --legal-act 'Decree 2026-14' --ended 2026-11-24"
+    )]
+    #[command(group(ArgGroup::new("which").required(true)))]
     End {
-        /// The entry, such as CW-2026-0001
-        entry: EntryId,
-        /// The measure's id
-        #[arg(long, value_name = "ID")]
-        id: MeasureId,
+        /// The entries, such as CW-2026-0001; with --legal-act and without any, all entries
+        #[arg(required_unless_present_any = ["file", "legal_act"])]
+        entry: Vec<EntryId>,
+        /// A file with one entry on each line; - reads stdin
+        #[arg(short, long, value_name = "FILE")]
+        file: Option<String>,
+        /// The measure's id; with several entries or a file also ID-ENTRY, as `measure attach` made it
+        #[arg(long, value_name = "ID", group = "which")]
+        id: Option<MeasureId>,
+        /// This member's measures under exactly this legal act
+        #[arg(long, value_name = "TEXT", group = "which")]
+        legal_act: Option<String>,
+        /// All of this member's measures on these entries
+        #[arg(long, group = "which")]
+        all: bool,
         /// When it ended: 2026, 2026-11 or 2026-11-24
         #[arg(long, value_name = "DATE")]
         ended: PartialDate,
@@ -100,7 +113,10 @@ pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> R
                 (entries, file) => many::attach(session, entries, file.as_deref(), &measure).await,
             }
         }
-        MeasureCommand::End { entry, id, ended } => end(session, &entry, &id, ended).await,
+        MeasureCommand::End { entry, file, id, legal_act, ended, .. } => match (entry.as_slice(), file, id) {
+            ([entry], None, Some(id)) => end(session, entry, &id, ended).await,
+            (entries, file, id) => many::end(session, entries, file.as_deref(), (id, legal_act), ended).await,
+        },
         MeasureCommand::List { entry, all } => list(session, &entry, all).await,
     }
 }

@@ -1,5 +1,6 @@
 //! Records: what the nouns `proposal`, `incident`, `evidence`, `opinion` and `inquiry` have in common.
 
+mod chosen;
 mod editing;
 pub(crate) mod evidence;
 pub(crate) mod incident;
@@ -8,6 +9,7 @@ pub(crate) mod opinion;
 pub(crate) mod proposal;
 mod tabling;
 mod view;
+mod withdrawing;
 
 use clap::{Args, ValueEnum};
 use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};

@@ -116,7 +116,7 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
             "check the file and its date (--published); to import it all the same, repeat this with --force"
         }
         Reason::Contradicts => {
-            "comity match list --decided; to withdraw the earlier decisions, repeat this with --force"
+            "for two entries:  comity list merge. Otherwise:  comity match list --decided; to withdraw the earlier decisions, repeat this with --force"
         }
         _ => return None,
     })

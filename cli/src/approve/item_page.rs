@@ -51,6 +51,11 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
         }
         // The entry's text is not decided here.
         [CommandAction::AttachMeasure { measure, .. }] => return page.json(&json!({ "measure": measure })),
+        [CommandAction::EndMeasure { ended, .. }] => {
+            let measure = details.change.as_ref().and_then(|change| change.before.as_ref());
+            return page.json(&json!({ "ends": ended, "measure": measure }));
+        }
+        [CommandAction::Withdraw { ballot, .. }] => page.field("withdraws", ballot.to_string()),
         _ => page.json(&json!(details.action)),
     }
     if let Some(changed) = details.change.clone().filter(|change| change.before.is_some()) {

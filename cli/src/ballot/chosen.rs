@@ -1,4 +1,4 @@
-//! Which ballots a vote or an acknowledgement is for: those that are named, those in a file, or all open ones.
+//! Which ballots a vote, an acknowledgement or a withdrawal is for: those that are named, those in a file, or all open ones.
 
 use std::collections::BTreeSet;
 
@@ -82,6 +82,12 @@ fn is_ballot(digits: &str) -> bool {
 }
 
 impl Chosen {
+    /// Makes "all open ballots" mean those of one member.
+    pub(super) fn by_default_from(mut self, member: MemberId) -> Self {
+        self.from.extend((self.ids.is_empty() && self.from.is_empty()).then_some(member));
+        self
+    }
+
     /// The ids, or their first digits, each once. The node says why it leaves one out. Only if there are too many for a set, those
     /// for which `is_needless` holds are dropped here, and their number is returned.
     pub(super) fn ids(

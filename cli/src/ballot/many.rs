@@ -1,4 +1,4 @@
-//! One vote on many ballots, and the acknowledgement of many.
+//! One vote on many ballots, and the acknowledgement or withdrawal of many.
 
 use std::collections::BTreeSet;
 
@@ -54,6 +54,22 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
     let action = BallotAction::Vote { choice, reason, correct };
     let is_asked =
         |command: &Command| command.ballot().is_some_and(|id| asked.contains(&id) && action.matches(command, id));
+    approve::deferred_set(session, &node, requested, is_asked).await
+}
+
+pub(super) async fn withdraw(session: &mut Session<'_>, chosen: Chosen, yes: bool) -> Result<(), Failure> {
+    let node = session.node_for_long().await?;
+    session.output.working("reading the open ballots");
+    let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
+    let (ids, _) = chosen.by_default_from(node.member()).ids(&open, |_| false)?;
+    let what = format!(
+        "of {}, the listings and amendments will be withdrawn with their proposals, which cannot be undone",
+        counted(ids.len(), "ballot")
+    );
+    session.confirm(&what, "withdraw", yes)?;
+    let requested = RequestedSet::withdraw(&node, &ids).await.map_err(|error| set_refused("withdrawals", error))?;
+    let asked: BTreeSet<BallotId> = ids.iter().filter_map(|id| open.find(id)).map(|ballot| ballot.id).collect();
+    let is_asked = |command: &Command| matches!(command, Command::Withdraw(it) if asked.contains(&it.ballot));
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 

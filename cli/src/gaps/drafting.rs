@@ -52,7 +52,13 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
             filter.members.push(node.member());
         }
     }
-    let call = async || match GapDrafts::create_together(&node, &filter, marking.as_ref(), &given).await {
+    let call = async || match GapDrafts::create_together(&node, &filter, marking.as_ref(), &given, options.replace)
+        .await
+    {
+        Ok(None) if options.replace => {
+            Err(Failure::error("this node's version cannot replace measures; nothing was drafted")
+                .next("have the node upgraded"))
+        }
         Ok(Some(made)) => Ok(made),
         Ok(None) => Err(Failure::error("this node's version cannot draft gaps together; nothing was drafted").next(
             "upgrade the node, or with one approval for each measure:  comity gaps --apply drafts --tier official",
@@ -73,7 +79,12 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     let (view, repeated) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.in_short(style, &repeated))?;
     summarise(&made, &filter, &given, session);
-    if marking.is_none() && made.drafts.is_empty() && made.incomplete.is_empty() {
+    for entry in &made.ambiguous {
+        session.output.note(&format!("not replaced: {entry} has several of this member's measures, or the new one would be invalid or begin in the future:  comity measure list {entry}"));
+    }
+    if options.replace {
+        session.output.note("only measures on subjects in the imported lists of this member, or of bodies that it implements, were compared; replaced ones stay published as ended");
+    } else if marking.is_none() && made.drafts.is_empty() && made.incomplete.is_empty() {
         session.output.note("without --tier, only this member's measures are drafted");
     }
     let is_proposal = |draft: &&GapDraft| matches!(draft.what, NewDraft::Proposal(_));
@@ -112,6 +123,9 @@ fn summarise(made: &GapDrafts, filter: &GapFilter, given: &GivenParts, session: 
         ));
         for (command, count) in incomplete::commands(&made.incomplete, filter, given) {
             session.output.note(&format!("  {command}  # {}", counted(count, "measure")));
+        }
+        if made.incomplete.iter().filter(|it| it.missing.from).count() > 1 {
+            session.output.note("--from gives all of them one date, and the approver sees it as typed. If they were listed on different days, add --entry for each day");
         }
     }
     if made.left > made.more.saturating_add(made.incomplete_count) {

@@ -21,8 +21,12 @@ pub(super) struct DraftsView {
     left: u64,
     /// Gaps that have an earlier draft, which is not decided yet.
     drafted_before: u64,
-    /// Each approval in `drafts`, once.
+    /// Each approval in `drafts`, once, and then the sets that end replaced measures.
     approvals: Vec<String>,
+    #[serde(skip)]
+    next_for_endings: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ambiguous: Vec<String>,
     /// Measures that were not drafted. They count in `left`.
     incomplete: Vec<IncompleteView>,
 }
@@ -39,6 +43,8 @@ struct DraftView {
     legal_act: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     from: String,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    from_is_typed: bool,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -58,7 +64,9 @@ impl DraftsView {
             drafts: made.drafts.iter().map(|draft| DraftView::of(draft, &next)).collect(),
             left: made.left,
             drafted_before: made.drafted_before,
-            approvals: made.approvals.iter().map(|approval| approval.id.to_string()).collect(),
+            next_for_endings: made.endings.iter().map(next_for).collect(),
+            ambiguous: made.ambiguous.iter().map(ToString::to_string).collect(),
+            approvals: made.approvals.iter().chain(&made.endings).map(|approval| approval.id.to_string()).collect(),
             incomplete: made.incomplete.iter().map(IncompleteView::of).collect(),
         }
     }
@@ -72,7 +80,7 @@ impl DraftsView {
 
     /// A table of the proposals and one of the measures, unless there is only one draft.
     pub(super) fn in_short(&self, style: &Style, options: &RepeatedOptions) -> String {
-        if self.drafts.len() == 1 {
+        if self.drafts.len() == 1 && self.next_for_endings.is_empty() {
             return self.each_in_full(style, options);
         }
         let (proposals, measures): (Vec<_>, Vec<_>) = self.drafts.iter().partition(|draft| draft.approval.is_empty());
@@ -81,10 +89,15 @@ impl DraftsView {
         if !proposals.is_empty() {
             next.push("comity proposal export drafts.xlsx");
         }
-        let next: Vec<String> = next.into_iter().map(|next| format!("next:  {}", options.in_command(next))).collect();
+        let mut next: Vec<String> =
+            next.into_iter().map(|next| format!("next:  {}", options.in_command(next))).collect();
+        next.extend(
+            self.next_for_endings
+                .iter()
+                .map(|it| format!("then, to end the wrong measures:  {}", options.in_command(it))),
+        );
         let proposal = |it: &&DraftView| vec![it.subject.clone(), it.proposal.clone(), it.what()];
-        let measure =
-            |it: &&DraftView| vec![it.subject.clone(), it.entry.clone(), it.from.clone(), it.legal_act.clone()];
+        let measure = |it: &&DraftView| vec![it.subject.clone(), it.entry.clone(), it.date(), it.legal_act.clone()];
         paragraphs([
             first_rows(style, &["NAME", "PROPOSAL", "WHAT"], &proposals, proposal),
             first_rows(style, &["NAME", "ENTRY", "FROM", "LEGAL ACT"], &measures, measure),
@@ -123,9 +136,14 @@ impl DraftView {
             subject: subject.clone(),
             gaps: gaps.iter().map(ToString::to_string).collect(),
             next,
+            from_is_typed: measure.is_some_and(|measure| measure.is_from_typed),
             legal_act: text_or_empty(measure.map(|measure| &measure.legal_act)),
             from: text_or_empty(measure.and_then(|measure| measure.from)),
         }
+    }
+
+    fn date(&self) -> String {
+        format!("{}{}", self.from, if self.from_is_typed { " (typed)" } else { "" })
     }
 
     fn what(&self) -> String {
@@ -141,7 +159,7 @@ impl DraftView {
         page.heading(&format!("{id}  {}  {}", self.what(), self.subject));
         page.field("closes", self.gaps.join(", "));
         if !self.legal_act.is_empty() {
-            page.field("legal act", format!("{}; from {}", self.legal_act, self.from));
+            page.field("legal act", format!("{}; from {}", self.legal_act, self.date()));
         }
         if !self.proposal.is_empty() {
             page.command("complete", &options.in_command(&format!("comity proposal show {id} --document > case.yaml")));

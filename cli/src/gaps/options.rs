@@ -26,7 +26,7 @@ pub(super) struct FilterOptions {
     /// Of this entry; may be repeated
     #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
     entry: Vec<EntryId>,
-    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution or review_due; may be repeated
+    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry or ignored_match; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
     /// Of subjects with this name or part of a name, in any script and spelling
@@ -57,6 +57,10 @@ pub(super) struct DraftOptions {
     /// Use --legal-act, --from and --imposes even where the list gives them
     #[arg(long, requires = "given")]
     overwrite: bool,
+    /// Correct this member's measures whose act, date or kinds differ from the list's and from these options: one set attaches the
+    /// right ones, and a second then ends the wrong ones
+    #[arg(long, conflicts_with_all = ["tier", "kind", "gap"])]
+    pub(super) replace: bool,
     #[command(flatten)]
     pub(super) marking: MarkingOptions,
 }

@@ -208,6 +208,13 @@ impl GapView {
                 format!("comity measure end {entry}, where a measure stood on it, or  comity list review {entry}"),
                 false,
             ),
+            (None, Some(GapKind::MixedEntry)) => {
+                (format!("draft a text about one subject, then  comity proposal table ID --amends {entry}"), false)
+            }
+            (None, Some(GapKind::IgnoredMatch)) => (
+                "comity list merge, if the two entries are one subject, or else  comity match different".to_owned(),
+                false,
+            ),
             (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
             (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
         };

@@ -1,11 +1,13 @@
-//! `comity measure attach` for many entries, with one approval.
+//! `comity measure attach` and `end` for many entries, with one approval.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer;
 use comity_core::action::SetAction;
-use comity_core::list::{Command, EntryId, Measure};
+use comity_core::edtf::PartialDate;
+use comity_core::list::{Command, EntryId, Measure, MeasureId};
 
+use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::{approve, id_file, sets, typed};
@@ -16,11 +18,7 @@ pub(super) async fn attach(
     file: Option<&str>,
     measure: &Measure,
 ) -> Result<(), Failure> {
-    let mut entries: BTreeSet<EntryId> = entries.iter().cloned().collect();
-    if let Some(file) = file {
-        entries.extend(id_file::read(file, "an entry", |cell| typed::entry(cell).ok())?);
-    }
-    let measures = for_each(entries, measure)?;
+    let measures = for_each(named(entries, file)?, measure)?;
     let node = session.node_for_long().await?;
     session.output.working("checking the measures");
     let requested = answer::Measure::attach_all(&node, &measures).await;
@@ -28,6 +26,59 @@ pub(super) async fn attach(
     let is_asked =
         |c: &Command| matches!(c, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
     approve::deferred_set(session, &node, requested, is_asked).await
+}
+
+pub(super) async fn end(
+    session: &mut Session<'_>,
+    entries: &[EntryId],
+    file: Option<&str>,
+    (id, legal_act): (Option<MeasureId>, Option<String>),
+    ended: PartialDate,
+) -> Result<(), Failure> {
+    let (is_all, entries) = (entries.is_empty() && file.is_none(), Vec::from_iter(named(entries, file)?));
+    let (node, refused) = (session.node_for_long().await?, |error| sets::set_refused("measures", error));
+    session.output.working("checking the measures");
+    let found = if is_all {
+        answer::Entry::with_own_measure(&node).await
+    } else {
+        answer::Entry::several(&node, &entries).await
+    };
+    let mut measures = Vec::new();
+    for entry in found.map_err(refused)? {
+        let is_meant = |it: &&answer::Measure| {
+            let has_id = |id: &MeasureId| {
+                [id.to_string(), format!("{id}-{}", entry.id)].iter().any(|id| id.eq_ignore_ascii_case(it.id.as_str()))
+            };
+            it.member == node.member()
+                && it.ended.is_none()
+                && !it.status.is_over()
+                && id.as_ref().is_none_or(has_id)
+                && legal_act.as_ref().is_none_or(|act| act.trim() == it.legal_act)
+        };
+        measures.extend(entry.measures.iter().filter(is_meant).map(|it| (entry.id.clone(), it.id.clone())));
+    }
+    sets::ensure_fits(measures.len(), "measures", "name fewer entries, with --file")?;
+    for entry in entries.iter().filter(|entry| measures.iter().all(|(with, _)| with != *entry)) {
+        session.output.note(&format!("left out: {entry}: this member has no such measure to end on it"));
+    }
+    if measures.is_empty() {
+        return Err(Failure::new(Exit::Conflict, "there is no such measure; nothing was done")
+            .next("comity measure list ENTRY"));
+    }
+    let requested = answer::Measure::end_all(&node, &measures, ended).await.map_err(refused)?;
+    let is_asked = |command: &Command| {
+        let Command::EndMeasure(end) = command else { return false };
+        end.ended == ended && measures.contains(&(end.entry.clone(), end.measure.clone()))
+    };
+    approve::deferred_set(session, &node, requested, is_asked).await
+}
+
+fn named(entries: &[EntryId], file: Option<&str>) -> Result<BTreeSet<EntryId>, Failure> {
+    let mut entries: BTreeSet<EntryId> = entries.iter().cloned().collect();
+    if let Some(file) = file {
+        entries.extend(id_file::read(file, "an entry", |cell| typed::entry(cell).ok())?);
+    }
+    Ok(entries)
 }
 
 /// The measure for each entry. A member uses an id only once, so each id ends with its entry.

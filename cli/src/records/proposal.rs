@@ -89,10 +89,10 @@ pub(crate) enum ProposalCommand {
         after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001\n  comity proposal table --all-drafts --except FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table --file checked.txt"
     )]
     Table(TableOptions),
-    /// Withdraw a proposal, and its ballot if there is one
+    /// Withdraw a proposal, and its ballot if there is one; or many drafts
     Withdraw {
-        /// The proposal
-        id: RecordId,
+        #[command(flatten)]
+        chosen: super::chosen::ChosenProposals,
         /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
@@ -126,6 +126,6 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Share(options) => super::share(session, KIND, options).await,
         ProposalCommand::Table(options) => Box::pin(tabling::table(session, options)).await,
         ProposalCommand::Drafts(command) => drafts::run(command, session).await,
-        ProposalCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
+        ProposalCommand::Withdraw { chosen, yes } => Box::pin(super::withdrawing::withdraw(session, chosen, yes)).await,
     }
 }

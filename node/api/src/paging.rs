@@ -16,6 +16,11 @@ pub(crate) const PAGE_MAX: usize = 1_000;
 /// The most items of a long list that one call scans.
 const SCANNED_MAX: usize = 1_000;
 
+/// An access record names only so many records, so no page has more.
+pub(crate) fn limited(page_size: i32) -> i32 {
+    if page_size == 0 { PAGE_MAX as i32 } else { page_size }
+}
+
 /// The page after the item whose key is the token, and the next token. Size 0 returns all remaining items, as clients
 /// without paging expect.
 ///

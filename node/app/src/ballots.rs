@@ -12,12 +12,15 @@ mod duplicates;
 mod keys;
 mod left_out;
 pub(crate) mod listed_already;
+pub(crate) mod measure_notes;
 mod measures;
 mod mentions;
 mod motions;
 mod named;
 mod order;
+mod pace;
 mod set_attention;
+mod set_corrections;
 pub(crate) mod set_items;
 pub(crate) mod set_requests;
 mod set_submission;
@@ -59,6 +62,7 @@ pub struct Fields {
     records: Records,
     order: TablingOrder,
     last_comparison: LastComparison,
+    pace: std::sync::Mutex<pace::Pace>,
 }
 
 /// The bytes from which a ballot's id is computed, so that a signer need not trust this node.
@@ -104,6 +108,7 @@ impl Ballots {
             records,
             order: TablingOrder::default(),
             last_comparison: LastComparison::default(),
+            pace: std::sync::Mutex::default(),
         }))
     }
 

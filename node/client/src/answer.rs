@@ -24,6 +24,7 @@ mod maintenance;
 mod matching;
 mod measure;
 mod member;
+mod mixed;
 mod news;
 mod node_status;
 mod official_list;
@@ -71,6 +72,7 @@ pub use self::matching::{
 };
 pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
+pub use self::mixed::MixedText;
 pub use self::news::{News, NewsLine};
 pub use self::node_status::{
     CommandHistory, ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,

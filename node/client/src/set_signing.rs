@@ -84,6 +84,13 @@ fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Moti
         (CommandAction::AttachMeasure { entry, measure, command_id }, Command::AttachMeasure(attach)) => {
             (entry, &**measure, command_id) == (&attach.entry, &attach.measure, &attach.command_id)
         }
+        (CommandAction::Withdraw { ballot, command_id, .. }, Command::Withdraw(withdraw)) => {
+            (ballot, command_id) == (&withdraw.ballot, &withdraw.command_id)
+                && matches!(motion, Some(Motion::List { .. } | Motion::Amend { .. }))
+        }
+        (CommandAction::EndMeasure { entry, measure, ended, command_id }, Command::EndMeasure(end)) => {
+            (entry, measure, ended, command_id) == (&end.entry, &end.measure, &end.ended, &end.command_id)
+        }
         _ => false,
     }
 }

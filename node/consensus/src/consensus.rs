@@ -52,6 +52,7 @@ pub(crate) struct Inner {
     pub(crate) proposer: Proposer,
     /// One permit for each command that is being submitted.
     pub(crate) submissions: Semaphore,
+    pub(crate) busy_answers: std::sync::atomic::AtomicU64,
     pub(crate) pool: Pool,
     pub(crate) leader_contact: LeaderContact,
     pub(crate) quorum_age: QuorumAge,

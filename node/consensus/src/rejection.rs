@@ -13,6 +13,9 @@ use crate::segment::MissingSegment;
 use crate::types::NodeId;
 use crate::wire::InvalidMessage;
 
+/// The reason of [`PeerRejection::Busy`].
+pub(crate) const BUSY: &str = "BUSY";
+
 /// The reason with which a node that lacks old commands ends a stream of them.
 pub(crate) const SEGMENT_MISSING: &str = "SEGMENT_MISSING";
 
@@ -111,7 +114,7 @@ impl PeerRejection {
             Self::NoSuchLeaf { .. } => "NO_SUCH_LEAF",
             Self::SegmentMissing(_) => SEGMENT_MISSING,
             Self::NoQuorum(_) => "NO_QUORUM",
-            Self::Busy { .. } => "BUSY",
+            Self::Busy { .. } => BUSY,
             Self::TimedOut(_) => "NOT_COMMITTED_IN_TIME",
             Self::Stopped(_) => "CONSENSUS_STOPPED",
             Self::Log(_) => "LOG_UNREADABLE",

@@ -1,8 +1,10 @@
 //! Submits a command from any node, and waits until it is decided here.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use comity_core::list::{Accepted, Refusal, Submission};
+use comity_core::reason::Reason;
 use comity_proto::v1;
 use tokio::time::Instant;
 
@@ -73,6 +75,11 @@ pub(crate) enum Attempt {
 }
 
 impl Consensus {
+    /// How often a leader has refused a command of this node because it had too many calls. Such a command is sent again.
+    pub fn busy_answers(&self) -> u64 {
+        self.part().map_or(0, |inner| inner.busy_answers.load(Ordering::Relaxed))
+    }
+
     /// Submits a command and waits until this node has applied it, so that the result can be read here at once. The same envelope can be
     /// submitted again: it is accepted once, and the answer says at which leaf.
     ///
@@ -163,7 +170,13 @@ impl Inner {
             Some(node) => match self.forward(node, command).await {
                 Ok(Proposed::Committed(_)) => Ok(Attempt::Committed),
                 Ok(Proposed::NotLeader(_)) => Ok(Attempt::Again("the leader is changing".to_owned())),
-                Err(error) => Ok(Attempt::Again(error.to_string())),
+                Err(error) => {
+                    let is_busy = |reason: &str| [Reason::TooBusy.as_str(), crate::rejection::BUSY].contains(&reason);
+                    if matches!(&error, CallError::Refused { reason, .. } if is_busy(reason)) {
+                        self.busy_answers.fetch_add(1, Ordering::Relaxed);
+                    }
+                    Ok(Attempt::Again(error.to_string()))
+                }
             },
         }
     }

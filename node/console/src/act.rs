@@ -61,6 +61,9 @@ texts! { struct Words {
     set_yes: "Vote yes on a set of ballots ({})", "Voter oui sur un lot de scrutins ({})";
     set_no: "Vote no on a set of ballots ({})", "Voter non sur un lot de scrutins ({})";
     set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
+    set_withdraw: "Withdraw a set of proposals ({})", "Retirer un lot de propositions ({})";
+    set_end_measures: "End a set of national measures ({})", "Lever un lot de mesures nationales ({})";
+    typed_date: "The date of this measure was typed. It is not the date in your official list.", "La date de cette mesure a été saisie. Elle ne provient pas de votre liste officielle.";
     set_measures: "Impose a set of national measures ({})", "Imposer un lot de mesures nationales ({})";
     people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
     declare_loss: "Declare part of your access log lost", "Déclarer la perte d’une partie de votre journal des accès";
@@ -82,6 +85,7 @@ impl Language {
             ApprovalWarning::StillNamed(entries) => {
                 fill(words.still_named, &[&Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")])
             }
+            ApprovalWarning::TypedDate => words.typed_date.to_owned(),
             ApprovalWarning::UseNotNamed => words.use_not_named.to_owned(),
             ApprovalWarning::ShareShortened(parties) => fill(words.lose_earlier, &[&party_names(self, parties)]),
         };
@@ -253,6 +257,8 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
                 SetKind::Vote(Choice::No) => words.set_no,
                 SetKind::Vote(Choice::Abstain) => words.set_abstain,
                 SetKind::Measure => words.set_measures,
+                SetKind::Withdraw => words.set_withdraw,
+                SetKind::EndMeasure => words.set_end_measures,
             };
             fill(text, &[&act.records.to_string()])
         }

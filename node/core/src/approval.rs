@@ -51,6 +51,8 @@ impl fmt::Display for ApprovalId {
 pub enum ApprovalWarning {
     /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
     UseNotNamed,
+    /// It attaches a measure from a list, with a date that a person typed.
+    TypedDate,
     /// The present shares of these parties would expire earlier than they do now.
     ShareShortened(Vec<MemberId>),
     /// Links would publish so many names without a number. `first` are some of them.

@@ -15,6 +15,7 @@ mod quote;
 mod statement;
 mod survey;
 mod union;
+mod wrong_matches;
 
 use std::collections::BTreeSet;
 

@@ -110,6 +110,8 @@ crate::words! {
         TooManyExports = "TOO_MANY_EXPORTS",
         TooManyOpenBallots = "TOO_MANY_OPEN_BALLOTS",
         TooManyRequests = "TOO_MANY_REQUESTS",
+        /// A measure is to be ended because another replaces it, and that one is not attached.
+        NotReplaced = "NOT_REPLACED",
         TooManyStreams = "TOO_MANY_STREAMS",
         TooManyWaiting = "TOO_MANY_WAITING",
         TooManyWatchers = "TOO_MANY_WATCHERS",

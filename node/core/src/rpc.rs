@@ -64,6 +64,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list(),
     Rpc::for_people("MatchService/DecideMatch", OPERATORS, ["decided whether two records are one subject", "décision sur un possible doublon"]).needs_list().repeatable(),
     Rpc::for_people("MatchService/DecideMatches", OPERATORS, ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"]).needs_list().repeatable(),
+    Rpc::for_people("MatchService/ListMixedTexts", READERS, ["listed texts that mix two subjects", "recherche de textes confondant deux personnes ou entités"]).needs_list().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("MatchService/ListMatchDecisions", READERS, ["viewed decisions on duplicates", "consultation des décisions sur les doublons"]).needs_list(),
 
     Rpc::for_people("GapService/ListGaps", READERS, ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"]).needs_list().reads_list().stream(),
@@ -82,6 +83,8 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("SetService/TableProposals", OPERATORS, ["asked to table it in a set", "demande de dépôt dans un lot"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/CastVotes", OPERATORS, ["requested a set of votes", "demande d’un lot de votes"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/WithdrawBallots", OPERATORS, ["requested a set of withdrawals", "demande d’un lot de retraits"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/EndMeasures", OPERATORS, ["requested the end of a set of measures", "demande de levée d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/AttachMeasures", OPERATORS, ["requested a set of measures", "demande d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a set of ballots", "accusé de réception d’un lot de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/ListApprovalItems", READERS, ["read it in the approval of a set", "lecture dans l’approbation d’un lot"]).needs_list(),

@@ -200,6 +200,9 @@ pub struct ApprovalWarnings {
     /// For an annulment: the entries that name its subject, in a link or in prose.
     #[prost(string, repeated, tag = "5")]
     pub still_named_in: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// It attaches a measure from a list, with a date that a person typed. In a set, such items need attention.
+    #[prost(bool, tag = "6")]
+    pub typed_date: bool,
 }
 /// An entry or an open ballot that seems to be about the subject of a proposal.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -230,7 +233,7 @@ pub struct ApprovalAct {
     #[prost(string, tag = "4")]
     pub entry: ::prost::alloc::string::String,
     /// For a vote: yes, no or abstain. For a grant: granted or refused. For a measure: its legal act.
-    /// For a set: table, vote_yes, vote_no, vote_abstain or measure.
+    /// For a set: table, vote_yes, vote_no, vote_abstain, measure, withdraw or end_measure.
     #[prost(string, tag = "5")]
     pub word: ::prost::alloc::string::String,
     /// The motion of the ballot that is tabled or acted on, JSON.
@@ -9805,7 +9808,7 @@ pub struct GapFilter {
     /// For example G-8K3M9QXT.
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution or review_due.
+    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry or ignored_match.
     #[prost(string, repeated, tag = "2")]
     pub kinds: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -9889,6 +9892,9 @@ pub struct DraftGapsRequest {
     /// and refuse the empty marking.
     #[prost(message, optional, tag = "4")]
     pub together: ::core::option::Option<DraftTogether>,
+    /// In place of `together`, and without any marking: corrects this member's measures that differ from its list and from these parts.
+    #[prost(message, optional, tag = "5")]
+    pub replace: ::core::option::Option<DraftTogether>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DraftTogether {
@@ -9927,6 +9933,12 @@ pub struct DraftGapsResponse {
     /// With `together`: the approval of all measures in `drafts`. It is a set if there are several.
     #[prost(message, optional, tag = "7")]
     pub approval: ::core::option::Option<Approval>,
+    /// With `replace`: the set that ends the wrong measures. Each of its items can be done once its replacement is attached.
+    #[prost(message, optional, tag = "8")]
+    pub ending: ::core::option::Option<Approval>,
+    /// With `replace`: the entries that a person must correct, because this member has several measures there or the new one is invalid.
+    #[prost(string, repeated, tag = "9")]
+    pub ambiguous: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A measure that was not drafted, because neither its list nor the request gives all parts.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9970,6 +9982,9 @@ pub struct GapDraft {
     pub legal_act: ::prost::alloc::string::String,
     #[prost(string, tag = "7")]
     pub from: ::prost::alloc::string::String,
+    /// Whether `from` is the request's, and not the list's.
+    #[prost(bool, tag = "8")]
+    pub from_is_typed: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DismissGapRequest {
@@ -13472,6 +13487,35 @@ pub struct ListMatchDecisionsResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListMixedTextsRequest {
+    /// At most 1000, which is the default.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// If it is not empty: only those with a record of this record's subject.
+    #[prost(string, tag = "3")]
+    pub about: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListMixedTextsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub texts: ::prost::alloc::vec::Vec<MixedText>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MixedText {
+    /// The entry or the proposal.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// A record of each of the two subjects.
+    #[prost(string, repeated, tag = "3")]
+    pub records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// What there is for a pair beside the names. Accept only supported pairs without a look at each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -13797,6 +13841,31 @@ pub mod match_service_client {
                 .insert(GrpcMethod::new("comity.v1.MatchService", "ListMatchDecisions"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The entries, and this member's undecided proposals, that name records which were decided to be two subjects.
+        pub async fn list_mixed_texts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListMixedTextsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMixedTextsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.MatchService/ListMixedTexts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.MatchService", "ListMixedTexts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -13854,6 +13923,14 @@ pub mod match_service_server {
             request: tonic::Request<super::ListMatchDecisionsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListMatchDecisionsResponse>,
+            tonic::Status,
+        >;
+        /// The entries, and this member's undecided proposals, that name records which were decided to be two subjects.
+        async fn list_mixed_texts(
+            &self,
+            request: tonic::Request<super::ListMixedTextsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMixedTextsResponse>,
             tonic::Status,
         >;
     }
@@ -14191,6 +14268,51 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListMatchDecisionsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.MatchService/ListMixedTexts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListMixedTextsSvc<T: MatchService>(pub Arc<T>);
+                    impl<
+                        T: MatchService,
+                    > tonic::server::UnaryService<super::ListMixedTextsRequest>
+                    for ListMixedTextsSvc<T> {
+                        type Response = super::ListMixedTextsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListMixedTextsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as MatchService>::list_mixed_texts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListMixedTextsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -20187,13 +20309,41 @@ pub struct ApprovalItem {
 pub struct ItemAttention {
     /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words),
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
-    /// CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
+    /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     /// In English.
     #[prost(string, tag = "2")]
     pub message: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WithdrawBallotsRequest {
+    /// Their ids, or the first digits.
+    #[prost(string, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct EndMeasuresRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub measures: ::prost::alloc::vec::Vec<MeasureToEnd>,
+    /// For example 2026-11-24.
+    #[prost(string, tag = "2")]
+    pub ended: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MeasureToEnd {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// Its id.
+    #[prost(string, tag = "2")]
+    pub measure: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -20393,6 +20543,50 @@ pub mod set_service_client {
                 .insert(GrpcMethod::new("comity.v1.SetService", "AttachMeasures"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Asks that this member's open listings and amendments be withdrawn, with their proposals. Waits for another person.
+        pub async fn withdraw_ballots(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WithdrawBallotsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/WithdrawBallots",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "WithdrawBallots"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that measures of this member be ended. Waits for another person.
+        pub async fn end_measures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndMeasuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/EndMeasures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "EndMeasures"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
         pub async fn acknowledge_ballots(
             &mut self,
@@ -20472,6 +20666,16 @@ pub mod set_service_server {
         async fn attach_measures(
             &self,
             request: tonic::Request<super::AttachMeasuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that this member's open listings and amendments be withdrawn, with their proposals. Waits for another person.
+        async fn withdraw_ballots(
+            &self,
+            request: tonic::Request<super::WithdrawBallotsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that measures of this member be ended. Waits for another person.
+        async fn end_measures(
+            &self,
+            request: tonic::Request<super::EndMeasuresRequest>,
         ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
         /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
         async fn acknowledge_ballots(
@@ -20688,6 +20892,96 @@ pub mod set_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AttachMeasuresSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/WithdrawBallots" => {
+                    #[allow(non_camel_case_types)]
+                    struct WithdrawBallotsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::WithdrawBallotsRequest>
+                    for WithdrawBallotsSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::WithdrawBallotsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::withdraw_ballots(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WithdrawBallotsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/EndMeasures" => {
+                    #[allow(non_camel_case_types)]
+                    struct EndMeasuresSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::EndMeasuresRequest>
+                    for EndMeasuresSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EndMeasuresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::end_measures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EndMeasuresSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

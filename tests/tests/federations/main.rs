@@ -18,6 +18,7 @@ mod certificates;
 mod client;
 mod clocks;
 mod contact;
+mod corrections;
 mod decided_meanwhile;
 mod delistings;
 mod demo;

@@ -8,14 +8,14 @@ use serde_json::{Value, json};
 
 use crate::support::Setup;
 
-fn texts<'a>(rows: &'a Value, field: &str) -> Vec<&'a str> {
+pub(crate) fn texts<'a>(rows: &'a Value, field: &str) -> Vec<&'a str> {
     let mut texts: Vec<&str> = rows.as_array().unwrap().iter().map(|row| row[field].as_str().unwrap()).collect();
     texts.sort_unstable();
     texts
 }
 
 /// Each person is a name and a year of birth, which can be empty.
-async fn import(setup: &Setup, list: &str, people: &[(&str, &str)]) {
+pub(crate) fn list_file(setup: &Setup, people: &[(&str, &str)]) -> String {
     let person = |((name, year), id): (&(&str, &str), usize)| {
         let born = format!("<INDIVIDUAL_DATE_OF_BIRTH><YEAR>{year}</YEAR></INDIVIDUAL_DATE_OF_BIRTH>");
         let born = if year.is_empty() { "" } else { &born };
@@ -28,7 +28,11 @@ async fn import(setup: &Setup, list: &str, people: &[(&str, &str)]) {
     let text = format!(
         "<CONSOLIDATED_LIST dateGenerated=\"2026-01-01T00:00:00Z\"><INDIVIDUALS>{people}</INDIVIDUALS><ENTITIES/></CONSOLIDATED_LIST>"
     );
-    setup.ok("FR", Operator, &["import", "un-xml", &setup.file("list.xml", &text), "--list", list]).await;
+    setup.file("list.xml", &text)
+}
+
+pub(crate) async fn import(setup: &Setup, list: &str, people: &[(&str, &str)]) {
+    setup.ok("FR", Operator, &["import", "un-xml", &list_file(setup, people), "--list", list]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

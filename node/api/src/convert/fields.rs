@@ -117,6 +117,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         set: view.set.map(set),
         warnings: Some(v1::ApprovalWarnings {
             use_not_named: view.warnings.use_not_named,
+            typed_date: view.warnings.typed_date,
             lose_earlier: view.warnings.lose_earlier.iter().map(ToString::to_string).collect(),
             names_in_links_count: item_count(view.warnings.names_in_links.len()),
             names_in_links: view.warnings.names_in_links.into_iter().take(50).collect(),

@@ -60,8 +60,13 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
     }
 }
 
-pub(crate) fn drafting(marking: &[u8], together: Option<v1::DraftTogether>) -> Result<Drafting, Status> {
-    let Some(v1::DraftTogether { marking, legal_act, from, imposes, overwrite }) = together else {
+pub(crate) fn drafting(
+    marking: &[u8],
+    together: Option<v1::DraftTogether>,
+    replace: Option<v1::DraftTogether>,
+) -> Result<Drafting, Status> {
+    let replaces = replace.is_some();
+    let Some(v1::DraftTogether { marking, legal_act, from, imposes, overwrite }) = replace.or(together) else {
         return Ok(Drafting::Singly(checked_marking("marking", marking)?));
     };
     let given = GivenParts {
@@ -71,7 +76,7 @@ pub(crate) fn drafting(marking: &[u8], together: Option<v1::DraftTogether>) -> R
         overwrite,
     };
     let marking = (!marking.is_empty()).then(|| checked_marking("together.marking", &marking)).transpose()?;
-    Ok(Drafting::Together { marking, given })
+    Ok(if replaces { Drafting::Replace(given) } else { Drafting::Together { marking, given } })
 }
 
 fn checked_marking(field: &str, json: &[u8]) -> Result<Marking, Status> {
@@ -91,6 +96,8 @@ pub(crate) fn gap_drafts(made: GapDrafts, now: Timestamp) -> v1::DraftGapsRespon
         more: made.more as u64,
         incomplete_count: made.incomplete.len() as u64,
         incomplete: made.incomplete.into_iter().take(INCOMPLETE_NAMED_MAX).map(incomplete_measure).collect(),
+        ending: made.ending.map(|asked| approval(asked, true, now)),
+        ambiguous: made.ambiguous.iter().map(ToString::to_string).collect(),
         approval: made.approval.map(|asked| approval(asked, true, now)),
     }
 }
@@ -104,7 +111,8 @@ fn gap_draft(draft: GapDraft, now: Timestamp) -> v1::GapDraft {
     };
     match draft.what {
         Drafted::Proposal(id) => v1::GapDraft { proposal: id.to_string(), ..common },
-        Drafted::Measure { measure, approval: asked } => v1::GapDraft {
+        Drafted::Measure { measure, is_from_typed, approval: asked } => v1::GapDraft {
+            from_is_typed: is_from_typed,
             approval: asked.map(|asked| approval(*asked, true, now)),
             from: measure.from.to_string(),
             legal_act: measure.legal_act,

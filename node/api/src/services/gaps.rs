@@ -61,15 +61,15 @@ impl v1::gap_service_server::GapService for Gaps {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("drafts"));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::DraftGapsRequest { filter, marking, together, .. } = request.into_inner();
-        let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together)?);
+        let v1::DraftGapsRequest { filter, marking, together, replace, .. } = request.into_inner();
+        let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together, replace)?);
         let draft = move |node: Arc<Node>, author| async move {
             let made = node.official_lists.draft_gaps(&author, &filter, &drafting).await.map_err(status::of)?;
             Ok(convert::gap_drafts(made, comity_system::now()))
         };
         let made = call.answer_once(draft).await?;
         let ids = made.drafts.iter().map(|draft| draft.approval.as_ref().map_or(&draft.proposal, |it| &it.id));
-        let ids = ids.chain(made.approval.as_ref().map(|approval| &approval.id));
+        let ids = ids.chain(made.approval.iter().chain(&made.ending).map(|approval| &approval.id));
         scope.touch_all(ids.filter(|id| !id.is_empty()).map(Touched::resource));
         Ok(Response::new(made))
     }

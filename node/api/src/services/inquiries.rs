@@ -11,7 +11,7 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::context;
 use crate::convert::{self, parse_optional};
-use crate::paging::{PAGE_MAX, page};
+use crate::paging::{limited, page};
 use crate::repeated::Repeatable;
 use crate::services::records::{record_id, record_versions, seen};
 use crate::services::service::service;
@@ -73,11 +73,6 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }
-}
-
-/// An access record names only so many records, so no page has more.
-fn limited(page_size: i32) -> i32 {
-    if page_size == 0 { PAGE_MAX as i32 } else { page_size }
 }
 
 fn asked_party((party, state): (MemberId, InquiryState)) -> v1::AskedParty {

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use comity_app::{MatchDecided, MatchedSubject, NamedCandidate, Node};
+use comity_app::{MatchDecided, MatchedSubject, MixedText, NamedCandidate, Node};
 use comity_core::FieldProblem;
 use comity_core::access::Touched;
 use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, NameSearch, PairOutcome};
@@ -14,7 +14,7 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
-use crate::paging::page;
+use crate::paging::{limited, page};
 use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
@@ -159,6 +159,25 @@ impl v1::match_service_server::MatchService for Matches {
             Ok(v1::DecideMatchesResponse { results: results.into_iter().map(pair_result).collect() })
         };
         Ok(Response::new(call.answer_once(decide).await?))
+    }
+
+    async fn list_mixed_texts(
+        &self,
+        request: Request<v1::ListMixedTextsRequest>,
+    ) -> Result<Response<v1::ListMixedTextsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListMixedTextsRequest { page_size, page_token, about } = request.into_inner();
+        let found =
+            self.node.official_lists.mixed_texts(&caller.peer.id, convert::parse_optional("about", &about)?).await;
+        let (found, next_page_token) =
+            page(found.map_err(status::of)?, (limited(page_size), &page_token), |it: &MixedText| it.id.clone())?;
+        scope.touch_all(found.iter().map(|it| Touched::resource(it.id.to_string())));
+        let text = |MixedText { id, name, records }| v1::MixedText {
+            id: id.to_string(),
+            name,
+            records: records.iter().map(ToString::to_string).collect(),
+        };
+        Ok(Response::new(v1::ListMixedTextsResponse { texts: found.into_iter().map(text).collect(), next_page_token }))
     }
 
     async fn list_match_decisions(

@@ -77,6 +77,31 @@ impl v1::set_service_server::SetService for Sets {
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
+    async fn withdraw_ballots(
+        &self,
+        request: Request<v1::WithdrawBallotsRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let set = self.node.ballots.ask_withdraw_all(&caller.peer.id, request.into_inner().ballots).await;
+        self.requested(call, set.map_err(status::of)?, &scope).await
+    }
+
+    async fn end_measures(
+        &self,
+        request: Request<v1::EndMeasuresRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let (request, mut measures) = (request.into_inner(), Vec::new());
+        for (index, item) in request.measures.iter().enumerate() {
+            let field = |name| format!("measures[{index}].{name}");
+            measures.push((parse(&field("entry"), &item.entry)?, parse(&field("measure"), &item.measure)?));
+        }
+        let set = self.node.ballots.ask_end_measures(&caller.peer.id, measures, parse("ended", &request.ended)?).await;
+        self.requested(call, set.map_err(status::of)?, &scope).await
+    }
+
     async fn attach_measures(
         &self,
         request: Request<v1::AttachMeasuresRequest>,

@@ -54,6 +54,8 @@ pub struct SetDecision {
 pub struct ApprovalWarnings {
     /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
     pub use_not_named: bool,
+    /// It attaches a measure from a list, with a date that a person typed.
+    pub typed_date: bool,
     /// The parties whose present share of a record would end earlier than it does now.
     pub lose_earlier: BTreeSet<MemberId>,
     /// The names that links would publish. For a vote, only those of subjects that have a number.

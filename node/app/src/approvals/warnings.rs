@@ -20,6 +20,10 @@ impl Approvals {
     pub(super) async fn warnings(&self, action: &Action) -> Result<ApprovalWarnings, AppError> {
         let (parties, until, mut use_not_named): (&[MemberId], _, _) = match action {
             Action::Record(RecordAction::Share { parties, until, .. }) => (parties, *until, false),
+            Action::Command(attach @ CommandAction::AttachMeasure { .. }) => {
+                let typed_date = self.ballots.typed_date(attach).await?.is_some();
+                return Ok(ApprovalWarnings { typed_date, ..ApprovalWarnings::default() });
+            }
             Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
                 (std::slice::from_ref(&grant.to), grant.until, lacks_use(&grant.marking, &grant.purpose))
             }

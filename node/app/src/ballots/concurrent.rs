@@ -1,26 +1,18 @@
 //! Submits many commands without waiting for each.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{MutexGuard, PoisonError};
 
 use comity_core::dsse::EnvelopeSignature;
 use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
 
 use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
+use crate::ballots::pace::Pace;
 use crate::error::AppError;
 
-/// The most commands on their way at once. Consensus protects 64 of each member against a leader that withholds them, and a few
-/// places stay free for this member's other commands.
-pub(super) const UNDERWAY_MAX: usize = 60;
-/// The default of `peer.max_calls`. The leader divides it among the members, and refuses and records each call beyond a member's share.
-const LEADER_CALLS: usize = 1_024;
-/// How many calls of the share stay free for cosigning, witnessing and the exchange.
-const OTHER_CALLS: usize = 8;
-
-/// How many commands are on their way at once in a federation of this size.
-fn underway(members: usize) -> usize {
-    (LEADER_CALLS / members.max(1)).saturating_sub(OTHER_CALLS).clamp(OTHER_CALLS, UNDERWAY_MAX)
-}
+/// How often a command is submitted while the leader is too busy for it. Each time can take 15 seconds.
+const BUSY_ATTEMPTS_MAX: usize = 8;
 
 /// The results of [`Ballots::submit_all`].
 pub(super) struct Submitted<K> {
@@ -39,40 +31,39 @@ impl Ballots {
         &self,
         commands: Vec<(K, Prepared, Vec<EnvelopeSignature>)>,
     ) -> Submitted<K> {
-        let is_stopped = &AtomicBool::new(false);
-        let mut submissions = Vec::with_capacity(commands.len());
-        for (key, prepared, people) in commands {
-            submissions.push(async move {
-                if is_stopped.load(Ordering::Relaxed) {
-                    (key, None)
-                } else {
-                    (key, Some(self.submit(prepared, people).await))
-                }
-            });
-        }
-        let members = self.members.roster(|roster| roster.active().count());
-        let mut results = futures::stream::iter(submissions).buffer_unordered(underway(members));
-        let (mut decided, mut stopped, mut unsent) = (Vec::new(), None, Vec::new());
-        while let Some(result) = results.next().await {
-            match result {
-                (_, Some(Err(error))) if error.is_temporary() || matches!(error, AppError::Internal(_)) => {
-                    is_stopped.store(true, Ordering::Relaxed);
+        let (mut waiting, mut underway) = (commands.into_iter(), FuturesUnordered::new());
+        let (mut decided, mut stopped) = (Vec::new(), None);
+        loop {
+            while stopped.is_none() && underway.len() < self.pace().underway() {
+                let Some((key, prepared, people)) = waiting.next() else { break };
+                underway.push(async move { (key, self.submit_paced(prepared, people).await) });
+            }
+            match underway.next().await {
+                Some((_, Err(error))) if error.is_temporary() || matches!(error, AppError::Internal(_)) => {
                     stopped.get_or_insert(error);
                 }
-                (key, Some(result)) => decided.push((key, result)),
-                (key, None) => unsent.push(key),
+                Some(result) => decided.push(result),
+                None => return Submitted { decided, stopped, unsent: waiting.map(|(key, ..)| key).collect() },
             }
         }
-        Submitted { decided, stopped, unsent }
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    /// A busy leader slows the set down, and does not stop it. The same command is accepted only once.
+    async fn submit_paced(&self, prepared: Prepared, people: Vec<EnvelopeSignature>) -> Result<u64, AppError> {
+        let mut attempts = 0;
+        loop {
+            let (slowdowns, busy_before) = (self.pace().slowdowns(), self.consensus.busy_answers());
+            let result = self.submit(prepared.clone(), people.clone()).await;
+            let was_busy = self.consensus.busy_answers() != busy_before;
+            self.pace().note(slowdowns, was_busy);
+            attempts += 1;
+            if !was_busy || attempts == BUSY_ATTEMPTS_MAX || !result.as_ref().is_err_and(AppError::is_temporary) {
+                return result;
+            }
+        }
+    }
 
-    #[test]
-    fn a_set_stays_within_the_members_share_of_the_leaders_calls() {
-        assert_eq!([1, 5, 20, 40, 200].map(underway), [60, 60, 43, 17, 8]);
+    fn pace(&self) -> MutexGuard<'_, Pace> {
+        self.pace.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -12,7 +12,7 @@ use crate::error::AppError;
 use crate::fresh;
 
 impl Ballots {
-    fn known_entry(&self, id: &EntryId) -> Result<Entry, AppError> {
+    pub(super) fn known_entry(&self, id: &EntryId) -> Result<Entry, AppError> {
         self.consensus.read(|list| list.entry(id).cloned()).ok_or(AppError::NotFound("entry"))
     }
 
@@ -68,12 +68,25 @@ impl Ballots {
         measure: MeasureId,
         ended: PartialDate,
     ) -> Result<Asked, AppError> {
-        let known = self.known_entry(&entry)?;
+        let measure = self.check_end(&entry, &measure, ended)?;
+        let summary = format!("end measure {measure} on {entry}, as of {ended}");
+        let action = CommandAction::EndMeasure { entry, measure, ended, command_id: fresh::command_id()? };
+        Ok(Asked::new(author, action, summary, None))
+    }
+
+    /// Returns the id as the list has it.
+    pub(super) fn check_end(
+        &self,
+        entry: &EntryId,
+        measure: &MeasureId,
+        ended: PartialDate,
+    ) -> Result<MeasureId, AppError> {
+        let known = self.known_entry(entry)?;
         if let EntryStatus::Merged { into, .. } = &known.status {
             let status = format!("merged into {into}, where its measures stand now");
-            return Err(Refusal::EntryOffTheList { entry, status }.into());
+            return Err(Refusal::EntryOffTheList { entry: entry.clone(), status }.into());
         }
-        let own = own_measure(&known, self.members.member(), &measure)?;
+        let own = own_measure(&known, self.members.member(), measure)?;
         let measure = own.measure.id.clone();
         let mut violations = Violations::default();
         let now = self.consensus.read(ListState::list_time);
@@ -88,9 +101,7 @@ impl Ballots {
             );
         }
         violations.into_result()?;
-        let summary = format!("end measure {measure} on {entry}, as of {ended}");
-        let action = CommandAction::EndMeasure { entry, measure, ended, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        Ok(measure)
     }
 
     /// Asks that this member record that it has reviewed an entry and keeps it.

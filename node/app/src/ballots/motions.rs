@@ -53,11 +53,16 @@ impl Ballots {
     #[boxed]
     pub async fn ask_withdraw(&self, author: &SpiffeId, ballot: &str) -> Result<Asked, AppError> {
         let ballot = self.open_ballot(ballot)?;
+        let action = self.check_withdrawal(&ballot)?;
+        Ok(Asked::new(author, action, format!("withdraw: {}", self.about(&ballot).await?), None))
+    }
+
+    /// The action that withdraws an open ballot, alone or in a set.
+    pub(super) fn check_withdrawal(&self, ballot: &comity_core::list::Ballot) -> Result<CommandAction, AppError> {
         if ballot.proposer != self.members.member() {
             return Err(Refusal::NotTheProposer { ballot: ballot.id, proposer: ballot.proposer }.into());
         }
-        let summary = format!("withdraw: {}", self.about(&ballot).await?);
         let (proposal, ballot, command_id) = (ballot.proposal(), ballot.id, fresh::command_id()?);
-        Ok(Asked::new(author, CommandAction::Withdraw { proposal, ballot, command_id }, summary, None))
+        Ok(CommandAction::Withdraw { proposal, ballot, command_id })
     }
 }

@@ -69,10 +69,15 @@ impl Ballots {
         }
     }
 
-    /// What this node remembers of the draft that an item tables.
+    /// What this node remembers of the draft that an item tables, or of the measure that it attaches.
     async fn notes_on(&self, item: &SetItem) -> Result<Vec<Attention>, AppError> {
         let (CommandAction::Table { proposal, version, .. }, Some(part)) = (&item.action, &item.part) else {
-            return Ok(Vec::new());
+            return Ok(self
+                .typed_date(&item.action)
+                .await?
+                .into_iter()
+                .chain(self.replaced_by(&item.action).await?)
+                .collect());
         };
         let struck = self.records.note::<Struck>(*proposal).await?.filter(|struck| struck.version == *version);
         let joined = self.records.note::<JoinedByName>(*proposal).await?.into_iter().flat_map(|note| note.pairs);
@@ -145,7 +150,8 @@ impl Ballots {
 fn is_listing(item: &SetItem) -> bool {
     let is_open_listing =
         |ballot: &Ballot| matches!(ballot.motion, Motion::List { .. }) && ballot.state.outcome().is_none();
-    let lists = item.ballot.as_ref().is_some_and(is_open_listing)
+    let lists = (matches!(item.action, CommandAction::Vote { .. })
+        && item.ballot.as_ref().is_some_and(is_open_listing))
         || matches!(item.action, CommandAction::Table { amends: None, .. });
     lists && item.state.is_open() && !item.has_changed
 }

@@ -28,7 +28,7 @@ pub(crate) struct SetItem {
     pub(crate) proposal: Option<Proposal>,
     /// Who drafted that proposal.
     pub(crate) author: Option<SpiffeId>,
-    /// The ballot that it votes on.
+    /// The ballot that it votes on or withdraws.
     pub(super) ballot: Option<Ballot>,
     /// The text of the proposal, the ballot or the entry.
     pub(super) part: Option<PublicPart>,
@@ -94,7 +94,8 @@ impl Ballots {
             for (number, action) in step {
                 let state = states.get(&number).copied().unwrap_or(ItemState::Waiting);
                 let about = action.about();
-                let row = about.records.first().and_then(|id| loaded.rows.get(id));
+                let tables = matches!(action, CommandAction::Table { .. });
+                let row = about.records.first().filter(|_| tables).and_then(|id| loaded.rows.get(id));
                 let (proposal, author) =
                     row.and_then(|row| Some((proposal_of(row).ok()?.clone(), row.author.clone()))).unzip();
                 let ballot = about.ballot.and_then(|id| self.consensus.read(|list| list.ballot(&id).cloned()));
@@ -178,6 +179,15 @@ impl Ballots {
                 self.check_measure(entry, Measure::clone(measure))?;
                 self.prepare(&item.action).await?
             }
+            CommandAction::Withdraw { ballot, .. } => {
+                self.open_ballot(&ballot.to_string())?;
+                self.prepare(&item.action).await?
+            }
+            CommandAction::EndMeasure { entry, measure, ended, command_id } => {
+                self.check_end(entry, measure, *ended)?;
+                self.ensure_replaced(entry, measure, *command_id).await?;
+                self.prepare(&item.action).await?
+            }
             other => self.prepare(other).await?,
         };
         match self.changed_entry(set, &item.action) {
@@ -196,13 +206,7 @@ impl Ballots {
 
     /// Looks for an item's command in the log. It is not built again for that, because its proposal may have changed since.
     async fn accepted(&self, action: &CommandAction) -> Result<Option<Next>, AppError> {
-        let (CommandAction::Table { command_id, .. }
-        | CommandAction::Vote { command_id, .. }
-        | CommandAction::AttachMeasure { command_id, .. }) = action
-        else {
-            return Ok(None);
-        };
-        let Some(leaf) = self.consensus.read(|list| list.accepted_at(*command_id)) else { return Ok(None) };
+        let Some(leaf) = self.consensus.read(|list| list.accepted_at(action.command_id()?)) else { return Ok(None) };
         let envelope = self.consensus.envelope(leaf).await.map_err(InternalError::List)?;
         let own = envelope.and_then(|bytes| Envelope::from_bytes(&bytes).ok()).filter(|envelope| {
             let command = Command::from_payload(&envelope.payload_type, &envelope.payload).and_then(Result::ok);

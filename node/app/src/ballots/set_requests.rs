@@ -58,11 +58,13 @@ impl Ballots {
             SetKind::Table => format!("table {}", counted(count, "proposal")),
             SetKind::Vote(choice) => format!("vote {choice} on {}", counted(count, "ballot")),
             SetKind::Measure => format!("attach {}", counted(count, "measure")),
+            SetKind::Withdraw => format!("withdraw {}", counted(count, "ballot")),
+            SetKind::EndMeasure => format!("end {}", counted(count, "measure")),
         };
         Ok(Asked::new(author, set, summary, None))
     }
 
-    fn asked_set(
+    pub(super) fn asked_set(
         &self,
         author: &SpiffeId,
         items: Vec<CommandAction>,
@@ -197,17 +199,19 @@ impl Ballots {
         for (entry, measure) in measures {
             match self.measure_item(&entry, measure, &mut ids).await {
                 Ok(item) => items.push(item),
-                Err(error) => {
-                    let name = match self.consensus.read(|list| list.entry(&entry).map(|it| it.public_part)) {
-                        Some(digest) => subject_name(&self.agreed_list.public_bytes(digest).await?),
-                        None => String::new(),
-                    };
-                    left.push(left_out(&entry.to_string(), name, error)?);
-                }
+                Err(error) => left.push(left_out(&entry.to_string(), self.name_of_entry(&entry).await?, error)?),
             }
             tokio::task::yield_now().await;
         }
         self.asked_set(author, items, left)
+    }
+
+    /// Empty if there is no such entry.
+    pub(super) async fn name_of_entry(&self, entry: &EntryId) -> Result<String, AppError> {
+        Ok(match self.consensus.read(|list| list.entry(entry).map(|it| it.public_part)) {
+            Some(digest) => subject_name(&self.agreed_list.public_bytes(digest).await?),
+            None => String::new(),
+        })
     }
 
     /// `ids` are those of the earlier items.

@@ -12,7 +12,7 @@ use comity_core::{RecordId, VersionId, sha256};
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;
-use crate::ballots::concurrent::UNDERWAY_MAX;
+use crate::ballots::pace::UNDERWAY_MAX;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
 
@@ -82,6 +82,9 @@ impl Ballots {
         for ((number, action, hash), result) in decided {
             let outcome = match result {
                 Ok(leaf) => {
+                    if let CommandAction::Withdraw { proposal: Some(proposal), .. } = action {
+                        self.store.records().withdraw(proposal, comity_system::now()).await?;
+                    }
                     tabled.extend(tabling(&action, hash));
                     self.outcome_of(&action, hash, leaf)
                 }

@@ -103,9 +103,9 @@ impl OfficialLists {
 
     async fn contradiction(&self, earlier: &[MatchDecided], new: &Decision) -> Result<Option<Contradiction>, AppError> {
         let earlier: Vec<Decision> = earlier.iter().map(|decided| decided.decision.clone()).collect();
-        // Joining all lists is slow, and most decisions can contradict nothing.
-        let has_entry = |decision: &Decision| decision.a.entry().or(decision.b.entry()).is_some();
-        if !has_entry(new) && earlier.iter().all(|other| other.is_same == new.is_same && !has_entry(other)) {
+        // Joining all lists is slow, and many decisions can contradict nothing.
+        let may_join_entries = new.is_same && self.consensus.read(|list| list.entries_after(None).nth(1).is_some());
+        if !may_join_entries && earlier.iter().all(|other| other.is_same == new.is_same) {
             return Ok(None);
         }
         let (groups, new) = (self.subjects_with(earlier.clone()).await?.groups, new.clone());
@@ -133,7 +133,7 @@ fn refusal(contradiction: &Contradiction) -> AppError {
     const NAMED_MAX: usize = 5;
     let problem = match contradiction {
         Contradiction::Entries([a, b]) => format!(
-            "this would make one subject of the entries {} and {}: only the members can, by a ballot that delists one",
+            "this would make one subject of the entries {} and {}: only the members can, by a ballot that merges them",
             a.id, b.id
         ),
         Contradiction::Decisions { decisions, through } => {

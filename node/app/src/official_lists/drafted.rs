@@ -15,6 +15,10 @@ pub struct GapDrafts {
     pub drafts: Vec<GapDraft>,
     /// The approval of all measures, if they were drafted together.
     pub approval: Option<ApprovalView>,
+    /// The set that ends the measures which are replaced.
+    pub ending: Option<ApprovalView>,
+    /// The entries on which a measure cannot be replaced without a person.
+    pub ambiguous: Vec<EntryId>,
     /// Gaps that this call made no draft for, including `more` and `incomplete`.
     pub left: usize,
     /// Gaps beyond the limit of one call.
@@ -42,6 +46,7 @@ pub enum Drafted {
     Proposal(RecordId),
     Measure {
         measure: Box<Measure>,
+        is_from_typed: bool,
         /// `None` if [`GapDrafts::approval`] has it.
         approval: Option<Box<ApprovalView>>,
     },

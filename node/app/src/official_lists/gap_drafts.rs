@@ -26,6 +26,8 @@ pub enum Drafting {
         /// For the measures.
         given: GivenParts,
     },
+    /// Only this member's measures that differ from its list and from these parts are drafted again.
+    Replace(GivenParts),
 }
 
 impl OfficialLists {
@@ -43,18 +45,20 @@ impl OfficialLists {
     ) -> Result<GapDrafts, AppError> {
         let (marking, given, proposals_max) = match drafting {
             Drafting::Singly(marking) => (Some(marking), None, PROPOSALS_SINGLY_MAX),
-            Drafting::Together { marking, given } => {
-                let mut violations = Violations::default();
-                given.check("together", &mut violations);
-                violations.into_result()?;
-                (marking.as_ref(), Some(given), PROPOSALS_MAX)
-            }
+            Drafting::Replace(given) => (None, Some(given), 0),
+            Drafting::Together { marking, given } => (marking.as_ref(), Some(given), PROPOSALS_MAX),
         };
+        let mut violations = Violations::default();
+        given.iter().for_each(|given| given.check("together", &mut violations));
+        violations.into_result()?;
         // One call at a time, so that each sees the drafts of the one before.
         let _guard = self.drafting.lock().await;
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
         let surveyed = self.survey_of(filter.wants_details()).await?;
+        if let Drafting::Replace(given) = drafting {
+            return self.replace_measures(author, (&surveyed, &open), filter, given).await;
+        }
         let (mut done, mut texts, mut measures) = (GapDrafts::default(), Vec::new(), Vec::new());
         let wanted = surveyed.wanted(&surveyed.report.gaps, filter);
         for gap in wanted.iter().copied() {
@@ -62,7 +66,12 @@ impl OfficialLists {
                 _ if open.of(gap).is_some() => done.drafted_before += 1,
                 GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap),
                 GapKind::MissingMeasure if gap.members.contains(&self.members.member()) => measures.push(gap),
-                GapKind::MissingMeasure | GapKind::DelistedAtSource | GapKind::NoContribution | GapKind::ReviewDue => {}
+                GapKind::MissingMeasure
+                | GapKind::DelistedAtSource
+                | GapKind::NoContribution
+                | GapKind::ReviewDue
+                | GapKind::MixedEntry
+                | GapKind::IgnoredMatch => {}
             }
         }
         if let Some(marking) = marking.filter(|_| !texts.is_empty()) {

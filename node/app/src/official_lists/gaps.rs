@@ -92,6 +92,8 @@ pub(crate) struct SurveyResult {
     pub(crate) report: Report,
     pub(crate) dismissed: BTreeSet<GapId>,
     pub(crate) idle_rules: Vec<String>,
+    /// The gaps that this member's measures close.
+    pub(crate) own_measures: Vec<Gap>,
 }
 
 impl OfficialLists {
@@ -116,25 +118,26 @@ impl OfficialLists {
         let whose = subjects.snapshots.iter().filter_map(|s| Some((s.list.clone(), s.member?)));
         let whose: BTreeMap<Slug, MemberId> = whose.collect();
         let (members, now) = self.contributors();
-        let of_lists = whose.clone();
+        let (of_lists, own) = (whose.clone(), self.members.member());
         let survey = move || {
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
             let survey = Survey { groups, scope, entries: &entries, members: &members, whose: &of_lists, now };
-            let gaps = survey.gaps();
+            let (gaps, own_measures) = (survey.gaps(), survey.measures_of(own));
             let idle = scope.unused_rules(groups).into_iter().map(|rule| rule.concern.to_string());
             let idle: Vec<String> = idle.chain(subjects.lapsed_rules.iter().cloned()).collect();
-            (gaps, idle, subjects)
+            (gaps, own_measures, idle, subjects)
         };
         let surveyed = tokio::task::spawn_blocking(survey).await;
-        let (mut gaps, idle_rules, subjects) = surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
+        let (mut gaps, own_measures, idle_rules, subjects) =
+            surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
         for view in subjects.entries.iter().filter(|_| with_details) {
             let Some(part) = &view.public_part else { continue };
             let sources = self.sources_of(&subjects, &view.entry.id).await?;
             gaps.extend(missing_details(&view.entry.id, part, &sources, &whose));
         }
         let dismissed = self.still_dismissed(&gaps, &dismissed).await?;
-        Ok(SurveyResult { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules })
+        Ok(SurveyResult { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules, own_measures })
     }
 
     /// The dismissed gaps, without those about a record whose id was given to another subject after the dismissal.

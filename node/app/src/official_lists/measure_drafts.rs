@@ -3,11 +3,13 @@
 use std::collections::BTreeSet;
 
 use comity_core::SpiffeId;
-use comity_core::action::{CommandAction, SetAction};
+use comity_core::action::{Action, CommandAction, SetAction};
 use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
-use comity_core::list::{EntryId, Measure, MeasureId};
+use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
 
+use crate::action::Asked;
 use crate::approvals::view::ApprovalView;
+use crate::ballots::measure_notes::TypedDate;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};
@@ -29,7 +31,7 @@ impl OfficialLists {
     ) -> Result<(), AppError> {
         let (member, nothing) = (self.members.member(), GivenParts::default());
         let max = if together.is_some() { SetAction::ITEMS_MAX } else { SINGLY_MAX };
-        let (mut items, mut ids) = (Vec::new(), BTreeSet::new());
+        let (mut items, mut typed, mut ids) = (Vec::new(), Vec::new(), BTreeSet::new());
         for gap in gaps {
             if ids.len() >= max {
                 done.more += 1;
@@ -49,25 +51,29 @@ impl OfficialLists {
                     continue;
                 }
             };
-            match self.ballots.check_measure(&entry, measure.clone()) {
-                Ok(item) => items.push(item),
+            let item = match self.ballots.check_measure(&entry, measure.clone()) {
+                Ok(item) => item,
                 // It was delisted after the survey.
                 Err(AppError::Refused(_)) => continue,
                 Err(error) => return Err(error),
-            }
+            };
+            typed.extend(typed_date(&item, &measure, &listed));
             ids.insert(measure.id.clone());
             let approval = match together {
                 Some(_) => None,
-                None => Some(Box::new(self.ask_for_one(author, &entry, &measure).await?)),
+                None => Some(Box::new(self.ask_for_one(author, &item, &entry, &measure).await?)),
             };
-            let what = Drafted::Measure { measure: Box::new(measure), approval };
+            items.push(item);
+            let what =
+                Drafted::Measure { is_from_typed: listed.is_typed(measure.from), measure: Box::new(measure), approval };
             done.drafts.push(GapDraft { gaps: vec![gap.id], subject, entry: Some(entry), what });
         }
+        self.records.add_notes(author, typed).await?;
         done.approval = match items.as_slice() {
             _ if together.is_none() => None,
             [] => None,
-            [CommandAction::AttachMeasure { entry, measure, .. }] => {
-                Some(self.ask_for_one(author, entry, measure).await?)
+            [item @ CommandAction::AttachMeasure { entry, measure, .. }] => {
+                Some(self.ask_for_one(author, item, entry, measure).await?)
             }
             _ => Some(self.approvals.ask(self.ballots.ask_set(author, items)?).await?),
         };
@@ -77,9 +83,20 @@ impl OfficialLists {
     async fn ask_for_one(
         &self,
         author: &SpiffeId,
+        item: &CommandAction,
         entry: &EntryId,
         measure: &Measure,
     ) -> Result<ApprovalView, AppError> {
-        self.approvals.ask(self.ballots.ask_attach_measure(author, entry.clone(), measure.clone()).await?).await
+        let asked = self.ballots.ask_attach_measure(author, entry.clone(), measure.clone()).await?;
+        // A note is kept under the id of this command.
+        self.approvals.ask(Asked { action: Action::Command(item.clone()), ..asked }).await
     }
+}
+
+pub(super) fn typed_date(
+    item: &CommandAction,
+    measure: &Measure,
+    listed: &ListedMeasure,
+) -> Option<(CommandId, TypedDate)> {
+    item.command_id().zip(listed.is_typed(measure.from).then_some(TypedDate { listed: listed.listed_from }))
 }

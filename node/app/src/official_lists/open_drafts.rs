@@ -36,6 +36,8 @@ pub(crate) struct OpenDrafts {
     by_gap: BTreeMap<String, String>,
     /// One amendment of an entry at a time.
     amendments: BTreeMap<EntryId, String>,
+    /// The entries on which the end of a measure waits for approval.
+    pub(super) ending: BTreeSet<EntryId>,
 }
 
 impl OpenDrafts {
@@ -66,9 +68,13 @@ impl OfficialLists {
         // requested without a gap.
         for state in [ApprovalState::Pending, ApprovalState::Running] {
             for approval in self.measure_approvals(state).await? {
-                for entry in self.entries_waiting_in(&approval).await? {
-                    let gap = GapId::of_measure(&entry, self.members.member());
-                    open.by_gap.insert(gap.to_string(), approval.id.clone());
+                for item in self.items_waiting_in(&approval).await? {
+                    if let CommandAction::AttachMeasure { entry, .. } = &item {
+                        let gap = GapId::of_measure(entry, self.members.member());
+                        open.by_gap.insert(gap.to_string(), approval.id.clone());
+                    } else if let CommandAction::EndMeasure { entry, .. } = item {
+                        open.ending.insert(entry);
+                    }
                 }
             }
         }
@@ -113,8 +119,8 @@ impl OfficialLists {
         }
     }
 
-    /// The entries to which an approval can still attach a measure. Items that were struck or have failed are left out.
-    async fn entries_waiting_in(&self, approval: &Approval) -> Result<Vec<EntryId>, AppError> {
+    /// What an approval can still do. Items that were struck or have failed are left out.
+    async fn items_waiting_in(&self, approval: &Approval) -> Result<Vec<CommandAction>, AppError> {
         let action: Action = canonical::from_slice(&approval.payload)
             .map_err(|error| InternalError::Corrupt { what: "approval", problem: error.to_string() })?;
         let states = if matches!(action, Action::Set(_)) {
@@ -123,8 +129,7 @@ impl OfficialLists {
             BTreeMap::new()
         };
         let waiting = |(number, item): (usize, &CommandAction)| {
-            let CommandAction::AttachMeasure { entry, .. } = item else { return None };
-            states.get(&number).is_none_or(|state| state.is_open()).then(|| entry.clone())
+            states.get(&number).is_none_or(|state| state.is_open()).then(|| item.clone())
         };
         Ok((1..).zip(action.commands()).filter_map(waiting).collect())
     }

@@ -285,6 +285,7 @@ fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>
         (warnings.names_in_links_count as usize, parse_all("warnings.still_named_in", &warnings.still_named_in)?);
     let all = [
         warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed),
+        warnings.typed_date.then_some(ApprovalWarning::TypedDate),
         shortened,
         (count > 0).then(|| ApprovalWarning::NamesInLinks { count, first: warnings.names_in_links.clone() }),
         (!entries.is_empty()).then_some(ApprovalWarning::StillNamed(entries)),

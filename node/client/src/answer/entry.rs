@@ -123,6 +123,11 @@ impl Entry {
         Ok(found)
     }
 
+    /// The entries on which this member has a measure that is not over. A released node sends more.
+    pub async fn with_own_measure(node: &Node) -> Result<Vec<Self>, CallError> {
+        all_of(node, v1::ListEntriesRequest { all: true, with_own_measure: true, ..Default::default() }).await
+    }
+
     /// The delisted entries on which this member has a measure that is not over. They are read from the node's own copy.
     pub async fn delisted_with_own_measure(node: &Node) -> Result<Vec<Self>, CallError> {
         let status = EntryStatus::Delisted.as_str().to_owned();

@@ -21,6 +21,10 @@ pub struct GapDrafts {
     pub drafts: Vec<GapDraft>,
     /// The approvals of the measures in `drafts`.
     pub approvals: Vec<Approval>,
+    /// The sets that end the measures which are replaced.
+    pub endings: Vec<Approval>,
+    /// The entries on which a measure cannot be replaced without a person.
+    pub ambiguous: Vec<EntryId>,
     /// How many gaps got no draft, including `more` and the incomplete measures.
     pub left: u64,
     /// How many gaps are beyond the limit of one call.
@@ -56,6 +60,7 @@ pub struct DraftedMeasure {
     /// Nodes up to 0.2.0 send neither the act nor the date.
     pub legal_act: String,
     pub from: Option<PartialDate>,
+    pub is_from_typed: bool,
 }
 
 /// A measure that was not drafted, because neither its list nor the person gives all parts.
@@ -74,16 +79,17 @@ pub struct IncompleteMeasure {
 impl GapDrafts {
     /// Drafts proposals with this marking, and requests an approval for each of this member's measures. Nothing is drafted twice.
     pub async fn create(node: &Node, filter: &GapFilter, marking: &Marking) -> Result<Self, CallError> {
-        Self::send(node, filter, canonical::to_vec(marking), None).await
+        Self::send(node, filter, canonical::to_vec(marking), None, false).await
     }
 
     /// Like [`Self::create`], with one approval for all measures. Without a marking, only they are drafted. `None` if the node is too old
-    /// for that: it has drafted nothing then.
+    /// for that: it has drafted nothing then. With `replaces`, the measures that exist are corrected instead.
     pub async fn create_together(
         node: &Node,
         filter: &GapFilter,
         marking: Option<&Marking>,
         given: &GivenParts,
+        replaces: bool,
     ) -> Result<Option<Self>, CallError> {
         let together = v1::DraftTogether {
             marking: marking.map(canonical::to_vec).unwrap_or_default(),
@@ -96,7 +102,7 @@ impl GapDrafts {
         let is_too_old = |error: &CallError| {
             error.refusal().is_some_and(|refusal| refusal.fields.iter().any(|it| it.field.starts_with("marking")))
         };
-        match Self::send(node, filter, Vec::new(), Some(together)).await {
+        match Self::send(node, filter, Vec::new(), Some(together), replaces).await {
             Err(error) if is_too_old(&error) => Ok(None),
             made => made.map(Some),
         }
@@ -106,6 +112,8 @@ impl GapDrafts {
     pub fn add(&mut self, next: Self) {
         self.drafts.extend(next.drafts);
         self.approvals.extend(next.approvals);
+        self.endings.extend(next.endings);
+        self.ambiguous = next.ambiguous;
         // `drafted_before` stays: the next call counts the drafts of this one, too.
         (self.left, self.more) = (next.left, next.more);
         (self.incomplete_count, self.incomplete) = (next.incomplete_count, next.incomplete);
@@ -115,19 +123,32 @@ impl GapDrafts {
         node: &Node,
         filter: &GapFilter,
         marking: Vec<u8>,
-        together: Option<v1::DraftTogether>,
+        parts: Option<v1::DraftTogether>,
+        replaces: bool,
     ) -> Result<Self, CallError> {
+        let (together, replace) = if replaces { (None, parts) } else { (parts, None) };
         let request_id = node.request_id();
-        let request = v1::DraftGapsRequest { filter: Some(filter.to_wire()), marking, request_id, together };
+        let request = v1::DraftGapsRequest { filter: Some(filter.to_wire()), marking, request_id, together, replace };
         Self::read(node.gaps().draft_gaps(request).await?.into_inner())
     }
 
     fn read(answer: v1::DraftGapsResponse) -> Result<Self, CallError> {
-        let v1::DraftGapsResponse { drafts, left, drafted_before, more, incomplete_count, incomplete, approval } =
-            answer;
+        let v1::DraftGapsResponse {
+            drafts,
+            left,
+            drafted_before,
+            more,
+            incomplete_count,
+            incomplete,
+            approval,
+            ending,
+            ambiguous,
+        } = answer;
         let incomplete = incomplete.into_iter().map(IncompleteMeasure::read).collect::<Result<_, _>>()?;
         let mut made = Self { left, more, drafted_before, incomplete_count, incomplete, ..Self::default() };
         made.approvals.extend(approval.map(Approval::try_from).transpose()?);
+        made.endings.extend(ending.map(Approval::try_from).transpose()?);
+        made.ambiguous = wire::parse_all("ambiguous", &ambiguous)?;
         for draft in drafts {
             made.approvals.extend(draft.approval.map(Approval::try_from).transpose()?);
             let what = match made.approvals.last() {
@@ -135,6 +156,7 @@ impl GapDrafts {
                 Some(approval) if draft.proposal.is_empty() => NewDraft::Measure(DraftedMeasure {
                     approval: approval.id.clone(),
                     legal_act: draft.legal_act,
+                    is_from_typed: draft.from_is_typed,
                     from: wire::parse_optional("from", &draft.from)?,
                 }),
                 _ => NewDraft::Proposal(wire::parse("proposal", &draft.proposal)?),

@@ -81,6 +81,22 @@ impl Measure {
         Approval::try_from(node.list().end_measure(request).await?.into_inner())
     }
 
+    /// Requests one approval for ending these measures.
+    pub async fn end_all(
+        node: &Node,
+        measures: &[(EntryId, MeasureId)],
+        ended: PartialDate,
+    ) -> Result<RequestedSet, CallError> {
+        let measures =
+            measures.iter().map(|(entry, id)| v1::MeasureToEnd { entry: entry.to_string(), measure: id.to_string() });
+        let request = v1::EndMeasuresRequest {
+            measures: measures.collect(),
+            ended: ended.to_string(),
+            request_id: node.request_id(),
+        };
+        RequestedSet::read(node.sets().end_measures(request).await?.into_inner())
+    }
+
     pub fn is_in_force(&self) -> bool {
         self.status.is_in_force()
     }

@@ -74,6 +74,12 @@ impl RequestedSet {
         Self::read(node.sets().cast_votes(request).await?.into_inner())
     }
 
+    /// Requests approval to withdraw ballots, named by their ids or the first digits.
+    pub async fn withdraw(node: &Node, ballots: &[String]) -> Result<Self, CallError> {
+        let request = v1::WithdrawBallotsRequest { ballots: ballots.to_vec(), request_id: node.request_id() };
+        Self::read(node.sets().withdraw_ballots(request).await?.into_inner())
+    }
+
     pub(crate) fn read(wire: v1::RequestedSet) -> Result<Self, CallError> {
         let approval = wire.approval.map(Approval::try_from).transpose()?;
         Ok(Self { approval, left_out: wire.left_out.into_iter().map(LeftOut::read).collect() })

@@ -215,6 +215,7 @@ impl Consensus {
             peers: peers.clone(),
             proposer,
             submissions,
+            busy_answers: 0.into(),
             pool,
             leader_contact,
             quorum_age,

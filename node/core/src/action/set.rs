@@ -31,7 +31,10 @@ enum Stored {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("expected 1 to {} tablings, votes with one choice, or measures", SetAction::ITEMS_MAX)]
+#[error(
+    "expected 1 to {} tablings, votes with one choice, withdrawals, measures, or ends of measures",
+    SetAction::ITEMS_MAX
+)]
 pub struct InvalidSet;
 
 impl SetAction {
@@ -88,6 +91,8 @@ fn kind_of(item: &CommandAction) -> Option<SetKind> {
         CommandAction::Table { .. } => Some(SetKind::Table),
         CommandAction::Vote { choice, .. } => Some(SetKind::Vote(*choice)),
         CommandAction::AttachMeasure { .. } => Some(SetKind::Measure),
+        CommandAction::Withdraw { .. } => Some(SetKind::Withdraw),
+        CommandAction::EndMeasure { .. } => Some(SetKind::EndMeasure),
         _ => None,
     }
 }

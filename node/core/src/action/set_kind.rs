@@ -9,17 +9,27 @@ pub enum SetKind {
     Table,
     Vote(Choice),
     Measure,
+    Withdraw,
+    EndMeasure,
 }
 
 impl SetKind {
-    pub const ALL: [Self; 5] =
-        [Self::Table, Self::Vote(Choice::Yes), Self::Vote(Choice::No), Self::Vote(Choice::Abstain), Self::Measure];
+    pub const ALL: [Self; 7] = [
+        Self::Table,
+        Self::Vote(Choice::Yes),
+        Self::Vote(Choice::No),
+        Self::Vote(Choice::Abstain),
+        Self::Measure,
+        Self::Withdraw,
+        Self::EndMeasure,
+    ];
 
     pub const fn approval_kind(self) -> ApprovalKind {
         match self {
             Self::Table => ApprovalKind::Table,
             Self::Vote(_) => ApprovalKind::Vote,
-            Self::Measure => ApprovalKind::Measure,
+            Self::Measure | Self::EndMeasure => ApprovalKind::Measure,
+            Self::Withdraw => ApprovalKind::Withdraw,
         }
     }
 
@@ -31,6 +41,8 @@ impl SetKind {
             Self::Vote(Choice::No) => "vote_no",
             Self::Vote(Choice::Abstain) => "vote_abstain",
             Self::Measure => "measure",
+            Self::Withdraw => "withdraw",
+            Self::EndMeasure => "end_measure",
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Why an approver should look at an item of a set first.
 
+use crate::edtf::PartialDate;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId};
 use crate::reason::Reason;
 
@@ -28,6 +29,12 @@ crate::code::codes! {
         /// `a` and `b` are official records, such as `us-ofac-sdn:9352`.
         #[error("a person joined {a} and {b} by name alone")]
         JoinedByName = "JOINED_BY_NAME" { a: String, b: String },
+        /// `listed` is the date that the member's list gives, if any.
+        #[error("its date, {from}, was typed: the list gives {}", .listed.map_or("none".to_owned(), |it| it.to_string()))]
+        TypedDate = "TYPED_DATE" { from: PartialDate, listed: Option<PartialDate> },
+        /// The act and the date are those of the measure that a second set will end.
+        #[error("it replaces the measure under {legal_act}, from {from}")]
+        Replaces = "REPLACES" { legal_act: String, from: PartialDate },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -41,7 +48,7 @@ crate::code::codes! {
         /// The proposal, or the text of the entry.
         #[error("it has changed since the request, and will not be done")]
         Changed = "CHANGED",
-        #[error("the ballot is closed ({outcome}), so the vote will not count")]
+        #[error("the ballot is closed ({outcome}), so this will not count")]
         BallotClosed = "BALLOT_CLOSED" { outcome: BallotOutcome },
         #[error("this member has voted {choice} since the request, so this vote will not count")]
         VotedSince = "VOTED_SINCE" { choice: Choice },

@@ -56,6 +56,10 @@ crate::words! {
         NoContribution = "no_contribution",
         /// An entry must be reviewed.
         ReviewDue = "review_due",
+        /// An entry names records that a person has decided to be two subjects.
+        MixedEntry = "mixed_entry",
+        /// A person's decision would make one subject of two entries, so it joins nothing.
+        IgnoredMatch = "ignored_match",
     }
 }
 

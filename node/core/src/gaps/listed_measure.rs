@@ -39,6 +39,8 @@ pub struct ListedMeasure {
     pub record: SourceRecord,
     /// The codes of the record's programmes.
     pub programmes: Vec<String>,
+    /// The list's own date.
+    pub listed_from: Option<PartialDate>,
     reference: String,
     legal_act: Option<String>,
     from: Option<PartialDate>,
@@ -80,6 +82,7 @@ impl ListedMeasure {
         Some(Self {
             record: source.record.clone(),
             programmes: codes(source),
+            listed_from: source.first_listed_on(),
             reference: source.reference().to_owned(),
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
@@ -100,6 +103,24 @@ impl ListedMeasure {
         }
         let names = std::iter::once(base.clone()).chain((2..100).map(|n| format!("{base}-{n}")));
         names.filter_map(|name| name.parse().ok()).find(|id| !is_used(id))
+    }
+
+    /// Whether this first day is a person's, and not the list's.
+    pub fn is_typed(&self, from: PartialDate) -> bool {
+        Some(from) != self.listed_from
+    }
+
+    /// `old` under a new id, with the act, the date and the kinds that are known here. `None` if it has these already.
+    pub fn correction_of(&self, old: &Measure, id: MeasureId) -> Option<Measure> {
+        let keeps_kinds =
+            self.imposes.is_empty() || BTreeSet::from_iter(&self.imposes) == BTreeSet::from_iter(&old.imposes);
+        let new = Measure {
+            legal_act: self.legal_act.as_ref().unwrap_or(&old.legal_act).clone(),
+            from: self.from.unwrap_or(old.from),
+            imposes: if keeps_kinds { &old.imposes } else { &self.imposes }.clone(),
+            ..old.clone()
+        };
+        (new != *old).then_some(Measure { id, ..new })
     }
 
     /// The whole measure.

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind};
+use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::member::MemberId;
 use crate::same_subject::{Group, Groups, Profile};
@@ -46,25 +47,44 @@ impl Survey<'_> {
         let mut gaps = self.missing_entries();
         for entry in listed() {
             if let Some(group) = self.groups.of(&SourceRecord::of_entry(&entry.id)) {
-                gaps.extend(self.members.iter().filter_map(|member| self.missing_measure(entry, group, member)));
+                // A measure that begins later is not missing.
+                let without = self.members.iter().filter(|it| self.measure(entry, it.member).is_none());
+                gaps.extend(without.filter_map(|member| self.missing_measure(entry, group, member)));
                 let measures = self.members.iter().filter_map(|member| self.delisted_at_source(entry, group, member));
                 let measures: Vec<Gap> = measures.collect();
                 gaps.extend(self.dropped_by_lists(entry, group, &measures));
                 gaps.extend(measures);
             }
             gaps.extend(self.review_due(entry));
+            gaps.extend(wrong_matches::of(entry, self.groups));
         }
         gaps.extend(self.members.iter().filter_map(|member| self.no_contribution(member)));
         gaps
+    }
+
+    /// The gaps that a member would have without its measures. They name the records that each measure stands on.
+    pub fn measures_of(&self, member: MemberId) -> Vec<Gap> {
+        let contributor = self.members.iter().find(|it| it.member == member);
+        let entries =
+            self.entries.iter().filter(|entry| entry.is_listed() && entry.unended().any(|it| it.member == member));
+        entries
+            .filter_map(|entry| {
+                self.missing_measure(entry, self.groups.of(&SourceRecord::of_entry(&entry.id))?, contributor?)
+            })
+            .collect()
     }
 
     fn missing_entries(&self) -> Vec<Gap> {
         let standings = self.scope.apply(self.groups);
         let listed: BTreeSet<&EntryId> =
             self.entries.iter().filter(|entry| entry.is_listed()).map(|entry| &entry.id).collect();
-        let is_covered = |group: &Group| group.entry().is_some_and(|entry| listed.contains(&entry));
+        let mixed =
+            wrong_matches::subjects_in_mixed(self.entries.iter().copied().filter(|it| it.is_listed()), self.groups);
+        let is_mixed = |record| self.groups.position(record).is_some_and(|at| mixed.contains(&at));
+        let is_covered =
+            |group| Group::entry(group).is_some_and(|entry| listed.contains(&entry)) || group.records().any(is_mixed);
         let in_scope = self.groups.all().iter().zip(standings).filter(|(_, standing)| standing.is_in_scope());
-        let missing = in_scope.filter(|(group, _)| !is_covered(group)).filter_map(|(group, _)| {
+        let missing = in_scope.filter(|(group, _)| !is_covered(*group)).filter_map(|(group, _)| {
             let records = records(group, Profile::is_on_its_list);
             let id = GapId::of_subject(records.first()?);
             let members = self.members_of(&records);
@@ -100,13 +120,9 @@ impl Survey<'_> {
     }
 
     fn missing_measure(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {
-        // A measure that begins later is not missing.
         let has_measure = |member: MemberId| self.measure(entry, member).is_some();
         let lists_it = |member: MemberId| records(group, |p| p.is_on_its_list() && self.is_of(p, member));
         let member = contributor.member;
-        if has_measure(member) {
-            return None;
-        }
         let own = lists_it(member);
         let (records, whose) = if own.is_empty() {
             // A body that is a member itself attaches its own measure.

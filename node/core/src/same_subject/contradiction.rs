@@ -21,7 +21,10 @@ pub enum Contradiction {
 }
 
 pub(super) fn find(groups: &Groups, earlier: &[Decision], new: &Decision) -> Option<Contradiction> {
-    let has_effect = |decision: &&Decision| groups.position(&decision.a).and(groups.position(&decision.b)).is_some();
+    let has_effect = |Decision { a, b, .. }: &&Decision| {
+        groups.position(a).and(groups.position(b)).is_some()
+            && !groups.ignored().iter().any(|it| it.records.each_ref() == [a, b])
+    };
     let (same, different): (Vec<&Decision>, Vec<&Decision>) =
         earlier.iter().filter(has_effect).partition(|decision| decision.is_same);
     let decided: Vec<Link<'_>> = same.into_iter().map(|it| Link { ends: [&it.a, &it.b], decision: Some(it) }).collect();
@@ -32,11 +35,11 @@ pub(super) fn find(groups: &Groups, earlier: &[Decision], new: &Decision) -> Opt
 
     let (mut decisions, mut through) = (Vec::new(), BTreeSet::new());
     if new.is_same {
-        let entry = |of| Reached::from(of, &decided).records().find(|record| record.entry().is_some());
-        if let Some((a, b)) = entry(&new.a).zip(entry(&new.b)).filter(|(a, b)| a != b) {
+        let sides = [Reached::from(&new.a, &all), Reached::from(&new.b, &all)];
+        let [a, b] = sides.each_ref().map(|side| side.entry(groups));
+        if let Some((a, b)) = a.zip(b).filter(|(a, b)| a != b) {
             return Some(Contradiction::Entries([a.clone(), b.clone()]));
         }
-        let sides = [Reached::from(&new.a, &all), Reached::from(&new.b, &all)];
         let path = |record| sides.iter().find_map(|side| side.path_to(record));
         for decision in different {
             if let Some((one, other)) = path(&decision.a).zip(path(&decision.b)) {
@@ -85,8 +88,14 @@ impl<'a> Reached<'a> {
         Self(reached)
     }
 
-    fn records(self) -> impl Iterator<Item = &'a SourceRecord> {
-        self.0.into_keys()
+    /// The entry among these records, or else one that has lost them because it mixes two subjects.
+    fn entry(&self, groups: &'a Groups) -> Option<&'a SourceRecord> {
+        let is_entry = |record: &&SourceRecord| record.entry().is_some();
+        let has_lost = |entry: &&SourceRecord| {
+            groups.named_by(entry).iter().any(|record| self.0.contains_key(record)) && groups.mixed_in(entry).is_some()
+        };
+        let lost = || groups.all().iter().flat_map(Group::records).filter(is_entry).find(has_lost);
+        self.0.keys().copied().find(is_entry).or_else(lost)
     }
 
     fn path_to(&self, record: &SourceRecord) -> Option<Vec<Link<'a>>> {

@@ -59,18 +59,12 @@ fn outcome(groups: &Groups, decided: &[Decision], in_force: usize, new: &Decisio
         Some((_, other)) if other.is_same != new.is_same => PairOutcome::Contradicts(vec![other.clone()]),
         Some((i, _)) if i < in_force => PairOutcome::AlreadyDecided,
         Some(_) => PairOutcome::Duplicate,
-        None if new.is_same && are_other_entries(groups, new) => PairOutcome::JoinsEntries,
         None => match contradiction::find(groups, decided, new) {
             None => PairOutcome::New,
             Some(Contradiction::Decisions { decisions, .. }) => PairOutcome::Contradicts(decisions),
             Some(Contradiction::Entries(_)) => PairOutcome::JoinsEntries,
         },
     }
-}
-
-fn are_other_entries(groups: &Groups, pair: &Decision) -> bool {
-    let [a, b] = [&pair.a, &pair.b].map(|record| groups.of(record).and_then(Group::entry));
-    a.is_some() && b.is_some() && a != b
 }
 
 #[cfg(test)]

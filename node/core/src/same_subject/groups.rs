@@ -58,6 +58,13 @@ impl Group {
     }
 }
 
+/// A decision that two records are one subject, which joins nothing because they belong to two entries.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct IgnoredDecision {
+    pub(crate) records: [SourceRecord; 2],
+    pub(crate) entries: [SourceRecord; 2],
+}
+
 /// All subjects.
 #[derive(Debug, Clone, Default)]
 pub struct Groups {
@@ -69,6 +76,7 @@ pub struct Groups {
     pub(super) contested: Vec<Join>,
     /// The numbers of the documents that some list calls forged.
     pub(super) forged: Vec<UniqueNumber>,
+    pub(super) ignored: Vec<IgnoredDecision>,
 }
 
 impl Groups {
@@ -84,5 +92,27 @@ impl Groups {
 
     pub fn of(&self, record: &SourceRecord) -> Option<&Group> {
         self.position(record).and_then(|position| self.groups.get(position))
+    }
+
+    /// Two of these records whose subjects a person has decided to be different.
+    pub fn told_apart<'a>(&self, records: impl Iterator<Item = &'a SourceRecord>) -> Option<[SourceRecord; 2]> {
+        let placed: Vec<_> = records.filter_map(|record| Some((self.position(record)?, record))).collect();
+        let mut pairs = placed.iter().flat_map(|a| placed.iter().map(move |b| (a, b)));
+        pairs.find(|(a, b)| self.different.contains(&(a.0, b.0))).map(|(a, b)| [a.1.clone(), b.1.clone()])
+    }
+
+    /// Two records of an entry, its own included, that were told apart.
+    pub(crate) fn mixed_in(&self, entry: &SourceRecord) -> Option<[SourceRecord; 2]> {
+        self.told_apart(self.named_by(entry).iter().chain([entry]))
+    }
+
+    /// The other records that the text of an entry or a record names.
+    pub(crate) fn named_by(&self, record: &SourceRecord) -> &[SourceRecord] {
+        let profile = self.of(record).and_then(|group| group.profiles.iter().find(|it| it.record() == record));
+        profile.map_or(&[], |profile| &profile.references)
+    }
+
+    pub(crate) fn ignored(&self) -> &[IgnoredDecision] {
+        &self.ignored
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::same_subject::evidence::{Join, Reason, UniqueNumber};
-use crate::same_subject::groups::{Decision, Group, Groups};
+use crate::same_subject::groups::{Decision, Group, Groups, IgnoredDecision};
 use crate::same_subject::profile::{Profile, has_name_alike, has_same_name};
 use crate::subject::{SourceRecord, SubjectKind};
 
@@ -21,14 +21,16 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
     let different: Vec<(usize, usize)> = decided(false).map(|(a, b, _)| (a, b)).collect();
     let mut joined = Joined { profiles: &profiles, different: &different, sets: Sets::new(profiles.len()) };
 
-    let by_people = decided(true).map(|(a, b, why)| (Reason::Decided(why.to_owned()), vec![a, b]));
     let (mut followed, mut contested) = (Vec::new(), Vec::new());
     let named = agreed(&profiles, &places, &mut contested);
+    // Here a record counts for its entry even if that mixes two subjects.
+    let (by_people, ignored) =
+        Joined { different: &[], ..joined.clone() }.keeping_entries_apart(&named, decided(true).collect());
     let referred = references(&profiles, &places, &mut contested);
     let forged: Vec<UniqueNumber> = profiles.iter().flat_map(|profile| &profile.forged).cloned().collect();
     let numbered = numbers(&profiles, &forged, &mut contested);
     for (strength, evidence) in [
-        (Strength::Judged, by_people.collect()),
+        (Strength::Judged, by_people),
         (Strength::Judged, named),
         (Strength::OwnList, former_ids(&profiles, &places)),
         (Strength::Official, referred),
@@ -40,7 +42,7 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
 
     let roots: Vec<usize> = (0..profiles.len()).map(|i| sets.root(i)).collect();
     let mut places_of_groups = HashMap::new();
-    let mut groups = Groups::default();
+    let mut groups = Groups { ignored, ..Groups::default() };
     for (profile, root) in profiles.into_iter().zip(&roots) {
         let at = *places_of_groups.entry(*root).or_insert_with(|| {
             groups.groups.push(Group { profiles: Vec::new(), joins: Vec::new() });
@@ -219,6 +221,7 @@ enum Strength {
     Official,
 }
 
+#[derive(Clone)]
 struct Joined<'a> {
     profiles: &'a [Profile],
     different: &'a [(usize, usize)],
@@ -226,6 +229,37 @@ struct Joined<'a> {
 }
 
 impl Joined<'_> {
+    /// Sets aside the decisions that would join two entries. Followed, they would cost both entries all their records.
+    fn keeping_entries_apart(
+        mut self,
+        named: &Evidence,
+        mut same: Vec<(usize, usize, &str)>,
+    ) -> (Evidence, Vec<IgnoredDecision>) {
+        let (mut evidence, mut ignored) = (Evidence::new(), Vec::new());
+        if same.is_empty() {
+            return (evidence, ignored);
+        }
+        self.follow(Strength::Judged, named.clone(), &mut Vec::new(), &mut Vec::new());
+        let entries = self.profiles.iter().map(Profile::record).enumerate().filter(|(_, it)| it.entry().is_some());
+        let mut entry_of: HashMap<usize, &SourceRecord> =
+            entries.map(|(i, entry)| (self.sets.root(i), entry)).collect();
+        same.sort_unstable_by_key(|(a, b, _)| pair(*a, *b));
+        for (a, b, why) in same {
+            match [a, b].map(|at| (entry_of.get(&self.sets.root(at)).copied(), self.profiles.get(at))) {
+                [(Some(one), Some(a)), (Some(other), Some(b))] if one != other => {
+                    let records = [a, b].map(|profile| profile.record().clone());
+                    ignored.push(IgnoredDecision { records, entries: [one.clone(), other.clone()] });
+                }
+                [(one, _), (other, _)] => {
+                    self.sets.join(a, b);
+                    entry_of.extend(one.or(other).map(|entry| (self.sets.root(a), entry)));
+                    evidence.push((Reason::Decided(why.to_owned()), vec![a, b]));
+                }
+            }
+        }
+        (evidence, ignored)
+    }
+
     /// Applies evidence of one strength. Leaves out what would join records that must stay separate.
     fn follow(&mut self, strength: Strength, evidence: Evidence, followed: &mut Vec<Join>, contested: &mut Vec<Join>) {
         let mut connected = self.sets.clone();

@@ -485,7 +485,10 @@ proptest! {
         let groups = Groups::new(profiles.clone(), &decisions);
         let found: BTreeSet<BTreeSet<SourceRecord>> =
             groups.all().iter().map(|group| group.records().cloned().collect()).collect();
-        prop_assert_eq!(&found, &oracle(&profiles, &decisions));
+        let is_followed = |it: &&Decision| groups.ignored().iter().all(|other| other.records.each_ref() != [&it.a, &it.b]);
+        let followed: Vec<Decision> = decisions.iter().filter(is_followed).cloned().collect();
+        prop_assert_eq!(&found, &oracle(&profiles, &followed));
+        prop_assert!(groups.ignored().iter().all(|it| it.entries[0] != it.entries[1]));
         prop_assert_eq!(found.iter().map(BTreeSet::len).sum::<usize>(), profiles.len());
 
         let mut shuffled = profiles;
@@ -539,4 +542,28 @@ fn a_subject_knows_which_decisions_rest_on_names_alone() {
     let groups = Groups::new(profiles, &[decision("au:1", "us:7", true), decision("ca:1", "us:7", true)]);
     let pairs = groups.all()[0].joined_by_name().map(|(a, b)| format!("{} {}", a.record(), b.record()));
     assert_eq!(pairs.collect::<Vec<_>>(), ["ca:1 us:7"]);
+}
+
+#[test]
+fn a_stored_decision_on_the_records_of_two_entries_joins_nothing_and_costs_them_no_record() {
+    let mut profiles = vec![entry("CW-2026-0001", "A", &["a:1"]), entry("CW-2026-0002", "A", &["b:1"])];
+    profiles.extend(["a:1", "b:1", "c:1"].map(|id| listed(id, "A", "")));
+    for first in ["a:1", "c:1"] {
+        let decisions = [decision("a:1", "c:1", true), decision("b:1", first, true)];
+        let found = Groups::new(profiles.clone(), &decisions[..1]).contradiction(&decisions[..1], &decisions[1]);
+        assert!(matches!(found, Some(Contradiction::Entries(_))));
+        let groups = Groups::new(profiles.clone(), &decisions);
+        assert_eq!(together(&groups), ["a:1 agreed:CW-2026-0001 c:1", "agreed:CW-2026-0002 b:1"]);
+        assert_eq!(groups.ignored()[0].records, ["b:1", first].map(record));
+    }
+}
+
+#[test]
+fn a_record_of_a_mixed_entry_does_not_join_another_entry() {
+    let mut profiles = vec![entry("CW-2026-0001", "A", &["a:1", "b:1"]), entry("CW-2026-0002", "A", &["c:1"])];
+    profiles.extend(["a:1", "b:1", "c:1"].map(|id| listed(id, "A", "")));
+    let decisions = [decision("a:1", "b:1", false), decision("b:1", "c:1", true)];
+    let found = Groups::new(profiles.clone(), &decisions[..1]).contradiction(&decisions[..1], &decisions[1]);
+    assert!(matches!(found, Some(Contradiction::Entries(_))));
+    assert_eq!(together(&Groups::new(profiles, &decisions)), ["agreed:CW-2026-0002 c:1"]);
 }

@@ -287,6 +287,14 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "SetService/WithdrawBallots" => {
+                v1::WithdrawBallotsRequest { ballots: vec![voted.clone()], ..Default::default() }.encode_to_vec()
+            }
+            "SetService/EndMeasures" => {
+                let measures = vec![v1::MeasureToEnd { entry: entry.clone(), measure: "m1".into() }];
+                v1::EndMeasuresRequest { measures, ended: "2026-02-01".into(), ..Default::default() }.encode_to_vec()
+            }
+            "MatchService/ListMixedTexts" => v1::ListMixedTextsRequest::default().encode_to_vec(),
             "SetService/AttachMeasures" => {
                 let measures = vec![v1::MeasureToAttach { entry: entry.clone(), measure: Some(measure()) }];
                 v1::AttachMeasuresRequest { measures, ..Default::default() }.encode_to_vec()

@@ -175,9 +175,11 @@ pub async fn call(channel: &Channel, method: &str, message: Vec<u8>) -> Answer {
 
 fn left_out(method: &str, body: &[u8]) -> Option<String> {
     let reason = match method {
-        "SetService/TableProposals" | "SetService/CastVotes" | "SetService/AttachMeasures" => {
-            v1::RequestedSet::decode(body).unwrap().left_out.pop()?.reason
-        }
+        "SetService/TableProposals"
+        | "SetService/CastVotes"
+        | "SetService/AttachMeasures"
+        | "SetService/WithdrawBallots"
+        | "SetService/EndMeasures" => v1::RequestedSet::decode(body).unwrap().left_out.pop()?.reason,
         "SetService/AcknowledgeBallots" => v1::AcknowledgeBallotsResponse::decode(body).unwrap().left_out.pop()?.reason,
         "RecordService/SaveDrafts" => v1::SaveDraftsResponse::decode(body).unwrap().drafts.pop()?.refusal,
         _ => None,

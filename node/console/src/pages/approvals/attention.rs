@@ -23,6 +23,9 @@ texts! { struct Words {
     other_author: "Was drafted by someone other than the requester", "A été rédigé par une autre personne que le demandeur";
     struck_before: "Was struck out of an earlier set", "A été écarté d’un lot précédent";
     by_name: "Joins official records by name alone", "Rapproche des inscriptions officielles sur le seul nom";
+    typed_date: "Has a date that was typed, not taken from the list", "Porte une date saisie, et non tirée de la liste";
+    replaces: "Replaces a measure", "Remplace une mesure";
+    instead: "{}, where the list gives {}", "{}, alors que la liste indique {}";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -74,6 +77,8 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::OtherAuthor { .. }) => words.other_author,
         Some(Attention::StruckBefore { .. }) => words.struck_before,
         Some(Attention::JoinedByName { .. }) => words.by_name,
+        Some(Attention::TypedDate { .. }) => words.typed_date,
+        Some(Attention::Replaces { .. }) => words.replaces,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -100,6 +105,11 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(Attention::HigherMarking { marking }) => Cell::marking(marking),
         Some(Attention::StruckBefore { approval }) => Cell::link(approval, format!("/approvals/{approval}")),
         Some(Attention::JoinedByName { a, b }) => format!("{a}, {b}").into(),
+        Some(Attention::Replaces { legal_act, from }) => format!("{legal_act}, {}", language.date(*from)).into(),
+        Some(Attention::TypedDate { from, listed: None }) => language.date(*from).into(),
+        Some(Attention::TypedDate { from, listed: Some(listed) }) => {
+            fill(Words::of(language).instead, &[&language.date(*from), &language.date(*listed)]).into()
+        }
         Some(Attention::BallotClosed { outcome }) => ballot_outcome::sentence(language, outcome).into(),
         Some(Attention::CannotBeDone { reason, message }) => {
             language.with_detail(language.reason(*reason), message).into()

@@ -36,6 +36,8 @@ texts! { struct Words {
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
     set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
     set_vote: "if you approve, your state’s vote is cast immediately on every item that is not struck out. It cannot be changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
+    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal. This cannot be undone.", "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition. Cette décision est irrévocable.";
+    set_end_measures: "if you approve, the end of every measure that is not struck out is published immediately. This cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. Cette décision est irrévocable.";
     set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
     people: "if you approve, your colleagues’ new rights apply immediately. They can be changed again, but records may have been read in the meantime.", "si vous approuvez, les nouveaux droits de vos collègues s’appliquent immédiatement. Ils pourront être modifiés, mais des documents auront pu être lus entre-temps.";
     keys: "if you approve, this change to your state’s keys takes effect in all states immediately. Check it with your administrator first.", "si vous approuvez, cette modification des clés de votre État prend effet immédiatement dans tous les États. Vérifiez-la d’abord avec votre administrateur.";
@@ -86,6 +88,8 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Set(SetKind::Table) => words.set_table.to_owned(),
         ActKind::Set(SetKind::Vote(_)) => words.set_vote.to_owned(),
         ActKind::Set(SetKind::Measure) => words.set_measures.to_owned(),
+        ActKind::Set(SetKind::Withdraw) => words.set_withdraw.to_owned(),
+        ActKind::Set(SetKind::EndMeasure) => words.set_end_measures.to_owned(),
         ActKind::People => words.people.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_client::answer::{Filtered, NeedsItsId, Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{Filtered, MixedText, NeedsItsId, Record, RecordFilter, RecordState, RequestedSet};
 use comity_core::approval::ApprovalKind;
+use comity_core::document::LinkTarget;
 use comity_core::list::Command;
 use comity_core::{RecordId, RecordKind, VersionId};
 
@@ -29,6 +30,7 @@ texts! { struct Words {
     draft: "Draft", "Projet";
     shared: "Shared", "Partagée";
     before: "Tabled before, not adopted", "Déjà déposée, non adoptée";
+    mixed: "Mixes two different people or bodies", "Confond deux personnes ou entités distinctes";
     struck: "Struck out by an approver", "Écartée par un approbateur";
     higher: "Higher marking than most", "Marquage plus élevé que la plupart";
     tick_it: "Left out unless you tick it", "Exclue, sauf si vous la cochez";
@@ -106,24 +108,20 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
     let (mut records, _) = proposals(visit).await?;
     records.retain(|record| values.contains_key(&record.id));
-    let filtered = Filtered::records(&records);
+    let (filtered, mixed) = (Filtered::records(&records), MixedText::list(visit.node(), None).await?);
     let mut rows: Vec<(bool, Vec<Cell>)> = Vec::new();
     for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
-        let (name, why) = (name(language, record), filtered.record(record).filter(|_| selection.is_filter));
+        let why = filtered
+            .record(record)
+            .map(|why| if why == NeedsItsId::HigherMarking { words.higher } else { words.struck });
+        let why = mixed.iter().any(|it| it.id == LinkTarget::Record(record.id)).then_some(words.mixed).or(why);
+        let (name, why) = (name(language, record), why.filter(|_| selection.is_filter));
         rows.push(match why {
             None => (true, row(language, record, selection.tick(name, value), status(language, record))),
-            Some(why) => {
-                let why = if why == NeedsItsId::HigherMarking { words.higher } else { words.struck };
-                (
-                    false,
-                    row(
-                        language,
-                        record,
-                        name.tick(IDS, value, false),
-                        Cell::tag(why, Tone::Alarm).note(words.tick_it),
-                    ),
-                )
-            }
+            Some(why) => (
+                false,
+                row(language, record, name.tick(IDS, value, false), Cell::tag(why, Tone::Alarm).note(words.tick_it)),
+            ),
         });
     }
     rows.sort_by_key(|(is_taken, _)| *is_taken);

@@ -1,0 +1,70 @@
+//! Requests for a set that takes something back: withdrawals of ballots, or ends of measures.
+
+use comity_core::action::CommandAction;
+use comity_core::edtf::PartialDate;
+use comity_core::list::{EntryId, MeasureId};
+use comity_core::{RecordId, SpiffeId};
+
+use crate::ballots::Ballots;
+use crate::ballots::left_out::{distinct, ensure_can_be_in_a_set, left_out};
+use crate::ballots::set_items::ROWS_PER_STEP;
+use crate::ballots::set_requests::AskedSet;
+use crate::boxed::boxed;
+use crate::error::AppError;
+
+impl Ballots {
+    /// Asks that this member's listings and amendments be withdrawn, with their proposals.
+    ///
+    /// # Errors
+    /// They are none or too many.
+    #[boxed]
+    pub async fn ask_withdraw_all(&self, author: &SpiffeId, ballots: Vec<String>) -> Result<AskedSet, AppError> {
+        let ballots = distinct("ballots", ballots, |digits| self.full_id(digits))?;
+        let (mut items, mut left) = (Vec::new(), Vec::new());
+        for step in ballots.chunks(ROWS_PER_STEP) {
+            let found = self.named_ballots(step).await?;
+            let proposals: Vec<RecordId> = found.iter().filter_map(|it| it.ballot.as_ref().ok()?.proposal()).collect();
+            let visible = self.records.visible_rows(author, &proposals).await?;
+            for named in found {
+                let checked = named.ballot.and_then(|ballot| {
+                    let item = self.check_withdrawal(&ballot)?;
+                    ensure_can_be_in_a_set(&ballot)?;
+                    // Only who may see all of its proposals sees a set.
+                    let is_visible = ballot.proposal().is_some_and(|id| visible.contains_key(&id));
+                    is_visible.then_some(item).ok_or(AppError::NotFound("proposal"))
+                });
+                match checked {
+                    Ok(item) => items.push(item),
+                    Err(error) => left.push(left_out(&named.id, named.name, error)?),
+                }
+            }
+        }
+        self.asked_set(author, items, left)
+    }
+
+    /// Asks that measures of this member be ended.
+    ///
+    /// # Errors
+    /// They are none or too many.
+    #[boxed]
+    pub async fn ask_end_measures(
+        &self,
+        author: &SpiffeId,
+        measures: Vec<(EntryId, MeasureId)>,
+        ended: PartialDate,
+    ) -> Result<AskedSet, AppError> {
+        let (mut items, mut left) = (Vec::new(), Vec::new());
+        for (entry, measure) in distinct("measures", measures, Clone::clone)? {
+            match self.check_end(&entry, &measure, ended) {
+                Ok(measure) => items.push(CommandAction::EndMeasure {
+                    entry,
+                    measure,
+                    ended,
+                    command_id: crate::fresh::command_id()?,
+                }),
+                Err(error) => left.push(left_out(&entry.to_string(), self.name_of_entry(&entry).await?, error)?),
+            }
+        }
+        self.asked_set(author, items, left)
+    }
+}

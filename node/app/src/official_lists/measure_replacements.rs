@@ -1,0 +1,137 @@
+//! Corrects this member's measures from its list, with two sets: one attaches the right measures, and one then ends the wrong ones.
+
+use std::collections::BTreeSet;
+
+use comity_core::SpiffeId;
+use comity_core::action::{CommandAction, SetAction};
+use comity_core::edtf::PartialDate;
+use comity_core::gaps::{GivenParts, ListedMeasure};
+use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
+
+use crate::approvals::view::ApprovalView;
+use crate::ballots::measure_notes::Replacement;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::official_lists::OfficialLists;
+use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
+use crate::official_lists::gaps::{GapFilter, SurveyResult};
+use crate::official_lists::measure_drafts::typed_date;
+use crate::official_lists::open_drafts::OpenDrafts;
+
+/// A measure to end, and the one that takes its place.
+struct Replaced {
+    entry: EntryId,
+    wrong: MeasureId,
+    by: MeasureId,
+}
+
+impl OfficialLists {
+    pub(super) async fn replace_measures(
+        &self,
+        author: &SpiffeId,
+        (surveyed, open): (&SurveyResult, &OpenDrafts),
+        filter: &GapFilter,
+        given: &GivenParts,
+    ) -> Result<GapDrafts, AppError> {
+        let (member, mut done, mut ids) = (self.members.member(), GapDrafts::default(), BTreeSet::new());
+        let (mut attached, mut typed, mut replaced) = (Vec::new(), Vec::new(), Vec::new());
+        for gap in surveyed.wanted(&surveyed.own_measures, filter) {
+            let Some(entry) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)).map(|view| &view.entry) else {
+                continue;
+            };
+            let (current, unfinished) = self.own_measures(entry).await?;
+            if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains(&entry.id)) {
+                done.drafted_before += 1;
+                continue;
+            }
+            if replaced.len() + unfinished.len() >= SetAction::ITEMS_MAX {
+                (done.more, done.left) = (done.more + 1, done.left + 1);
+                continue;
+            }
+            replaced.extend(unfinished);
+            // Of several measures, only a person can tell which one the list means.
+            let [old] = current[..] else {
+                done.ambiguous.extend((!current.is_empty()).then(|| entry.id.clone()));
+                continue;
+            };
+            let sources = self.sources(&surveyed.subjects, &gap.records).await?;
+            let Some(listed) = ListedMeasure::of(&sources, &filter.programmes, given) else { continue };
+            let is_used =
+                |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
+            let Some(measure) = listed.unused_id(is_used).and_then(|id| listed.correction_of(old, id)) else {
+                continue;
+            };
+            // Until then the entry would have no measure in force.
+            let now = comity_system::now();
+            if measure.from.is_after(now) && !old.from.is_after(now) {
+                done.ambiguous.push(entry.id.clone());
+                continue;
+            }
+            let item = match self.ballots.check_measure(&entry.id, measure.clone()) {
+                Err(AppError::Refused(_) | AppError::Invalid(_)) => {
+                    done.ambiguous.push(entry.id.clone());
+                    continue;
+                }
+                item => item?,
+            };
+            typed.extend(typed_date(&item, &measure, &listed));
+            attached.push(item);
+            ids.insert(measure.id.clone());
+            replaced.push(Replaced { entry: entry.id.clone(), wrong: old.id.clone(), by: measure.id.clone() });
+            let what = Drafted::Measure {
+                is_from_typed: listed.is_typed(measure.from),
+                measure: Box::new(measure),
+                approval: None,
+            };
+            done.drafts.push(GapDraft {
+                gaps: Vec::new(),
+                subject: gap.subject.clone(),
+                entry: gap.entry.clone(),
+                what,
+            });
+        }
+        self.records.add_notes(author, typed).await?;
+        let ends = self.ends_of(author, replaced).await?;
+        (done.approval, done.ending) = (self.ask_if_any(author, attached).await?, self.ask_if_any(author, ends).await?);
+        Ok(done)
+    }
+
+    /// This member's measures on an entry that are not over, and apart from them those whose replacement is attached already.
+    async fn own_measures<'a>(&self, entry: &'a Entry) -> Result<(Vec<&'a Measure>, Vec<Replaced>), AppError> {
+        let (member, now) = (self.members.member(), comity_system::now());
+        let own = entry.unended().filter(|it| it.member == member).map(|it| &it.measure);
+        let own: Vec<&Measure> = own.filter(|it| !matches!(it.standing(None, now), MeasureStanding::Over(_))).collect();
+        let (mut current, mut replaced) = (Vec::new(), Vec::new());
+        for measure in own.iter().copied() {
+            let attempts = self.ballots.replacements(&measure.id).await?;
+            match attempts.into_iter().find(|attempt| own.iter().any(|other| other.id == attempt.by)) {
+                Some(Replacement { by, .. }) => {
+                    replaced.push(Replaced { entry: entry.id.clone(), wrong: measure.id.clone(), by })
+                }
+                None => current.push(measure),
+            }
+        }
+        Ok((current, replaced))
+    }
+
+    /// The actions that end the wrong measures today. Their notes are stored before any approval exists.
+    async fn ends_of(&self, author: &SpiffeId, replaced: Vec<Replaced>) -> Result<Vec<CommandAction>, AppError> {
+        let today = comity_system::now().to_jiff().strftime("%F").to_string().parse::<PartialDate>();
+        let ended = today.map_err(|error| InternalError::Corrupt { what: "clock", problem: error.to_string() })?;
+        let (mut ends, mut notes) = (Vec::new(), Vec::new());
+        for Replaced { entry, wrong, by } in replaced {
+            let command_id = fresh::command_id()?;
+            notes.push((wrong.clone(), Replacement { by, ended_by: command_id }));
+            ends.push(CommandAction::EndMeasure { entry, measure: wrong, ended, command_id });
+        }
+        self.records.add_notes(author, notes).await?;
+        Ok(ends)
+    }
+
+    async fn ask_if_any(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<Option<ApprovalView>, AppError> {
+        if items.is_empty() {
+            return Ok(None);
+        }
+        self.approvals.ask(self.ballots.ask_set(author, items)?).await.map(Some)
+    }
+}
