@@ -7,9 +7,9 @@ use std::path::PathBuf;
 use std::time::SystemTime;
 use std::{fmt, io};
 
-use comity_core::EntryId;
 use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
+use comity_core::list::EntryId;
 use comity_import::{Format, ImportError};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

@@ -1,23 +1,22 @@
 //! `proposal table`: one proposal, or many under one approval.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Draft, LeftOut, MixedText, Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{Draft, LeftOut, MixedText, Record, RequestedSet};
 use comity_core::document::LinkTarget;
 use comity_core::list::{Command, EntryId, Motion};
-use comity_core::{FieldProblem, RecordId, RecordKind, VersionId};
+use comity_core::{FieldProblem, RecordId};
 
 use super::chosen::{ChosenProposals, Named};
-use super::{asked, ensure_kind, get};
+use super::{asked, get};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::one_line;
 use crate::session::Session;
 use crate::sets::{ensure_fits, set_refused};
-use crate::short_ids::{is_short_for, short_form};
-use crate::{approve, filtered_drafts, id_file, typed};
+use crate::{approve, filtered_drafts};
 
 /// Which proposals are tabled.
 #[derive(Debug, Clone, Args)]

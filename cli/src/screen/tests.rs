@@ -3,7 +3,7 @@ mod service;
 
 use std::fs;
 
-use comity_core::EntryId;
+use comity_core::list::EntryId;
 use comity_core::list::{Ground, Motion};
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use comity_publish::{How, Pages, Proven, publish};

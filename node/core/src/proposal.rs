@@ -284,7 +284,7 @@ impl PublicPart {
             }
         }
         check_count(violations, "incidents", self.incidents.len());
-        check_incidents(violations, self.incidents);
+        check_incidents(violations, &self.incidents);
     }
 }
 

@@ -45,7 +45,7 @@ fn a_doubtful_value_cannot_exclude_anybody() {
     assert_eq!(rows[0].customer, Customer { name: "Al Nour".into(), ..Customer::default() });
     assert_eq!(rows[0].unread, [Field::Kind, Field::BirthDate, Field::Identifier]);
     assert_eq!(rows[1].customer.birth_dates, ["1961-03-04", "1961-04-03"].map(|day| day.parse().unwrap()));
-    assert_eq!((rows[1].id.as_str(), rows[1].unread.len()), ("3", 0));
+    assert_eq!((rows[1].id.as_deref(), rows[1].unread.len()), (None, 0));
 }
 
 #[test]

@@ -1,8 +1,6 @@
 //! `InquiryService`.
 
-use std::sync::Arc;
-
-use comity_app::{InquiryState, InquiryView, Node, RecordView};
+use comity_app::{InquiryState, InquiryView, RecordView};
 use comity_core::access::Touched;
 use comity_core::{FieldProblem, MemberId, RecordId};
 use comity_proto::v1;
