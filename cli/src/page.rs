@@ -187,7 +187,7 @@ impl Page {
             }
             Value::String(text) if text.contains('\n') => {
                 for line in clean(text).lines() {
-                    self.push(&format!("{indent}{line}"));
+                    self.push(format!("{indent}{line}").trim_end());
                 }
             }
             other => self.push(&format!("{indent}{}", plain(other))),

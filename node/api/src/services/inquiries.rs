@@ -2,7 +2,7 @@
 
 use comity_app::{InquiryState, InquiryView, RecordView};
 use comity_core::access::Touched;
-use comity_core::{FieldProblem, MemberId, RecordId};
+use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
@@ -25,7 +25,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
     ) -> Result<Response<v1::ListInquiriesResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::ListInquiriesRequest { page_size, page_token, id } = request.into_inner();
-        let id: Option<RecordId> = parse_optional("id", &id)?;
+        let id = (!id.is_empty()).then(|| record_id("id", &id, &scope)).transpose()?;
         let mut found = self.node.records.inquiries(&caller.peer.id).await.map_err(status::of)?;
         found.retain(|view| id.is_none_or(|id| view.record.id() == id));
         let place = |view: &InquiryView| (view.due, view.record.id());
@@ -45,6 +45,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
     ) -> Result<Response<v1::ListRecordsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::ListFittingRecordsRequest { id, page_size, page_token } = request.into_inner();
+        convert::page_size(page_size)?;
         let found = self.node.records.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
         let (found, next_page_token) =
             page(found.map_err(status::of)?, (limited(page_size), &page_token), RecordView::id)?;

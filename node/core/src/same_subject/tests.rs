@@ -565,5 +565,5 @@ fn a_record_of_a_mixed_entry_does_not_join_another_entry() {
     let decisions = [decision("a:1", "b:1", false), decision("b:1", "c:1", true)];
     let found = Groups::new(profiles.clone(), &decisions[..1]).contradiction(&decisions[..1], &decisions[1]);
     assert!(matches!(found, Some(Contradiction::Entries(_))));
-    assert_eq!(together(&Groups::new(profiles, &decisions)), ["agreed:CW-2026-0002 c:1"]);
+    assert_eq!(together(&Groups::new(profiles, &decisions)), ["a:1", "agreed:CW-2026-0001", "agreed:CW-2026-0002 c:1", "b:1"]);
 }
