@@ -132,9 +132,7 @@ impl List {
                 .or_insert_with(|| (Entry::agreed(last, &present.subject, now), present.subject.clone()));
             if last.id != entry.id {
                 kept.merged.push(entry.id.to_string());
-                subject.names.extend_from_slice(&own.subject.names);
-                subject.birth_dates.extend_from_slice(&own.subject.birth_dates);
-                subject.identifiers.extend_from_slice(&own.subject.identifiers);
+                comity_names::add_merged(subject, &own.subject);
             }
         }
         let day = folder.index.cosigned.to_jiff().strftime("%F").to_string().parse().ok();

@@ -3,7 +3,6 @@
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
-use comity_core::edtf::DateRange;
 use comity_core::subject::Subject;
 use comity_import::StreamedRow;
 use comity_names::{Hit, Screener};
@@ -56,10 +55,7 @@ impl Screening {
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
         let CustomerRow { id, row, mut customer, mut unread, is_broken } = row;
-        let is_left_out =
-            customer.birth_dates.extract_if(.., |date| is_placeholder(date) || date.from.is_after(self.now)).count()
-                > 0;
-        if is_left_out && !unread.contains(&CustomerField::BirthDate) {
+        if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
             unread.push(CustomerField::BirthDate);
         }
         let finding = self.screener.screen(&customer, min_score);
@@ -80,10 +76,4 @@ impl Screening {
         let Ok(answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(file.customer(row))));
         answers
     }
-}
-
-/// What databases and spreadsheets have in place of an unknown date. It would exclude the right person.
-fn is_placeholder(date: &DateRange) -> bool {
-    let (first, last) = date.span();
-    first.0 < 1905 || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
 }

@@ -11,6 +11,7 @@ mod matches;
 mod members;
 mod policies;
 mod records;
+pub(crate) mod screening;
 mod sets;
 
 pub(crate) use self::ballots::{ballot, ballot_state, consequences, from_choice, with_consequences};

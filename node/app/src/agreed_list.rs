@@ -2,16 +2,17 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-mod by_name;
 mod digests;
 pub(crate) mod export;
-mod names;
+pub(crate) mod names;
 mod network;
 pub(crate) mod publications;
 mod reading;
 mod recipients_roster;
 mod timekeeping;
 pub(crate) mod watch;
+
+use std::collections::BTreeSet;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::{Agreed, Cosigner};
@@ -21,13 +22,14 @@ use comity_core::list::{Entry, EntryId};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::{KnownSync, MemberId, Timestamp};
+use comity_names::{Found, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::room::room;
 use crate::watchers::Readers;
-use names::SubjectNames;
+use names::{AgreedNames, KeptNames};
 use network::KeptNetwork;
 use recipients_roster::RecipientsRoster;
 
@@ -45,7 +47,7 @@ pub struct Fields {
     consensus: Consensus,
     cosigner: KnownSync<Cosigner>,
     readers: Readers,
-    names: SubjectNames,
+    names: KeptNames,
     network: KeptNetwork,
     /// The last version that was computed.
     recipients_roster: tokio::sync::Mutex<Option<std::sync::Arc<RecipientsRoster>>>,
@@ -114,14 +116,16 @@ pub struct EntriesAmong {
     /// Whether those that were delisted or merged are wanted.
     pub unlisted: bool,
     /// Empty for all.
-    pub ids: std::collections::BTreeSet<EntryId>,
+    pub ids: BTreeSet<EntryId>,
+    /// Only these, from [`AgreedList::entries_named`].
+    pub named: Option<BTreeSet<EntryId>>,
     /// Only those on which this member has a measure that is not over.
     pub with_own_measure: bool,
 }
 
 impl AgreedList {
     pub(crate) fn new(members: Members, consensus: Consensus, cosigner: KnownSync<Cosigner>, readers: Readers) -> Self {
-        let names = SubjectNames::default();
+        let names = KeptNames::default();
         let recipients_roster = tokio::sync::Mutex::default();
         let (attesting, wave_unanswered) = Default::default();
         Self(KnownSync::new(Fields {
@@ -191,6 +195,25 @@ impl AgreedList {
         Ok(self.network.get(&self.consensus).await?)
     }
 
+    #[boxed]
+    pub(crate) async fn names(&self) -> Result<std::sync::Arc<AgreedNames>, AppError> {
+        Ok(self.names.get(&self.consensus).await?)
+    }
+
+    /// The entries that a search finds, former ones too.
+    ///
+    /// # Errors
+    /// The list's storage cannot be read.
+    #[boxed]
+    pub async fn entries_named(&self, search: NameSearch) -> Result<BTreeSet<EntryId>, AppError> {
+        let names = self.names().await?;
+        let look = tokio::task::spawn_blocking(move || {
+            let Found { fitting, shorter, .. } = names.index.search(&search);
+            fitting.union(&shorter).filter_map(|at| names.indexed.get(*at)).map(|(entry, _)| entry.id.clone()).collect()
+        });
+        look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+    }
+
     /// One entry.
     ///
     /// # Errors
@@ -233,6 +256,7 @@ impl AgreedList {
         let is_wanted = |entry: &&Entry| {
             (if entry.is_listed() { among.listed } else { among.unlisted })
                 && (among.ids.is_empty() || among.ids.contains(&entry.id))
+                && among.named.as_ref().is_none_or(|named| named.contains(&entry.id))
                 && (!among.with_own_measure || has_own_measure(entry))
         };
         let entries: Vec<Entry> = self

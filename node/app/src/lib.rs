@@ -69,6 +69,7 @@ pub use official_lists::gaps::{GapFilter, GapJudged, JudgedGap};
 pub use official_lists::matches::MatchDecided;
 pub use official_lists::mixed::MixedText;
 pub use official_lists::scopes::ScopeVersion;
+pub use official_lists::screening::{Screened, ScreenedHit};
 pub use official_lists::search::{MatchedSubject, NamedCandidate};
 pub use official_lists::{ImportOptions, ListImport, OfficialLists, SNAPSHOTS_MAX};
 pub use policies::files::{PolicyFilesError, WrongFile, load_policies};

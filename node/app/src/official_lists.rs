@@ -8,6 +8,7 @@ pub(crate) mod gap_drafts;
 pub(crate) mod gap_report;
 pub(crate) mod gaps;
 mod judgements;
+mod kept;
 pub(crate) mod matches;
 mod measure_drafts;
 mod measure_replacements;
@@ -18,6 +19,7 @@ mod proposal_drafts;
 mod reused_ids;
 mod scope_preview;
 pub(crate) mod scopes;
+pub(crate) mod screening;
 pub(crate) mod search;
 mod subjects;
 
@@ -29,7 +31,6 @@ use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::Gap;
 use comity_core::reason::Reason;
-use comity_core::same_subject::Profile;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
 use comity_store::NationalStore;
@@ -70,8 +71,7 @@ pub struct Fields {
     records: Records,
     ballots: Ballots,
     approvals: Approvals,
-    /// A cache of each list's profiles for matching, valid until its next snapshot.
-    profiles: tokio::sync::Mutex<BTreeMap<Slug, OfSnapshot>>,
+    kept: kept::Kept,
     /// A cache for `is_id_reused`: for a record and the time of a decision, the snapshot that was checked and the
     /// result.
     reused_ids: tokio::sync::Mutex<BTreeMap<(SourceRecord, Timestamp), (u64, bool)>>,
@@ -102,9 +102,6 @@ struct MissingEntries {
     /// The rules of the scope that match no subject.
     idle_rules: Vec<String>,
 }
-
-/// A snapshot's number, and the profiles for matching its records.
-type OfSnapshot = (u64, Arc<Vec<Profile>>);
 
 /// The parameters of an import.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -189,7 +186,7 @@ impl OfficialLists {
             records,
             ballots,
             approvals,
-            profiles: tokio::sync::Mutex::default(),
+            kept: kept::Kept::default(),
             reused_ids: tokio::sync::Mutex::default(),
             deciding: tokio::sync::Mutex::default(),
             drafting: tokio::sync::Mutex::default(),

@@ -20,6 +20,7 @@ mod record_actions;
 mod record_page;
 mod releases;
 mod requests;
+mod screening;
 mod sets;
 mod staff;
 mod start;

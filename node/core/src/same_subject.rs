@@ -2,7 +2,7 @@
 //!
 //! Records are joined only by certain evidence: a person's decision, the text of the agreed list, an authority's reference to another
 //! list, or a number that only one subject has. Names, dates and countries are not enough. They give [`Candidate`]s, which a person must
-//! confirm or reject.
+//! confirm or reject. `comity-names` finds the similar names for those.
 //!
 //! INVARIANT: the order of the input does not change the result. Evidence of the same strength is applied together. If it would join
 //! records that must stay separate, none of it is applied, and a person must decide.
@@ -12,22 +12,17 @@ mod contradiction;
 mod decision_set;
 mod evidence;
 mod groups;
-mod index;
-mod indexed_names;
 mod join;
 mod mention;
 mod name;
-mod name_search;
 mod profile;
 
-pub use self::candidate::{Candidate, Support};
+pub use self::candidate::{Candidate, Candidates, SimilarNames, Support};
 pub use self::contradiction::Contradiction;
 pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
-pub use self::indexed_names::IndexedNames;
 pub use self::mention::Mention;
-pub use self::name_search::NameSearch;
 pub use self::profile::Profile;
 
 impl Groups {
@@ -47,11 +42,6 @@ impl Groups {
     /// that these groups were made with.
     pub fn outcomes(&self, earlier: &[Decision], new: &[Decision]) -> Vec<PairOutcome> {
         decision_set::outcomes(self, earlier, new)
-    }
-
-    /// Subjects that may be the same, the most likely first, at most `max`. `matters` must be true for at least one of the two.
-    pub fn candidates(&self, matters: impl Fn(&Group) -> bool, max: usize) -> Vec<Candidate> {
-        candidate::find(self, matters, max)
     }
 }
 

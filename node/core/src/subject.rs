@@ -36,6 +36,14 @@ pub enum SubjectKind {
     PublicBody,
 }
 
+impl std::str::FromStr for SubjectKind {
+    type Err = serde::de::value::Error;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        Self::deserialize(serde::de::value::StrDeserializer::new(text))
+    }
+}
+
 impl SubjectKind {
     /// The text in documents.
     pub const fn as_str(self) -> &'static str {

@@ -118,6 +118,16 @@ impl<'a> Comparison<'a> {
         if self.main_pairs().count() < needed || self.main_pairs().all(|pair| pair.likeness == Likeness::Shortened) {
             return 0;
         }
+        let (base, per_bit) = if is_person { (PERSON_BASE, PERSON_PER_BIT) } else { (OTHER_BASE, OTHER_PER_BIT) };
+        let allowance = base + per_bit * self.rarity() + if is_partial { 0.0 } else { COMPLETE };
+        let unpaired = if self.may_be_branch() { self.unpaired_cost().min(BRANCH) } else { self.unpaired_cost() };
+        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired;
+        let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
+        100u8.saturating_sub(lost.ceil() as u8)
+    }
+
+    /// Of the common words, in bits.
+    pub(crate) fn rarity(&self) -> f32 {
         let rarity = |pair: &Pair| {
             let is_initial = |name: &Name, places| name.words(places).all(|term| term.word.letters.len() == 1);
             let bits = self.asked.rarity(pair.asked).min(self.listed.rarity(pair.listed));
@@ -127,13 +137,13 @@ impl<'a> Comparison<'a> {
                 bits
             }
         };
-        let (base, per_bit) = if is_person { (PERSON_BASE, PERSON_PER_BIT) } else { (OTHER_BASE, OTHER_PER_BIT) };
-        let allowance =
-            base + per_bit * self.main_pairs().map(rarity).sum::<f32>() + if is_partial { 0.0 } else { COMPLETE };
-        let unpaired = if self.may_be_branch() { self.unpaired_cost().min(BRANCH) } else { self.unpaired_cost() };
-        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired;
-        let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
-        100u8.saturating_sub(lost.ceil() as u8)
+        self.main_pairs().map(rarity).sum()
+    }
+
+    /// Whether they differ only in their order, and in titles, particles and legal forms.
+    pub(crate) fn has_same_words(&self) -> bool {
+        (self.extra & self.asked.needed) | (self.missing & self.listed.needed) == 0
+            && self.pairs.iter().all(|pair| pair.cost == 0.0)
     }
 
     /// Whether the customer's name begins with the whole name of an organisation that no other would have by chance.

@@ -14,6 +14,7 @@ use crate::arabic;
 use crate::letters::{Letters, Script, Token};
 use crate::name::{Class, Name, Places, Term};
 use crate::sound::{consonants, skeleton};
+use crate::table::Table;
 use crate::word::Word;
 
 /// One common word of this rarity is enough to choose a name.
@@ -28,25 +29,48 @@ const TWO_WORDS_MIN_LETTERS: usize = 7;
 /// The names of one class.
 pub(crate) struct Index {
     pub(crate) class: Class,
+    /// Empty unless it keeps them.
     pub(crate) names: Vec<Name>,
+    /// For each name, the number of its [core](Name::core) words.
+    lengths: Vec<u8>,
     words: Vec<IndexedWord>,
     /// Positions in `words`, by the hashes of their keys.
-    by_key: FxHashMap<u32, SmallVec<[u32; 2]>>,
+    by_key: Table,
+    /// The positions of names, by the positions of their words.
+    by_word: Table,
 }
 
 struct IndexedWord {
-    word: Arc<Word>,
+    form: Form,
     /// Whether it occurs only as neighbours written together.
     is_joined: bool,
     /// See [`needs_deletions`].
     has_deletions: bool,
-    /// Positions in `names`.
-    names: SmallVec<[u32; 2]>,
-    alike: OnceLock<Vec<Alike>>,
 }
 
-/// The position of a word that is like another, and whether that alone is enough to choose its names.
-type Alike = (u32, bool);
+/// Joined words are most of all words, and are seldom compared. So an index that keeps no names has only their spellings.
+enum Form {
+    Spelled(Box<[u8]>, Script, bool),
+    Ready(Arc<Word>, Box<OnceLock<Vec<Alike>>>),
+}
+
+/// A word that is like another.
+#[derive(Clone, Copy)]
+struct Alike {
+    position: u32,
+    /// Whether that alone is enough to choose its names.
+    is_rare: bool,
+    /// See [`Word::is_close`].
+    is_close: bool,
+}
+
+/// Which of the asked words a name has.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Common {
+    pub(crate) alike: Places,
+    pub(crate) close: Places,
+    has_rare: bool,
+}
 
 /// The flag says whether the listed word is joined. Such words are many, and like few others.
 #[derive(Clone, Copy, Hash)]
@@ -58,80 +82,120 @@ enum Key {
     Skeleton(bool, bool),
 }
 
+impl IndexedWord {
+    fn word(&self, class: Class) -> Cow<'_, Arc<Word>> {
+        match &self.form {
+            Form::Spelled(letters, script, is_korean) => {
+                Cow::Owned(Arc::new(Word::new(letters, *script, *is_korean, class.counts())))
+            }
+            Form::Ready(word, _) => Cow::Borrowed(word),
+        }
+    }
+}
+
 impl Index {
-    pub(crate) fn new(class: Class, names: impl Iterator<Item = Vec<Token>>) -> Self {
+    pub(crate) fn new(class: Class, listed: impl Iterator<Item = Vec<Token>>, keeps_names: bool) -> Self {
+        let (mut names, mut lengths, mut by_word) = (Vec::new(), Vec::new(), Vec::new());
         let mut words: Vec<IndexedWord> = Vec::new();
-        let mut known = FxHashMap::<(Letters, Script, bool), (usize, Arc<Word>)>::default();
-        let add = |(tokens, number): (Vec<Token>, u32)| {
+        let mut known = FxHashMap::<(Letters, Script, bool), usize>::default();
+        for (tokens, number) in listed.zip(0..) {
             let mut positions = SmallVec::<[usize; 16]>::new();
             let name = Name::with(tokens, class, |letters, script, is_korean| {
-                let (position, word) = known.entry((letters.into(), script, is_korean)).or_insert_with(|| {
-                    let word = Arc::new(Word::new(letters, script, is_korean, class.counts()));
-                    words.push(IndexedWord {
-                        word: Arc::clone(&word),
-                        is_joined: true,
-                        has_deletions: false,
-                        names: SmallVec::new(),
-                        alike: OnceLock::new(),
-                    });
-                    (words.len() - 1, word)
-                });
-                positions.push(*position);
-                Arc::clone(word)
+                let position = *known.entry((letters.into(), script, is_korean)).or_insert(words.len());
+                positions.push(position);
+                words.get(position).map(|known| known.word(class).into_owned()).unwrap_or_else(|| {
+                    let form = Form::Spelled(letters.into(), script, is_korean);
+                    words.push(IndexedWord { form, is_joined: true, has_deletions: false });
+                    Arc::new(Word::new(letters, script, is_korean, class.counts()))
+                })
             });
-            for (term, position) in name.terms.iter().zip(positions).filter(|(term, _)| term.places & name.main != 0) {
-                if let Some(word) = words.get_mut(position) {
+            for (term, position) in name.terms.iter().zip(positions) {
+                let Some(word) = words.get_mut(position) else { continue };
+                if (keeps_names || !term.is_joined()) && matches!(word.form, Form::Spelled(..)) {
+                    word.form = Form::Ready(Arc::clone(&term.word), Box::default());
+                }
+                if term.places & (name.main | name.needed) != 0 {
                     word.is_joined &= term.is_joined();
                     word.has_deletions |= needs_deletions(term, &name);
-                    word.names.push(number);
+                    by_word.push((position as u32, number));
                 }
             }
-            name
-        };
-        let names = names.zip(0..).map(add).collect();
-        let mut by_key = FxHashMap::<_, SmallVec<_>>::default();
-        for (indexed, position) in words.iter().zip(0..) {
-            let IndexedWord { word, is_joined, has_deletions, .. } = indexed;
-            let whole = (!is_joined).then(|| hash(Key::Whole, &word.letters));
-            for key in keys(word, *has_deletions, &[*is_joined], word.script == Script::Arabic).into_iter().chain(whole)
-            {
-                by_key.entry(key).or_default().push(position);
-            }
+            lengths.push(name.core().count_ones() as u8);
+            names.extend(keeps_names.then_some(name));
         }
-        Self { class, names, words, by_key }
+        drop(known);
+        let mut by_key = Vec::new();
+        for (indexed, position) in words.iter().zip(0..) {
+            let word = indexed.word(class);
+            let keys = keys(&word, indexed.has_deletions, &[indexed.is_joined], word.script == Script::Arabic);
+            let whole = (!indexed.is_joined).then(|| hash(Key::Whole, &word.letters));
+            by_key.extend(keys.into_iter().chain(whole).map(|key| (key, position)));
+        }
+        Self { class, names, lengths, words, by_key: Table::new(by_key), by_word: Table::new(by_word) }
     }
 
-    /// Positions in `names`.
-    pub(crate) fn candidates(&self, asked: &Name) -> Vec<usize> {
-        // For each name: the customer's words that it has, and whether one of them is rare.
-        let mut common = FxHashMap::<u32, (Places, bool)>::with_capacity_and_hasher(400, FxBuildHasher);
-        for term in asked.terms.iter().filter(|term| term.places & asked.main != 0) {
-            for (position, is_rare) in self.alike(term, asked).iter().copied() {
-                let Some(listed) = self.words.get(position as usize) else { continue };
-                for name in &listed.names {
-                    let (places, has_rare) = common.entry(*name).or_default();
-                    (*places, *has_rare) = (*places | term.places, *has_rare || is_rare);
+    pub(crate) fn is_empty(&self) -> bool {
+        self.lengths.is_empty()
+    }
+
+    /// The number of a name's [core](Name::core) words.
+    pub(crate) fn length(&self, name: usize) -> u32 {
+        self.lengths.get(name).map_or(0, |length| u32::from(*length))
+    }
+
+    /// The position of each name with a word that is like an asked one.
+    pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
+        let mut names = FxHashMap::<u32, Common>::with_capacity_and_hasher(400, FxBuildHasher);
+        for term in asked.terms.iter().filter(|term| term.places & (asked.main | asked.needed) != 0) {
+            for word in self.alike(term, asked).iter() {
+                for name in self.by_word.get(word.position) {
+                    let common = names.entry(name).or_default();
+                    common.alike |= term.places;
+                    common.close |= if word.is_close { term.places } else { 0 };
+                    common.has_rare |= word.is_rare;
                 }
             }
         }
+        names.into_iter().map(|(name, common)| (name as usize, common))
+    }
+
+    /// The names that have three quarters of the asked one's words, or the reverse, and at least a third of the longer one's.
+    pub(crate) fn near(&self, asked: &Name) -> Vec<usize> {
+        let own = asked.core().count_ones();
+        let near = self.common_words(asked).filter(|(name, common)| {
+            let (both, other) = ((common.alike & asked.main).count_ones(), self.length(*name));
+            4 * both >= 3 * own.min(other)
+                && 3 * both >= own.max(other)
+                && (both > 1 || common.has_rare || own == other)
+        });
+        let mut near: Vec<usize> = near.map(|(name, _)| name).collect();
+        near.sort_unstable();
+        near
+    }
+
+    /// The names that a customer's is compared with.
+    pub(crate) fn candidates(&self, asked: &Name) -> Vec<usize> {
         let outside_brackets = asked.main & !asked.bracketed;
         let long_words = asked
             .words(outside_brackets)
             .filter(|term| term.word.letters.len() > 1 && term.word.value.is_none())
             .count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
-        let chosen = common.into_iter().filter(|(_, (places, has_rare))| {
+        let chosen = self.common_words(asked).filter(|(_, Common { alike: places, has_rare, .. })| {
             (*has_rare || (places & asked.main).count_ones() as usize >= words_min) && asked.rarity(*places) >= bits_min
         });
-        chosen.map(|(name, _)| name as usize).collect()
+        chosen.map(|(name, _)| name).collect()
     }
 
     /// The result is kept for a word that the lists have, too, because most customers have such words.
     fn alike(&self, term: &Term, asked: &Name) -> Cow<'_, [Alike]> {
-        let spelled = self.by_key.get(&hash(Key::Whole, &term.word.letters)).filter(|_| !term.is_joined());
-        let mut spelled = spelled.into_iter().flatten().filter_map(|position| self.words.get(*position as usize));
-        match spelled.find(|listed| listed.word == term.word) {
-            Some(listed) => Cow::Borrowed(listed.alike.get_or_init(|| self.search(term, asked))),
+        let spelled = (!term.is_joined()).then(|| self.by_key.get(hash(Key::Whole, &term.word.letters)));
+        let kept = spelled.into_iter().flatten().find_map(|position| match &self.words.get(position as usize)?.form {
+            Form::Ready(word, alike) if *word == term.word => Some(alike),
+            _ => None,
+        });
+        match kept {
+            Some(alike) => Cow::Borrowed(alike.get_or_init(|| self.search(term, asked))),
             None => Cow::Owned(self.search(term, asked)),
         }
     }
@@ -140,13 +204,15 @@ impl Index {
         let may_be_two = !term.is_joined() && term.word.letters.len() >= TWO_WORDS_MIN_LETTERS;
         let joined: &[bool] = if may_be_two { &[false, true] } else { &[false] };
         let keys = keys(&term.word, needs_deletions(term, asked), joined, term.word.script != Script::Arabic);
-        let mut found: Vec<u32> = keys.iter().filter_map(|key| self.by_key.get(key)).flatten().copied().collect();
+        let mut found: Vec<u32> = keys.iter().flat_map(|key| self.by_key.get(*key)).collect();
         found.sort_unstable();
         found.dedup();
         let alike = |position: u32| {
             let listed = self.words.get(position as usize)?;
-            let (_, cost) = term.word.likeness_joined(&listed.word, (term.is_joined(), listed.is_joined))?;
-            Some((position, term.word.rarity.min(listed.word.rarity) - cost / 2.0 >= RARE_BITS))
+            let word = listed.word(self.class);
+            let (_, cost) = term.word.likeness_joined(&word, (term.is_joined(), listed.is_joined))?;
+            let is_rare = term.word.rarity.min(word.rarity) - cost / 2.0 >= RARE_BITS;
+            Some(Alike { position, is_rare, is_close: term.word.is_close(cost, term.is_joined() || listed.is_joined) })
         };
         found.into_iter().filter_map(alike).collect()
     }

@@ -4,7 +4,8 @@
 //!
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`). The `index` chooses the few names that are worth comparing, and
-//! the `screener` adds dates of birth, countries and identifiers.
+//! the `screener` adds dates of birth, countries and identifiers. A `search` and the `pairs` of records that may be one subject use the
+//! same index.
 
 mod arabic;
 mod birth;
@@ -12,16 +13,24 @@ mod comparison;
 mod distance;
 mod index;
 mod letters;
+mod listed;
 mod minor_words;
 mod name;
+mod number;
+mod pairs;
 mod rarity;
 mod screener;
+mod search;
 mod sound;
+mod table;
 mod verdict;
 mod word;
 mod word_counts;
 
-pub use self::screener::{Customer, DEFAULT_MIN_SCORE, Screener};
+pub use self::listed::NameIndex;
+pub use self::pairs::candidates;
+pub use self::screener::{Customer, DEFAULT_MIN_SCORE, Leads, Screener, add_merged};
+pub use self::search::{Found, NameSearch};
 pub use self::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 

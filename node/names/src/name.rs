@@ -39,7 +39,7 @@ impl Class {
     }
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Name {
     pub(crate) class: Class,
     /// Its words as they are written. A family name that stood before a comma is at the end.
@@ -48,12 +48,14 @@ pub(crate) struct Name {
     pub(crate) terms: Vec<Term>,
     /// All words but titles, particles and legal forms.
     pub(crate) main: Places,
+    /// The words that a search must find. Unlike `main`, this can be one word of a person's two.
+    pub(crate) needed: Places,
     pub(crate) bracketed: Places,
     /// The word that a short field may have cut, if the name is long enough for that.
     pub(crate) cut: Places,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub(crate) struct Term {
     pub(crate) places: Places,
     pub(crate) word: Arc<Word>,
@@ -90,7 +92,7 @@ impl Name {
         let count = tokens.len();
         let comma = tokens.iter().position(|token| token.follows_comma).filter(|_| class == Class::Person).unwrap_or(0);
         tokens.rotate_left(comma);
-        let main = main_words(&tokens, class);
+        let (main, needed) = main_words(&tokens, class);
         let is_korean = is_korean(&tokens, main, class);
 
         let mut terms = Vec::with_capacity(2 * count + 1);
@@ -113,11 +115,16 @@ impl Name {
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
         let written = tokens.into_iter().map(|token| token.written).collect();
-        Self { class, written, terms, main, bracketed, cut }
+        Self { class, written, terms, main, needed, bracketed, cut }
     }
 
     pub(crate) fn all(&self) -> Places {
         (1 << self.written.len()) - 1
+    }
+
+    /// The main words outside brackets, or else all of them.
+    pub(crate) fn core(&self) -> Places {
+        Some(self.main & !self.bracketed).filter(|places| *places != 0).unwrap_or(self.main)
     }
 
     /// The single words at these places.
@@ -157,22 +164,25 @@ fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
     words
 }
 
-fn main_words(tokens: &[Token], class: Class) -> Places {
+/// [`Name::main`] and [`Name::needed`].
+fn main_words(tokens: &[Token], class: Class) -> (Places, Places) {
     let phrases = match class {
         Class::Person => &minor_words::OF_PEOPLE,
         Class::Organization => &minor_words::OF_ORGANIZATIONS,
         Class::Craft => &minor_words::OF_CRAFT,
     };
     let all: Places = (1 << tokens.len()) - 1;
+    let is_number = |token: &Token| token.script == Script::Latin && token.letters.iter().all(u8::is_ascii_digit);
     let minor = tokens.iter().enumerate().map(|(at, token)| {
-        let is_number = token.script == Script::Latin && token.letters.iter().all(u8::is_ascii_digit);
-        let length = if is_number && class == Class::Person { 1 } else { phrases.longest(tokens.split_at(at).1) };
+        let length =
+            if is_number(token) && class == Class::Person { 1 } else { phrases.longest(tokens.split_at(at).1) };
         ((1 << length) - 1) << at
     });
     let main = minor.fold(all, |main, minor: Places| main & !minor);
     // `Ben Smith` and `Li Bin` have no particle.
-    let needed = if class == Class::Person { 2 } else { 1 };
-    if main.count_ones() < needed { all } else { main }
+    let least = if class == Class::Person { 2 } else { 1 };
+    let numbers = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(is_number(token)));
+    (if main.count_ones() < least { all } else { main }, if main == 0 { all } else { main | numbers })
 }
 
 fn is_korean(tokens: &[Token], main: Places, class: Class) -> bool {

@@ -3,16 +3,17 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{self, CountryCode, Identifier, NameQuality, Subject, SubjectKind, is_filler, is_rounded};
-use rustc_hash::FxHashMap;
+use comity_core::subject::{self, CountryCode, Identifier, NameQuality, Subject, SubjectKind};
 
 use crate::birth::{self, Agreement};
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
-use crate::index::Index;
-use crate::letters::{Letters, Script, Token, as_latin, tokens};
+use crate::letters::{Script, tokens};
+use crate::listed::{NameIndex, Place};
 use crate::minor_words;
 use crate::name::{Class, Name, WORDS_MAX};
+use crate::number::comparable;
 use crate::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
 
 /// The lowest score of a hit, unless the user chooses another.
@@ -32,8 +33,6 @@ const OTHER_KIND: i8 = -10;
 
 /// An organisation's name needs a word of this rarity, or three words.
 const DISTINCTIVE_BITS: f32 = 6.0;
-/// Shorter identifiers are often equal by chance.
-const IDENTIFIER_MIN_CHARS: usize = 5;
 
 /// Whom to look for. Only the name is needed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -49,24 +48,47 @@ pub struct Customer {
     pub identifiers: Vec<String>,
 }
 
-/// The position of a subject, and that of one of its names or identifiers.
-type Place = (usize, usize);
+impl Customer {
+    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person. Returns whether
+    /// there were any.
+    pub fn remove_false_dates(&mut self, now: Timestamp) -> bool {
+        let is_false = |date: &mut DateRange| {
+            let (first, last) = date.span();
+            first.0 < 1905
+                || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
+                || date.from.is_after(now)
+        };
+        self.birth_dates.extract_if(.., is_false).count() > 0
+    }
+}
+
+/// An entry is also screened by the names, dates and identifiers of one that was merged into it.
+pub fn add_merged(subject: &mut Subject, merged: &Subject) {
+    subject.names.extend_from_slice(&merged.names);
+    subject.birth_dates.extend_from_slice(&merged.birth_dates);
+    subject.identifiers.extend_from_slice(&merged.identifiers);
+}
 
 /// Listed subjects, indexed for screening.
 pub struct Screener {
     /// Each with whether it is a former entry.
     subjects: Vec<(Subject, bool)>,
-    /// For each class, with the place of each name.
-    indexes: [(Index, Vec<Place>); 3],
-    by_letters: FxHashMap<Letters, Vec<Place>>,
-    by_identifier: FxHashMap<String, Vec<Place>>,
+    index: NameIndex,
+}
+
+/// The subjects that have a name or a number in common with a customer. Only they are needed for the verdict.
+pub struct Leads {
+    found: BTreeMap<usize, Evidence>,
+    min_score: u8,
+    not_checked: Option<NotChecked>,
 }
 
 /// What a customer has in common with one subject.
 #[derive(Default)]
-struct Evidence<'a> {
+struct Evidence {
     names: Vec<NameMatch>,
-    identifiers: Vec<&'a Identifier>,
+    /// Positions among the subject's.
+    identifiers: Vec<usize>,
 }
 
 struct NameMatch {
@@ -79,28 +101,12 @@ struct NameMatch {
 impl Screener {
     /// Takes each subject with whether it is a former entry.
     pub fn new(subjects: Vec<(Subject, bool)>) -> Self {
-        let mut by_letters = FxHashMap::<_, Vec<_>>::default();
-        let indexes = Class::ALL.map(|class| {
-            let own = subjects.iter().enumerate().filter(|(_, (subject, _))| Class::of(subject.kind) == class);
-            let names = own.flat_map(|(at, (subject, _))| subject.names.iter().zip((0..).map(move |n| (at, n))));
-            let mut places = Vec::new();
-            let names = names.map(|(name, place)| {
-                let tokens = tokens(&name.full);
-                without_spaces(&tokens).for_each(|letters| by_letters.entry(letters).or_default().push(place));
-                places.push(place);
-                tokens
-            });
-            (Index::new(class, names), places)
-        });
-        let mut by_identifier = FxHashMap::<_, Vec<_>>::default();
-        for (at, (subject, _)) in subjects.iter().enumerate() {
-            // Many firms have the same code of a tax office or an industry.
-            let own = subject.identifiers.iter().zip(0..).filter(|(it, _)| it.kind.as_str() != "classification_code");
-            for (number, n) in own.filter_map(|(identifier, n)| Some((comparable(&identifier.value)?, n))) {
-                by_identifier.entry(number).or_default().push((at, n));
-            }
-        }
-        Self { subjects, indexes, by_letters, by_identifier }
+        let mut index = NameIndex::default();
+        index.keeps_names = true;
+        subjects.iter().for_each(|(subject, _)| index.add(subject));
+        // So that the first customer does not wait.
+        index.classes().for_each(drop);
+        Self { subjects, index }
     }
 
     /// The subject of a hit.
@@ -115,19 +121,20 @@ impl Screener {
 
     /// Finds the subjects with this score or more, and those with one of the customer's identifiers.
     pub fn screen(&self, customer: &Customer, min_score: u8) -> Finding {
-        let mut found = BTreeMap::<usize, Evidence<'_>>::new();
+        self.index.leads(customer, min_score).finding(customer, |at| self.subjects.get(at))
+    }
+}
+
+impl NameIndex {
+    /// The first half of [`Screener::screen`].
+    pub fn leads(&self, customer: &Customer, min_score: u8) -> Leads {
+        let mut found = BTreeMap::<usize, Evidence>::new();
         // A long word is a number of its own: `Passport AB483920, X1234987`.
         let words =
             customer.identifiers.iter().flat_map(|text| text.split([' ', ',', ':'])).filter(|word| word.len() > 6);
-        let numbers = customer
-            .identifiers
-            .iter()
-            .map(String::as_str)
-            .chain(words)
-            .filter_map(|number| self.by_identifier.get(&comparable(number)?));
-        for (subject, n) in numbers.flatten() {
-            let identifier = self.subjects.get(*subject).and_then(|(subject, _)| subject.identifiers.get(*n));
-            found.entry(*subject).or_default().identifiers.extend(identifier);
+        let numbers = customer.identifiers.iter().map(String::as_str).chain(words).filter_map(comparable);
+        for (subject, position) in numbers.flat_map(|number| self.with_number(&number)) {
+            position.into_iter().for_each(|position| found.entry(subject).or_default().identifiers.push(position));
         }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
         let class = customer.kind.map(Class::of);
@@ -138,10 +145,7 @@ impl Screener {
         for (part, class) in parts(&customer.name, class) {
             self.find_name(&part, class, least, &mut found);
         }
-        let hits = found.into_iter().filter_map(|(subject, evidence)| self.hit(customer, subject, evidence, min_score));
-        let mut hits: Vec<Hit> = hits.collect();
-        hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
-        Finding { hits, not_checked }
+        Leads { found, min_score, not_checked }
     }
 
     fn find_name(
@@ -149,7 +153,7 @@ impl Screener {
         text: &str,
         class: Option<Class>,
         least: u8,
-        found: &mut BTreeMap<usize, Evidence<'_>>,
+        found: &mut BTreeMap<usize, Evidence>,
     ) -> Option<NotChecked> {
         if text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);
@@ -159,8 +163,8 @@ impl Screener {
         };
         let tokens = tokens(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
-        for place in without_spaces(&tokens).filter_map(|letters| self.by_letters.get(&letters)).flatten() {
-            add(*place, OTHER_SPACES_SCORE, vec![Reason::SameName]);
+        for place in self.classes().flat_map(|names| names.equal_to(&tokens).filter_map(move |at| names.place(at))) {
+            add(place, OTHER_SPACES_SCORE, vec![Reason::SameName]);
         }
         if tokens.len() > WORDS_MAX {
             return Some(NotChecked::TooLong);
@@ -169,7 +173,8 @@ impl Screener {
         let is_unknown = has_lost_letters || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
-        for (index, places) in self.indexes.iter().filter(|(index, _)| class.is_none_or(|class| class == index.class)) {
+        for names in self.classes().filter(|names| class.is_none_or(|class| class == names.index.class)) {
+            let index = names.index;
             let asked = Name::new(tokens.clone(), index.class);
             if !has_word(&asked) {
                 continue;
@@ -181,24 +186,50 @@ impl Screener {
             problem = problem
                 .or(is_common.then_some(NotChecked::OnlyCommonWords))
                 .or((is_part && (class.is_some() || !candidates.is_empty())).then_some(NotChecked::OneWord));
-            for (listed, place) in candidates.into_iter().filter_map(|at| index.names.get(at).zip(places.get(at))) {
-                let comparison = Comparison::new(&asked, listed);
+            for (listed, place) in candidates.into_iter().filter_map(|at| Some((names.name(at), names.place(at)?))) {
+                let comparison = Comparison::new(&asked, &listed);
                 let score = comparison.score();
                 if score >= least {
-                    add(*place, score, comparison.reasons());
+                    add(place, score, comparison.reasons());
                 }
             }
         }
         problem.or((!has_name).then_some(NotChecked::NoName))
     }
+}
 
-    fn hit(&self, customer: &Customer, at: usize, evidence: Evidence<'_>, min_score: u8) -> Option<Hit> {
-        let (subject, is_former) = self.subjects.get(at)?;
+impl Leads {
+    /// Their positions in the index.
+    pub fn subjects(&self) -> Vec<usize> {
+        self.found.keys().copied().collect()
+    }
+
+    /// `subject_at` gives each as it was indexed, with whether it is a former entry, or leaves it out.
+    pub fn finding<'a>(
+        self,
+        customer: &Customer,
+        subject_at: impl Fn(usize) -> Option<&'a (Subject, bool)>,
+    ) -> Finding {
+        let hit = |(at, evidence)| Self::hit(customer, at, subject_at(at)?, evidence, self.min_score);
+        let mut hits: Vec<Hit> = self.found.into_iter().filter_map(hit).collect();
+        hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
+        Finding { hits, not_checked: self.not_checked }
+    }
+
+    fn hit(
+        customer: &Customer,
+        at: usize,
+        (subject, is_former): &(Subject, bool),
+        evidence: Evidence,
+        min_score: u8,
+    ) -> Option<Hit> {
+        let identifiers: Vec<&Identifier> =
+            evidence.identifiers.iter().filter_map(|at| subject.identifiers.get(*at)).collect();
         // A company is founded, registered and renamed on different days.
         let birth =
             birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
         let agreement = birth.map(|(agreement, _)| agreement);
-        let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !evidence.identifiers.is_empty());
+        let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !identifiers.is_empty());
         if agreement == Some(Agreement::FarApart) && !has_identifier {
             return None;
         }
@@ -224,7 +255,7 @@ impl Screener {
             score = score.saturating_add_signed(points).min(score.max(99));
             reasons.push(reason);
         }
-        for identifier in &evidence.identifiers {
+        for identifier in &identifiers {
             let (kind, listed) = (identifier.kind.clone(), identifier.value.clone());
             reasons.push(match identifier.is_forged() {
                 true => Reason::ForgedIdentifier { kind, listed },
@@ -239,7 +270,7 @@ impl Screener {
             matches!(reason, Reason::SimilarWord { .. } | Reason::ShortenedWord { .. } | Reason::OtherKind { .. })
         };
         let is_confirmed = match has_identifier {
-            true => best_strong >= DEFAULT_MIN_SCORE && !evidence.identifiers.iter().any(|it| it.is_forged()),
+            true => best_strong >= DEFAULT_MIN_SCORE && !identifiers.iter().any(|it| it.is_forged()),
             false => {
                 best_strong >= CERTAIN_MIN_SCORE
                     && has_day
@@ -312,30 +343,6 @@ fn has_word(name: &Name) -> bool {
 fn has_only_common_words(name: &Name) -> bool {
     let mut words = name.words(name.main).map(|term| &term.word);
     name.main.count_ones() < 3 && words.all(|word| word.is_frequent && word.rarity < DISTINCTIVE_BITS)
-}
-
-/// All letters of a name: as it is written, and with what stands before a comma at the end.
-fn without_spaces(tokens: &[Token]) -> impl Iterator<Item = Letters> {
-    let starts = [0].into_iter().chain(tokens.iter().position(|token| token.follows_comma));
-    let from = |start| tokens.iter().cycle().skip(start).take(tokens.len()).flat_map(|token| &token.letters).copied();
-    starts.map(move |start| from(start).collect::<Letters>()).filter(|letters| letters.len() > 1)
-}
-
-/// An identifier's letters and digits, without `IMO` and the leading zeros, which spreadsheets remove.
-fn comparable(identifier: &str) -> Option<String> {
-    let latin = if identifier.is_ascii() { None } else { as_latin(identifier) };
-    let all: String = latin
-        .as_deref()
-        .unwrap_or(identifier)
-        .chars()
-        .filter(|c| c.is_alphanumeric())
-        .flat_map(char::to_uppercase)
-        .collect();
-    let all = all.strip_prefix("IMO").unwrap_or(&all);
-    // Of the codes without digits, only a BIC is surely more than a word such as "unknown".
-    let is_code = all.contains(|c: char| c.is_ascii_digit()) || (matches!(all.len(), 8 | 11) && all == identifier);
-    let is_usable = is_code && all.len() >= IDENTIFIER_MIN_CHARS && !is_filler(identifier) && !is_rounded(identifier);
-    is_usable.then(|| all.trim_start_matches('0').to_owned())
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, Slug, SubjectKind};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The result for one customer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,7 +22,7 @@ impl Finding {
 }
 
 /// Whether a customer is on a list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
     /// Nothing was found in the lists that were screened.
@@ -45,7 +45,7 @@ pub struct Hit {
 }
 
 /// Why a name cannot be compared.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum NotChecked {
     /// It is empty, or has only initials, digits and signs.
@@ -60,7 +60,7 @@ pub enum NotChecked {
 }
 
 /// What speaks for or against a hit.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "code", rename_all = "snake_case")]
 pub enum Reason {
     SameName,

@@ -26,6 +26,8 @@ const ASKED_FREQUENT: f32 = 1.75;
 const SHORT: f32 = 1.5;
 /// In words with more letters than this, a difference counts less.
 const USUAL_LETTERS: f32 = 6.0;
+/// Up to this cost, a search takes two words for one. In a word of more than [`USUAL_LETTERS`], it also allows a typing error.
+const CLOSE_MAX: f32 = 3.5;
 
 #[derive(Debug, PartialEq)]
 pub(crate) struct Word {
@@ -124,6 +126,11 @@ impl Word {
             ),
             sounds,
         }
+    }
+
+    /// Whether a search for this word finds one that is like it at this cost.
+    pub(crate) fn is_close(&self, cost: f32, is_either_joined: bool) -> bool {
+        cost <= if self.letters.len() as f32 > USUAL_LETTERS && !is_either_joined { TYPO } else { CLOSE_MAX }
     }
 
     pub(crate) fn is_number(&self) -> bool {

@@ -15,6 +15,7 @@ use crate::sql::{Row, query};
 /// The most matters of one kind. A matter is a pair of records, or a gap.
 pub const MATTERS_MAX: usize = 100_000;
 
+const LAST: &str = "SELECT COALESCE(MAX(position), 0) AS position FROM judgement";
 const DOCUMENT: &str = "document";
 
 /// Decisions, by kind and matter. The store does not read their content.
@@ -55,6 +56,12 @@ impl Judgements {
         Self { database, sealer }
     }
 
+    /// The position of the last decision of any kind, or 0.
+    #[boxed]
+    pub async fn last_position(&self) -> Result<u64, StoreError> {
+        columns::count(&query(LAST).fetch_one(&mut self.database.read().await?).await?, "position")
+    }
+
     /// Adds decisions, all of them or none. `expected` is the position that the last decision about each matter must have, 0 if there
     /// must be none.
     ///
@@ -66,8 +73,7 @@ impl Judgements {
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let row = query("SELECT COALESCE(MAX(position), 0) AS position FROM judgement");
-                    let mut position = columns::count(&row.fetch_one(&mut *connection).await?, "position")?;
+                    let mut position = columns::count(&query(LAST).fetch_one(&mut *connection).await?, "position")?;
                     // Counting reads all matters of a kind, so it is done once.
                     let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
                     for judgement in new {

@@ -13516,6 +13516,65 @@ pub struct MixedText {
     #[prost(string, repeated, tag = "3")]
     pub records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// Only the name is needed.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScreenNameRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// person, organization, public_body, vessel or aircraft.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    /// 1961-03-04, or 1961.
+    #[prost(string, tag = "3")]
+    pub birth_date: ::prost::alloc::string::String,
+    /// Such as SY.
+    #[prost(string, repeated, tag = "4")]
+    pub countries: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The numbers of passports, registrations or ships.
+    #[prost(string, repeated, tag = "5")]
+    pub identifiers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScreenNameResponse {
+    /// The best first, at most 200.
+    #[prost(message, repeated, tag = "1")]
+    pub hits: ::prost::alloc::vec::Vec<ScreeningHit>,
+    /// How many others there are.
+    #[prost(uint64, tag = "2")]
+    pub more_hits: u64,
+    /// If it is set, an answer without hits does not clear the name.
+    #[prost(enumeration = "NotChecked", optional, tag = "3")]
+    pub not_checked: ::core::option::Option<i32>,
+    /// The fields of the request with a value that was left out.
+    #[prost(string, repeated, tag = "4")]
+    pub unread: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Entries that were not compared, because the node lacks their texts.
+    #[prost(uint64, tag = "5")]
+    pub entries_left_out: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScreeningHit {
+    /// For example agreed:CW-2026-0001.
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub primary_name: ::prost::alloc::string::String,
+    /// Empty if only an identifier matched.
+    #[prost(string, tag = "3")]
+    pub matched_name: ::prost::alloc::string::String,
+    /// Otherwise it is possible.
+    #[prost(bool, tag = "4")]
+    pub is_certain: bool,
+    /// It has left its list.
+    #[prost(bool, tag = "5")]
+    pub is_former: bool,
+    /// Up to 100.
+    #[prost(uint32, tag = "6")]
+    pub score: u32,
+    /// JSON objects, as `comity screen -o jsonl` prints them.
+    #[prost(bytes = "vec", repeated, tag = "7")]
+    pub reasons: ::prost::alloc::vec::Vec<::prost::alloc::vec::Vec<u8>>,
+}
 /// What there is for a pair beside the names. Accept only supported pairs without a look at each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -13598,6 +13657,45 @@ impl MatchPairOutcome {
             "MATCH_PAIR_OUTCOME_NOT_IMPORTED" => Some(Self::NotImported),
             "MATCH_PAIR_OUTCOME_CONTRADICTS" => Some(Self::Contradicts),
             "MATCH_PAIR_OUTCOME_JOINS_ENTRIES" => Some(Self::JoinsEntries),
+            _ => None,
+        }
+    }
+}
+/// Why a name cannot be compared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum NotChecked {
+    Unspecified = 0,
+    NoName = 1,
+    TooLong = 2,
+    UnknownLetters = 3,
+    OnlyCommonWords = 4,
+    OneWord = 5,
+}
+impl NotChecked {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "NOT_CHECKED_UNSPECIFIED",
+            Self::NoName => "NOT_CHECKED_NO_NAME",
+            Self::TooLong => "NOT_CHECKED_TOO_LONG",
+            Self::UnknownLetters => "NOT_CHECKED_UNKNOWN_LETTERS",
+            Self::OnlyCommonWords => "NOT_CHECKED_ONLY_COMMON_WORDS",
+            Self::OneWord => "NOT_CHECKED_ONE_WORD",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "NOT_CHECKED_UNSPECIFIED" => Some(Self::Unspecified),
+            "NOT_CHECKED_NO_NAME" => Some(Self::NoName),
+            "NOT_CHECKED_TOO_LONG" => Some(Self::TooLong),
+            "NOT_CHECKED_UNKNOWN_LETTERS" => Some(Self::UnknownLetters),
+            "NOT_CHECKED_ONLY_COMMON_WORDS" => Some(Self::OnlyCommonWords),
+            "NOT_CHECKED_ONE_WORD" => Some(Self::OneWord),
             _ => None,
         }
     }
@@ -13767,6 +13865,31 @@ pub mod match_service_client {
                 .insert(GrpcMethod::new("comity.v1.MatchService", "ListSubjects"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Screens one name against the agreed list and the imported ones, as `comity screen` does. The name is not stored or logged.
+        pub async fn screen_name(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ScreenNameRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ScreenNameResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.MatchService/ScreenName",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.MatchService", "ScreenName"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// Says whether two records are the same subject. The last decision on a pair counts. A decision that contradicts those on other pairs
         /// is refused.
         pub async fn decide_match(
@@ -13900,6 +14023,14 @@ pub mod match_service_server {
             request: tonic::Request<super::ListSubjectsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListSubjectsResponse>,
+            tonic::Status,
+        >;
+        /// Screens one name against the agreed list and the imported ones, as `comity screen` does. The name is not stored or logged.
+        async fn screen_name(
+            &self,
+            request: tonic::Request<super::ScreenNameRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ScreenNameResponse>,
             tonic::Status,
         >;
         /// Says whether two records are the same subject. The last decision on a pair counts. A decision that contradicts those on other pairs
@@ -14132,6 +14263,51 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSubjectsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.MatchService/ScreenName" => {
+                    #[allow(non_camel_case_types)]
+                    struct ScreenNameSvc<T: MatchService>(pub Arc<T>);
+                    impl<
+                        T: MatchService,
+                    > tonic::server::UnaryService<super::ScreenNameRequest>
+                    for ScreenNameSvc<T> {
+                        type Response = super::ScreenNameResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ScreenNameRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as MatchService>::screen_name(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ScreenNameSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

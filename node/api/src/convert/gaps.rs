@@ -7,9 +7,9 @@ use std::str::FromStr;
 use comity_app::{Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion};
 use comity_core::gaps::{Gap, GivenParts};
 use comity_core::marking::Marking;
-use comity_core::same_subject::NameSearch;
 use comity_core::scope::{Preview, RulePreview};
 use comity_core::{FieldProblem, Timestamp, Violations, canonical};
+use comity_names::NameSearch;
 use comity_proto::v1;
 use tonic::Status;
 

@@ -6,8 +6,8 @@ use comity_app::{EntriesAmong, EntryView, ListWatch};
 use comity_core::access::Touched;
 use comity_core::list::EntryId;
 use comity_core::network::Tie;
-use comity_core::same_subject::NameSearch;
 use comity_core::{Cause, FieldProblem};
+use comity_names::NameSearch;
 use comity_proto::v1;
 use comity_system::now;
 use futures::TryStreamExt as _;
@@ -83,12 +83,8 @@ impl v1::list_service_server::ListService for Lists {
         if !matches!(request.status.as_str(), "" | "listed" | "delisted" | "merged") {
             return Err(status::field("status", Cause::Choice.explained("expected listed, delisted or merged")));
         }
-        let sought = NameSearch::new(&request.name);
-        let is_wanted = |view: &EntryView| {
-            let is_it = |sought: &NameSearch| view.public_part.as_ref().is_some_and(|part| sought.is_of(&part.subject));
-            sought.as_ref().is_none_or(is_it)
-                && (request.status.is_empty() || request.status == convert::entry_status(&view.entry.status))
-        };
+        let is_wanted =
+            |view: &EntryView| request.status.is_empty() || request.status == convert::entry_status(&view.entry.status);
         // A filter for entries that left the list implies `all`.
         let all = request.all || matches!(request.status.as_str(), "delisted" | "merged");
         if request.ids.len() > IDS_MAX {
@@ -111,18 +107,13 @@ impl v1::list_service_server::ListService for Lists {
             listed: matches!(request.status.as_str(), "" | "listed"),
             unlisted: all,
             ids,
+            named: match NameSearch::new(&request.name) {
+                Some(search) => Some(self.node.agreed_list.entries_named(search).await.map_err(status::of)?),
+                None => None,
+            },
             with_own_measure: request.with_own_measure,
         };
-        let is_narrow = among.with_own_measure || !among.ids.is_empty() || !among.listed;
-        let is_chosen = among.with_own_measure || !among.ids.is_empty();
-        let (list, by_name) = (&self.node.agreed_list, sought.as_ref().filter(|_| !is_chosen));
-        let read = |after, count| async move {
-            match by_name {
-                Some(search) => list.entries_by_name(search, after, all, count).await,
-                None if is_narrow => list.entries_among(among, after, count).await,
-                None => list.entries(after, all, count).await,
-            }
-        };
+        let read = |after, count| self.node.agreed_list.entries_among(among, after, count);
         let (found, next) =
             wanted(size, after, read, |view| view.entry.id.clone(), is_wanted).await.map_err(status::of)?;
         let entries: Vec<v1::Entry> = found.into_iter().map(|view| with_annulled(view, false, &naming)).collect();

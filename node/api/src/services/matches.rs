@@ -6,9 +6,10 @@ use std::sync::Arc;
 use comity_app::{MatchDecided, MatchedSubject, MixedText, NamedCandidate, Node};
 use comity_core::FieldProblem;
 use comity_core::access::Touched;
-use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, NameSearch, PairOutcome};
+use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, PairOutcome};
 use comity_core::scope::Scope;
 use comity_core::subject::SourceRecord;
+use comity_names::NameSearch;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -103,6 +104,18 @@ impl v1::match_service_server::MatchService for Matches {
         let (subjects, next_page_token) = page(found, (page_size, &page_token), key)?;
         let subjects = subjects.iter().map(convert::matched_subject).collect();
         Ok(Response::new(v1::ListSubjectsResponse { subjects, next_page_token }))
+    }
+
+    async fn screen_name(
+        &self,
+        request: Request<v1::ScreenNameRequest>,
+    ) -> Result<Response<v1::ScreenNameResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        // The hits are not logged, because they would show the name.
+        scope.touch(Touched::resource("official-lists").by("subjects"));
+        let (customer, unread) = convert::screening::customer(request.into_inner())?;
+        let found = self.node.official_lists.screen(customer).await.map_err(status::of)?;
+        Ok(Response::new(convert::screening::screened(found, unread)))
     }
 
     async fn decide_match(

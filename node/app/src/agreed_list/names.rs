@@ -1,43 +1,133 @@
-//! The names of the list's subjects in memory, so that a search reads few texts.
+//! The names of the list's subjects in memory, so that a search reads no texts.
 
 use std::collections::HashMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
+use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Entry, EntryId};
+use comity_core::list::{EntryId, EntryStatus, ListState};
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::{IndexedNames, NameSearch};
+use comity_core::same_subject::Profile;
+use comity_core::subject::Subject;
+use comity_names::NameIndex;
+use tokio::sync::Mutex;
 
-/// The names of those entries whose texts a search has read.
-#[derive(Debug, Default)]
-pub(super) struct SubjectNames(Mutex<HashMap<EntryId, Indexed>>);
+use crate::error::InternalError;
 
-#[derive(Debug)]
-struct Indexed {
-    /// The digest of the text with the names.
-    text: Hex32,
-    names: IndexedNames,
+const ENTRIES_PER_STEP: usize = 200;
+
+/// With the size of the public log at which they were last found to be current.
+#[derive(Default)]
+pub(super) struct KeptNames(Mutex<(u64, Arc<AgreedNames>)>);
+
+#[derive(Default)]
+pub(crate) struct AgreedNames {
+    all: Vec<NamedEntry>,
+    /// Texts that had not arrived.
+    missing: Vec<Hex32>,
+    pub(crate) index: NameIndex,
+    /// In the order of the index. An entry that is on the list has a profile.
+    pub(crate) indexed: Vec<(NamedEntry, Option<Profile>)>,
 }
 
-impl SubjectNames {
-    fn lock(&self) -> MutexGuard<'_, HashMap<EntryId, Indexed>> {
-        // Each change is one call, so a panic elsewhere leaves it valid.
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct NamedEntry {
+    pub(crate) id: EntryId,
+    pub(crate) status: EntryStatus,
+    pub(crate) text: Hex32,
+    /// The texts of the entries that were merged into it.
+    merged: Vec<Hex32>,
+}
+
+impl KeptNames {
+    pub(super) async fn get(&self, consensus: &Consensus) -> Result<Arc<AgreedNames>, InternalError> {
+        let mut kept = self.0.lock().await;
+        let (size, names) = &mut *kept;
+        let has_arrived = !names.missing.is_empty() && !parts(consensus, &names.missing).await?.is_empty();
+        let newer = consensus.read(|list| {
+            let now = list.public_log().size();
+            (has_arrived || now != *size).then(|| (now, entries(list)))
+        });
+        if let Some((now, all)) = newer {
+            if has_arrived || all != names.all {
+                *names = Arc::new(AgreedNames::read(consensus, all).await?);
+            }
+            *size = now;
+        }
+        Ok(Arc::clone(names))
+    }
+}
+
+/// INVARIANT: an annulled entry is never found, even if its text is not erased yet.
+fn entries(list: &ListState) -> Vec<NamedEntry> {
+    let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_annulled(&entry.id));
+    let mut merged: HashMap<&EntryId, Vec<Hex32>> = HashMap::new();
+    for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
+        let mut last = &entry.id;
+        while let Some(EntryStatus::Merged { into, .. }) = list.entry(last).map(|it| &it.status) {
+            last = into;
+        }
+        merged.entry(last).or_default().push(entry.public_part);
+    }
+    let named = all().map(|entry| NamedEntry {
+        id: entry.id.clone(),
+        status: entry.status.clone(),
+        text: entry.public_part,
+        merged: merged.remove(&entry.id).unwrap_or_default(),
+    });
+    named.collect()
+}
+
+async fn parts(consensus: &Consensus, digests: &[Hex32]) -> Result<HashMap<Hex32, PublicPart>, InternalError> {
+    let texts = consensus.public_texts(digests).await.map_err(InternalError::List)?;
+    Ok(texts
+        .into_iter()
+        .filter_map(|(digest, text)| Some((digest, PublicPart::from_json(&text.bytes).ok()?)))
+        .collect())
+}
+
+impl AgreedNames {
+    async fn read(consensus: &Consensus, all: Vec<NamedEntry>) -> Result<Self, InternalError> {
+        let mut names = Self::default();
+        for step in all.chunks(ENTRIES_PER_STEP) {
+            let digests: Vec<Hex32> = step.iter().flat_map(NamedEntry::texts).collect();
+            let parts = parts(consensus, &digests).await?;
+            names.missing.extend(digests.into_iter().filter(|digest| !parts.contains_key(digest)));
+            for (entry, subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
+                let part = parts.get(&entry.text).filter(|_| entry.status == EntryStatus::Listed);
+                names.index.add(&subject);
+                names.indexed.push((entry.clone(), part.map(|part| Profile::of_entry(&entry.id, part))));
+            }
+        }
+        Ok(Self { all, ..names })
     }
 
-    /// Whether a search can match the entry. Also true if its text was not read yet.
-    pub(super) fn may_match(&self, entry: &Entry, search: &NameSearch) -> bool {
-        let all = self.lock();
-        let indexed = all.get(&entry.id).filter(|indexed| indexed.text == entry.public_part);
-        indexed.is_none_or(|indexed| search.may_be_of(&indexed.names))
+    /// How many entries cannot be found, because this node lacks their texts.
+    pub(crate) fn left_out(&self) -> usize {
+        self.all.len() - self.indexed.len()
     }
 
-    pub(super) fn add(&self, entry: &Entry, text: &PublicPart) {
-        let indexed = Indexed { text: entry.public_part, names: IndexedNames::of(&text.subject) };
-        self.lock().insert(entry.id.clone(), indexed);
+    /// The profile of a subject of the index, if that is on the list.
+    pub(crate) fn profile(&self, at: usize) -> Option<&Profile> {
+        self.indexed.get(at)?.1.as_ref()
+    }
+}
+
+impl NamedEntry {
+    fn texts(&self) -> Vec<Hex32> {
+        [&[self.text][..], &self.merged].concat()
     }
 
-    pub(super) fn remove(&self, entry: &EntryId) {
-        self.lock().remove(entry);
+    /// As it was indexed.
+    pub(crate) async fn subject(&self, consensus: &Consensus) -> Result<Option<Subject>, InternalError> {
+        Ok(self.subject_in(&parts(consensus, &self.texts()).await?))
+    }
+
+    fn subject_in(&self, parts: &HashMap<Hex32, PublicPart>) -> Option<Subject> {
+        let mut subject = parts.get(&self.text)?.subject.clone();
+        for merged in self.merged.iter().filter_map(|digest| parts.get(digest)) {
+            comity_names::add_merged(&mut subject, &merged.subject);
+        }
+        Some(subject)
     }
 }

@@ -52,7 +52,9 @@ pub(super) fn duplicates(subjects: Vec<(Profile, Attention)>) -> Duplicates {
     for group in groups.all() {
         report(group, group);
     }
-    for candidate in groups.candidates(|group| group.records().any(|record| number_of(record).is_some()), usize::MAX) {
+    for candidate in
+        comity_names::candidates(&groups, |group| group.records().any(|record| number_of(record).is_some()), usize::MAX)
+    {
         if let (Some(a), Some(b)) = (groups.of(&candidate.a), groups.of(&candidate.b)) {
             report(a, b);
             report(b, a);

@@ -64,7 +64,8 @@ fn duplicates(profiles: Vec<Profile>, own: &SourceRecord) -> Vec<ListedAlready> 
     let groups = Groups::new(profiles, &[]);
     let of_group = |record: &SourceRecord| groups.of(record).map(|group| group.profiles()).unwrap_or_default();
     let certain = of_group(own).iter().map(|profile| profile.record().clone());
-    let candidates = groups.candidates(|group| group.records().any(|record| record == own), NAMED_MAX * 2);
+    let candidates =
+        comity_names::candidates(&groups, |group| group.records().any(|record| record == own), NAMED_MAX * 2);
     let likely = candidates.into_iter().map(|candidate| {
         // One of the two is a record of the proposal's subject.
         if groups.position(&candidate.a) == groups.position(own) { candidate.b } else { candidate.a }

@@ -81,7 +81,7 @@ impl OfficialLists {
 
         let _guard = self.deciding.lock().await;
         let earlier: Vec<Decision> = self.match_decisions().await?.into_iter().map(|it| it.decision).collect();
-        let groups = self.subjects_with(earlier.clone()).await?.groups;
+        let groups = self.groups_with(earlier.clone()).await?;
         let check = tokio::task::spawn_blocking(move || {
             let name = |record: &SourceRecord| {
                 let profile =
@@ -108,7 +108,7 @@ impl OfficialLists {
         if !may_join_entries && earlier.iter().all(|other| other.is_same == new.is_same) {
             return Ok(None);
         }
-        let (groups, new) = (self.subjects_with(earlier.clone()).await?.groups, new.clone());
+        let (groups, new) = (self.groups_with(earlier.clone()).await?, new.clone());
         let found = tokio::task::spawn_blocking(move || groups.contradiction(&earlier, &new)).await;
         found.map_err(|error| InternalError::Stopped(error.to_string()).into())
     }

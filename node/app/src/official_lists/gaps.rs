@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::designation::Designation;
 use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, missing_details};
 use comity_core::list::{Entry, EntryId, Motion};
-use comity_core::same_subject::NameSearch;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
+use comity_names::NameSearch;
 use comity_store::judgements::Judgement;
 use serde::{Deserialize, Serialize};
 
@@ -284,7 +284,9 @@ impl SurveyResult {
 
     fn is_called(&self, gap: &Gap, name: &NameSearch) -> bool {
         let group = gap.records.iter().find_map(|record| self.subjects.groups.of(record));
-        name.is_in(&gap.subject, true) || group.is_some_and(|group| group.matches_search(name))
+        let mut profiles = group.into_iter().flat_map(|group| group.profiles());
+        name.is_in(&gap.subject, None)
+            || profiles.any(|it| it.names().iter().any(|own| name.is_in(own, Some(it.kind()))))
     }
 
     fn is_under(&self, record: &SourceRecord, code: &str) -> bool {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use comity_core::same_subject::Groups;
 
 use crate::error::{AppError, InternalError};
-use crate::official_lists::{InputVersions, MissingEntries, OfficialLists, gaps, matches, scopes};
+use crate::official_lists::{InputVersions, MissingEntries, OfficialLists};
 
 impl OfficialLists {
     /// The gaps that a new entry would close.
@@ -39,11 +39,7 @@ impl OfficialLists {
 
     async fn basis(&self) -> Result<InputVersions, AppError> {
         let snapshots = self.snapshots(None, None).await?;
-        let mut judged = 0;
-        for kind in [gaps::KIND, matches::KIND, scopes::KIND] {
-            let judgements = self.store.judgements().in_force(kind).await.map_err(InternalError::Store)?;
-            judged = judged.max(judgements.last().map_or(0, |judgement| judgement.position));
-        }
+        let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
         Ok(InputVersions {
             snapshots: snapshots.into_iter().map(|snapshot| (snapshot.list, snapshot.number)).collect(),
             publications: self.consensus.read(|list| list.public_log().size()),

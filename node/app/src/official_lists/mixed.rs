@@ -38,7 +38,7 @@ impl OfficialLists {
         if decisions.iter().all(|decision| decision.is_same) {
             return Ok(Vec::new());
         }
-        let subjects = self.subjects_with(decisions).await?;
+        let subjects = self.subjects().await?;
         let (groups, mut found) = (&subjects.groups, Vec::new());
         let wanted = about.map(|record| groups.position(&record));
         let mut look_at = |id: LinkTarget, subject: &Subject| {

@@ -15,7 +15,7 @@ impl OfficialLists {
     pub async fn preview_scope(&self, document: &[u8]) -> Result<Preview, AppError> {
         let candidate = (!document.is_empty()).then(|| Scope::from_json(document)).transpose();
         let candidate = candidate.map_err(|violations| AppError::from(violations).within("candidate"))?;
-        let subjects = self.subjects().await?;
+        let subjects = self.joined().await?;
         let count = tokio::task::spawn_blocking(move || {
             candidate.as_ref().unwrap_or(&subjects.scope).preview(&subjects.groups, &subjects.scope)
         });

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::same_subject::{Candidate, Group, NameSearch, Profile};
-use comity_core::scope::Standing;
+use comity_core::same_subject::{Candidate, Candidates, Group, Profile};
 use comity_core::subject::SourceRecord;
+use comity_names::{Found, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
+use crate::official_lists::kept::Joined;
 
 /// The most candidates of one answer.
 const CANDIDATES_MAX: usize = 1_000;
@@ -47,15 +48,17 @@ impl OfficialLists {
     /// The lists cannot be read.
     #[boxed]
     pub async fn match_candidates(&self, all: bool, limit: usize) -> Result<Vec<NamedCandidate>, AppError> {
-        let subjects = self.subjects().await?;
+        let subjects = self.joined().await?;
         let look = tokio::task::spawn_blocking(move || {
-            let standing = subjects.scope.apply(&subjects.groups);
             let matters = |group: &Group| {
                 let first = group.records().next().and_then(|record| subjects.groups.position(record));
-                let in_scope = first.and_then(|at| standing.get(at)).is_some_and(Standing::is_in_scope);
+                let in_scope = first.and_then(|at| subjects.standing.get(&at)).is_some_and(|(is_in, _)| *is_in);
                 all || in_scope || group.entry().is_some()
             };
-            let found = subjects.groups.candidates(matters, limit.min(CANDIDATES_MAX));
+            let mut found = Candidates::new(&subjects.groups, matters);
+            subjects.imported.index.add_pairs(&|at| subjects.imported.profiles.get(at), &mut found);
+            subjects.agreed.index.add_pairs(&|at| subjects.agreed.profile(at), &mut found);
+            let found = found.best(limit.min(CANDIDATES_MAX));
             let name = |record: &SourceRecord| {
                 let group = subjects.groups.of(record);
                 group.map(|group| group.name().to_owned()).unwrap_or_default()
@@ -77,17 +80,27 @@ impl OfficialLists {
         look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
     }
 
-    /// The subjects that match a name search, in no order.
+    /// The subjects that a search finds, in no order. Similar names count only if none fits.
     ///
     /// # Errors
     /// The lists cannot be read.
     #[boxed]
     pub async fn search_subjects(&self, sought: NameSearch) -> Result<Vec<MatchedSubject>, AppError> {
-        let subjects = self.subjects().await?;
+        let subjects = self.joined().await?;
         let look = tokio::task::spawn_blocking(move || {
-            let standing = subjects.scope.apply(&subjects.groups);
-            let found = subjects.groups.all().iter().zip(&standing).filter(|(group, _)| group.matches_search(&sought));
-            found.map(|(group, standing)| MatchedSubject::new(group, Some(standing))).collect()
+            let Joined { imported, agreed, groups, .. } = &*subjects;
+            let (in_imported, in_agreed) = (imported.index.search(&sought), agreed.index.search(&sought));
+            let positions = |of: fn(&Found) -> &BTreeSet<usize>| -> BTreeSet<usize> {
+                let records = of(&in_imported).iter().filter_map(|at| imported.profiles.get(*at));
+                let entries = of(&in_agreed).iter().filter_map(|at| agreed.profile(*at));
+                records.chain(entries).filter_map(|profile| groups.position(profile.record())).collect()
+            };
+            let mut found = positions(|found| &found.fitting);
+            if found.is_empty() {
+                found = positions(|found| &found.similar);
+            }
+            found.extend(positions(|found| &found.shorter));
+            found.into_iter().filter_map(|at| MatchedSubject::at(&subjects, at)).collect()
         });
         look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
     }
@@ -98,20 +111,15 @@ impl OfficialLists {
     /// No list has the record.
     #[boxed]
     pub async fn matched_subject(&self, record: &SourceRecord) -> Result<MatchedSubject, AppError> {
-        let subjects = self.subjects().await?;
-        let at = subjects.groups.position(record).ok_or(AppError::NotFound("record in an imported list"))?;
-        let group = subjects.groups.all().get(at).ok_or(AppError::NotFound("record in an imported list"))?;
-        Ok(MatchedSubject::new(group, subjects.scope.apply(&subjects.groups).get(at)))
+        let subjects = self.joined().await?;
+        let found = subjects.groups.position(record).and_then(|at| MatchedSubject::at(&subjects, at));
+        found.ok_or(AppError::NotFound("record in an imported list"))
     }
 }
 
 impl MatchedSubject {
-    fn new(group: &Group, standing: Option<&Standing<'_>>) -> Self {
-        let (is_in_scope, because) = match standing {
-            Some(Standing::Included(rule)) => (true, Some(rule.because.clone())),
-            Some(Standing::Excluded(rule)) => (false, Some(rule.because.clone())),
-            Some(Standing::Outside) | None => (false, None),
-        };
-        Self { group: group.clone(), because, is_in_scope }
+    fn at(subjects: &Joined, at: usize) -> Option<Self> {
+        let (is_in_scope, because) = subjects.standing.get(&at).map(|(is_in, why)| (*is_in, why.to_string())).unzip();
+        Some(Self { group: subjects.groups.all().get(at)?.clone(), because, is_in_scope: is_in_scope == Some(true) })
     }
 }

@@ -1,17 +1,20 @@
 //! Groups the records of the official lists and the agreed list into subjects, and loads the scope.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use comity_core::edtf::PartialDate;
 use comity_core::same_subject::{Decision, Groups, Profile};
-use comity_core::scope::Scope;
+use comity_core::scope::{Scope, Standing};
 use comity_core::subject::Slug;
 use comity_store::official::Snapshot;
 
 use crate::agreed_list::EntryView;
+use crate::agreed_list::names::AgreedNames;
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
+use crate::official_lists::kept::{ImportedRecords, Joined};
 
 /// Records that are read at a time.
 const STEP_ROWS: usize = 500;
@@ -19,7 +22,7 @@ const STEP_ROWS: usize = 500;
 /// Every subject that some list has.
 #[derive(Debug)]
 pub(crate) struct Subjects {
-    pub(crate) groups: Groups,
+    pub(crate) groups: Arc<Groups>,
     /// Without the rules about record ids that were reused.
     pub(crate) scope: Scope,
     /// Those rules, in words.
@@ -31,54 +34,95 @@ pub(crate) struct Subjects {
 }
 
 impl OfficialLists {
-    /// Joins the records of all lists to subjects.
+    /// The subjects, with the whole agreed list.
     pub(crate) async fn subjects(&self) -> Result<Subjects, AppError> {
-        self.subjects_with(self.match_decisions().await?.into_iter().map(|decided| decided.decision).collect()).await
+        let joined = self.joined().await?;
+        let entries = self.agreed_list.entries(None, false, usize::MAX).await?;
+        let groups = if Arc::ptr_eq(&joined.agreed, &self.agreed_list.names().await?) {
+            Arc::clone(&joined.groups)
+        } else {
+            // The list has changed meanwhile, and the groups must be those of these entries.
+            let agreed =
+                entries.iter().filter_map(|view| Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)));
+            let agreed = agreed.collect();
+            Arc::new(join(&joined.imported, agreed, self.decisions().await?).await?)
+        };
+        let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
+        Ok(Subjects { groups, scope, lapsed_rules, entries, snapshots: joined.imported.snapshots.clone() })
     }
 
     /// The subjects if only these decisions are in force.
-    pub(super) async fn subjects_with(&self, decisions: Vec<Decision>) -> Result<Subjects, AppError> {
-        let snapshots = self.snapshots(None, None).await?;
-        let mut lists = Vec::with_capacity(snapshots.len());
-        {
-            let mut kept = self.profiles.lock().await;
-            for snapshot in &snapshots {
-                let profiles = match kept.get(&snapshot.list) {
-                    Some((number, profiles)) if *number == snapshot.number => Arc::clone(profiles),
-                    _ => {
-                        let profiles = Arc::new(self.profiles_of(snapshot).await?);
-                        kept.insert(snapshot.list.clone(), (snapshot.number, Arc::clone(&profiles)));
-                        profiles
-                    }
-                };
-                lists.push(profiles);
-            }
+    pub(super) async fn groups_with(&self, decisions: Vec<Decision>) -> Result<Groups, AppError> {
+        let (imported, agreed) = (self.imported().await?, self.agreed_list.names().await?);
+        join(&imported, profiles_of(&agreed), decisions).await
+    }
+
+    /// Joins the records of all lists to subjects, unless nothing has changed.
+    #[boxed]
+    pub(super) async fn joined(&self) -> Result<Arc<Joined>, AppError> {
+        // A separate task goes on if this caller gives up.
+        let lists = self.clone();
+        let joined = tokio::spawn(async move { lists.renew_joined().await }).await;
+        joined.map_err(|error| InternalError::Stopped(error.to_string()))?
+    }
+
+    async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
+        let mut kept = self.kept.joined.lock().await;
+        // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
+        let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
+        let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
+        // What is out of date is freed first.
+        kept.take_if(|old| {
+            old.judged != judged || old.imported.snapshots != snapshots || !Arc::ptr_eq(&old.agreed, &agreed)
+        });
+        if let Some(current) = &*kept {
+            return Ok(Arc::clone(current));
         }
-        let entries = self.agreed_list.entries(None, false, usize::MAX).await?;
-        let agreed =
-            entries.iter().filter_map(|view| Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)));
-        let agreed: Vec<Profile> = agreed.collect();
+        let imported = self.imported().await?;
         let (scope, lapsed_rules) = match self.scope().await? {
             Some(version) => self.without_reused_ids(version).await?,
             None => Default::default(),
         };
-        // This joins tens of thousands of records, so it must not block the runtime.
-        let join = tokio::task::spawn_blocking(move || {
-            let profiles = lists.iter().flat_map(|list| list.iter().cloned()).chain(agreed).collect();
-            Groups::new(profiles, &decisions)
+        let groups = Arc::new(join(&imported, profiles_of(&agreed), self.decisions().await?).await?);
+        let joined = tokio::task::spawn_blocking(move || Joined {
+            standing: standing(&scope, &groups),
+            imported,
+            agreed,
+            judged,
+            groups,
+            scope,
+            lapsed_rules,
         });
-        let groups = join.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        Ok(Subjects { groups, scope, lapsed_rules, entries, snapshots })
+        let joined = joined.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
+        Ok(Arc::clone(kept.insert(Arc::new(joined))))
     }
 
-    async fn profiles_of(&self, snapshot: &Snapshot) -> Result<Vec<Profile>, AppError> {
+    async fn decisions(&self) -> Result<Vec<Decision>, AppError> {
+        Ok(self.match_decisions().await?.into_iter().map(|decided| decided.decision).collect())
+    }
+
+    async fn imported(&self) -> Result<Arc<ImportedRecords>, AppError> {
+        let mut kept = self.kept.imported.lock().await;
+        let snapshots = self.snapshots(None, None).await?;
+        if kept.snapshots != snapshots {
+            *kept = Arc::default();
+            let mut records = ImportedRecords::default();
+            for snapshot in &snapshots {
+                self.read_records(snapshot, &mut records).await?;
+            }
+            *kept = Arc::new(ImportedRecords { snapshots, ..records });
+        }
+        Ok(Arc::clone(&kept))
+    }
+
+    async fn read_records(&self, snapshot: &Snapshot, records: &mut ImportedRecords) -> Result<(), AppError> {
         let lists = self.store.official_lists();
         let (days, now) = (self.days_of(&snapshot.list).await?, comity_system::now());
-        let (mut profiles, mut after) = (Vec::new(), String::new());
+        let mut after = String::new();
         loop {
             let found = lists.designations(&snapshot.list, snapshot.number, &after, STEP_ROWS).await;
             let found = found.map_err(InternalError::Store)?;
-            let Some((last, _)) = found.last() else { return Ok(profiles) };
+            let Some((last, _)) = found.last() else { return Ok(()) };
             after.clone_from(&last.record.id);
             for (designation, gone) in found {
                 let mut profile = Profile::of(&designation);
@@ -86,7 +130,9 @@ impl OfficialLists {
                 if let Some(day) = gone.and_then(|number| days.get(&number)) {
                     profile.delist(*day);
                 }
-                profiles.push(profile);
+                records.gone.extend(gone.map(|_| records.profiles.len()));
+                records.index.add(&designation.subject);
+                records.profiles.push(profile);
             }
         }
     }
@@ -101,6 +147,34 @@ impl OfficialLists {
             days.extend(found.iter().filter_map(|snapshot| Some((snapshot.number, day_of(snapshot)?))));
         }
     }
+}
+
+fn profiles_of(agreed: &AgreedNames) -> Vec<Profile> {
+    agreed.indexed.iter().filter_map(|(_, profile)| profile.clone()).collect()
+}
+
+/// This joins tens of thousands of records, so it must not block the runtime.
+async fn join(
+    imported: &ImportedRecords,
+    mut profiles: Vec<Profile>,
+    decisions: Vec<Decision>,
+) -> Result<Groups, AppError> {
+    profiles.extend_from_slice(&imported.profiles);
+    let groups = tokio::task::spawn_blocking(move || Groups::new(profiles, &decisions)).await;
+    groups.map_err(|error| InternalError::Stopped(error.to_string()).into())
+}
+
+fn standing(scope: &Scope, groups: &Groups) -> HashMap<usize, (bool, Arc<str>)> {
+    let mut reasons: HashMap<&str, Arc<str>> = HashMap::new();
+    let ruled = scope.apply(groups).into_iter().enumerate().filter_map(|(at, standing)| {
+        let because = match standing {
+            Standing::Included(rule) => rule.because.as_str(),
+            Standing::Excluded(rule) => rule.because.as_str(),
+            Standing::Outside => return None,
+        };
+        Some((at, (standing.is_in_scope(), Arc::clone(reasons.entry(because).or_insert_with(|| because.into())))))
+    });
+    ruled.collect()
 }
 
 /// A snapshot's date of publication, or else of its import.

@@ -189,7 +189,7 @@ impl Entry {
             review_due_time: instant(entry.review_due_time.as_ref()),
             agreed: entry.agreed,
             subject: entry.subject,
-            subject_kind: serde_json::from_value(Value::String(entry.subject_kind)).ok(),
+            subject_kind: entry.subject_kind.parse().ok(),
             measures_in_force: measures.iter().filter(|measure| measure.is_in_force()).count(),
             measures,
             public_part: embedded(&entry.public_part),

@@ -13,6 +13,7 @@ pub(super) static SUBJECTS: &[Subject] = &[
     list::SUBJECT,
     requests::SUBJECT,
     super::inquiries::SUBJECT,
+    super::screening::SUBJECT,
     recalls::SUBJECT,
     releases::SUBJECT,
     super::record_actions::SUBJECT,

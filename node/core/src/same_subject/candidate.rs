@@ -5,9 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use crate::edtf::DateRange;
 use crate::same_subject::evidence::{Reason, UniqueNumber, is_craft};
 use crate::same_subject::groups::{Group, Groups};
-use crate::same_subject::index::{GroupMember, Index};
 use crate::same_subject::join::pair;
-use crate::same_subject::name::ComparedName;
 use crate::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
 use crate::subject::{SourceRecord, SubjectKind};
 
@@ -55,26 +53,27 @@ impl Support {
 
 /// Pairs with a lower score are not shown.
 const MIN_SCORE: f64 = 60.0;
-/// Names with a lower similarity are different names.
-const MIN_LIKENESS: f64 = 0.85;
 /// If more records have a number in common, it is ignored.
 const HOLDERS_MAX: usize = 1_000;
 /// How many records are paired for one piece of contested evidence.
 const CONTESTED_MAX: usize = 20;
-pub(super) fn find(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize) -> Vec<Candidate> {
-    let matters: Vec<bool> = groups.groups.iter().map(matters).collect();
-    let mut found = Found { groups, matters, best: BTreeMap::new(), contested: BTreeSet::new() };
-    found.by_contested_evidence();
-    found.by_number();
-    found.by_name();
-    found.doubt_by_other_records();
-    let mut candidates: Vec<Candidate> = found.best.into_values().collect();
-    candidates.sort_by(|x, y| (y.score, &x.a, &x.b).cmp(&(x.score, &y.a, &y.b)));
-    candidates.truncate(max);
-    candidates
+
+/// The index of a subject, and one of its records.
+type GroupMember<'a> = (usize, &'a Profile);
+
+/// A name of each of two records.
+#[derive(Debug)]
+pub struct SimilarNames<'a> {
+    pub names: [(&'a Profile, &'a str); 2],
+    /// 1 for the same words, and about 0.85 for the most distant spellings of one name.
+    pub likeness: f64,
+    /// From 0 to 1. A frequent name is weak evidence, a rare one is strong evidence.
+    pub rarity: f64,
 }
 
-struct Found<'a> {
+/// Collects the subjects that may be the same.
+#[derive(Debug)]
+pub struct Candidates<'a> {
     groups: &'a Groups,
     matters: Vec<bool>,
     /// The most likely pair of records for each pair of subjects.
@@ -83,7 +82,52 @@ struct Found<'a> {
     contested: BTreeSet<(usize, usize)>,
 }
 
-impl<'a> Found<'a> {
+impl<'a> Candidates<'a> {
+    /// Begins with the pairs that have a number or a reference in common. `matters` must be true for at least one subject of a pair.
+    pub fn new(groups: &'a Groups, matters: impl Fn(&Group) -> bool) -> Self {
+        let matters: Vec<bool> = groups.groups.iter().map(matters).collect();
+        let mut found = Self { groups, matters, best: BTreeMap::new(), contested: BTreeSet::new() };
+        found.by_contested_evidence();
+        found.by_number();
+        found
+    }
+
+    /// The records of the subjects that matter.
+    pub fn mattering(&self) -> Vec<&'a Profile> {
+        self.members().filter(|(group, _)| self.matters.get(*group) == Some(&true)).map(|(_, it)| it).collect()
+    }
+
+    /// Whether similar names would be a reason to ask a person about these records.
+    pub fn compares_names(&self, x: &Profile, y: &Profile) -> bool {
+        let groups = self.groups.position(x.record()).zip(self.groups.position(y.record()));
+        groups.is_some_and(|(a, b)| self.is_open(a, b) && (!self.are_on_one_list(a, b) || x.has_same_birthday(y)))
+    }
+
+    /// Adds two records for which [`Self::compares_names`] is true, unless too much is against it.
+    pub fn add_names(&mut self, similar: &SimilarNames<'_>) {
+        let SimilarNames { mut names, likeness, rarity } = *similar;
+        names.sort_by_key(|(profile, _)| profile.record());
+        let [(x, name), (y, other)] = names;
+        let Some((a, b)) = self.groups.position(x.record()).zip(self.groups.position(y.record())) else { return };
+        let circumstances = Circumstances::of(x, y);
+        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
+        let mut because = vec![format!("`{name}` and `{other}` {alike}")];
+        if circumstances.because.is_empty() {
+            because.push("nothing but the name is known to agree".to_owned());
+        }
+        because.extend(circumstances.because);
+        self.keep_best((a, x), (b, y), 70.0 * likeness * (0.5 + 0.5 * rarity) + circumstances.score, because);
+    }
+
+    /// The most likely first.
+    pub fn best(mut self, max: usize) -> Vec<Candidate> {
+        self.doubt_by_other_records();
+        let mut candidates: Vec<Candidate> = self.best.into_values().collect();
+        candidates.sort_by(|x, y| (y.score, &x.a, &x.b).cmp(&(x.score, &y.a, &y.b)));
+        candidates.truncate(max);
+        candidates
+    }
+
     fn members(&self) -> impl Iterator<Item = GroupMember<'a>> + use<'a> {
         self.groups.groups.iter().enumerate().flat_map(|(i, group)| group.profiles().iter().map(move |p| (i, p)))
     }
@@ -199,52 +243,6 @@ impl<'a> Found<'a> {
                 }
             }
         }
-    }
-
-    fn by_name(&mut self) {
-        let index = Index::of(self.members());
-        for (i, (member, names)) in index.names.iter().enumerate() {
-            if self.matters.get(member.0).copied().unwrap_or(false) {
-                for name in names {
-                    for (j, n) in index.near(name).into_iter().filter(|(j, _)| i != *j) {
-                        let other = index.names.get(j).and_then(|(member, names)| Some((*member, names.get(n)?)));
-                        other
-                            .into_iter()
-                            .for_each(|other| self.compare_names(index.population, (*member, name), other));
-                    }
-                }
-            }
-        }
-    }
-
-    fn compare_names(
-        &mut self,
-        population: f64,
-        (x, name): (GroupMember<'_>, &ComparedName),
-        (y, other): (GroupMember<'_>, &ComparedName),
-    ) {
-        let is_person = |member: &GroupMember<'_>| member.1.kind == SubjectKind::Person;
-        if is_person(&x) != is_person(&y) || !self.is_open(x.0, y.0) {
-            return;
-        }
-        if self.are_on_one_list(x.0, y.0) && !x.1.has_same_birthday(y.1) {
-            return;
-        }
-        let (likeness, tells) = name.likeness(other);
-        if likeness < MIN_LIKENESS {
-            return;
-        }
-        // A frequent name is weak evidence, a rare one is strong evidence.
-        let rarity = (tells / population.ln()).min(1.0);
-        let circumstances = Circumstances::of(x.1, y.1);
-        let (a, b) = if x.1.record() < y.1.record() { (name, other) } else { (other, name) };
-        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
-        let mut because = vec![format!("`{}` and `{}` {alike}", a.written, b.written)];
-        if circumstances.because.is_empty() {
-            because.push("nothing but the name is known to agree".to_owned());
-        }
-        because.extend(circumstances.because);
-        self.keep_best(x, y, 70.0 * likeness * (0.5 + 0.5 * rarity) + circumstances.score, because);
     }
 
     /// Whether one authority has both on its list now. Then a similar name alone is no reason to ask.

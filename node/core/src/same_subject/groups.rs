@@ -4,7 +4,6 @@ use std::collections::{HashMap, HashSet};
 
 use crate::list::EntryId;
 use crate::same_subject::evidence::{Join, UniqueNumber};
-use crate::same_subject::name_search::NameSearch;
 use crate::same_subject::profile::Profile;
 use crate::subject::SourceRecord;
 
@@ -44,11 +43,6 @@ impl Group {
     /// The entry of the agreed list, if there is one. There is at most one.
     pub fn entry(&self) -> Option<EntryId> {
         self.records().find_map(SourceRecord::entry)
-    }
-
-    /// Whether one of its names matches a search.
-    pub fn matches_search(&self, search: &NameSearch) -> bool {
-        self.profiles.iter().any(|profile| profile.matches_search(search))
     }
 
     /// The name of the agreed entry or, without one, of the first record.

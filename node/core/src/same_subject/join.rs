@@ -45,7 +45,7 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
     let mut groups = Groups { ignored, ..Groups::default() };
     for (profile, root) in profiles.into_iter().zip(&roots) {
         let at = *places_of_groups.entry(*root).or_insert_with(|| {
-            groups.groups.push(Group { profiles: Vec::new(), joins: Vec::new() });
+            groups.groups.push(Group { profiles: Vec::with_capacity(1), joins: Vec::new() });
             groups.groups.len() - 1
         });
         groups.positions.insert(profile.record().clone(), at);

@@ -1,25 +1,21 @@
-//! Compares names in different scripts, transliterations, spellings and orders of words.
+//! Whether the names of two records allow a number or a reference to join them.
 
 use strsim::jaro_winkler;
 
 /// The words of a name, without their order.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct ComparedName {
-    /// As its list writes it.
-    pub(super) written: String,
     pub(super) words: Vec<Word>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Word {
     /// The consonants, with one spelling for each sound. `Hussein`, `Husayn` and `حسين` all give `hsn`.
-    pub(super) skeleton: String,
+    skeleton: String,
     /// Its letters in lower-case ASCII.
-    pub(super) letters: String,
+    letters: String,
     /// The skeleton with each h before a vowel, which distinguishes `Muhammad` from `Mahmoud`. `None` if the script has no vowels.
     sound: Option<String>,
-    /// The importance of the word. Rare words have more weight.
-    pub(super) weight: f64,
 }
 
 /// Further words are ignored.
@@ -77,11 +73,11 @@ impl ComparedName {
         let words = kept.into_iter().take(MAX_WORDS).map(|word| Word::of(if is_person { bare(word) } else { word }));
         let mut words: Vec<Word> = words.collect();
         words.sort_unstable_by(|a, b| (&a.skeleton, &a.letters).cmp(&(&b.skeleton, &b.letters)));
-        Self { written: name.trim().to_owned(), words }
+        Self { words }
     }
 
-    /// The similarity of two names from 0 to 1, and the weight of the words that match. One name can lack words of the other.
-    pub(super) fn likeness(&self, other: &Self) -> (f64, f64) {
+    /// The similarity of two names from 0 to 1. One name can lack words of the other.
+    pub(super) fn likeness(&self, other: &Self) -> f64 {
         let (few, many) = if self.words.len() <= other.words.len() { (self, other) } else { (other, self) };
         let mut left: Vec<&Word> = many.words.iter().collect();
         let mut agreeing = 0.0;
@@ -89,15 +85,15 @@ impl ComparedName {
             let best = left.iter().enumerate().map(|(i, other)| (word.likeness(other), i));
             let best = best.filter(|(likeness, _)| *likeness > 0.0).max_by(|a, b| a.0.total_cmp(&b.0));
             if let Some((likeness, i)) = best {
-                let other = left.swap_remove(i);
-                agreeing += likeness * word.weight.min(other.weight);
+                left.swap_remove(i);
+                agreeing += likeness;
             }
         }
-        let weight = |name: &Self| name.words.iter().map(|word| word.weight).sum::<f64>();
-        let part = |name: &Self| (agreeing / weight(name).max(f64::MIN_POSITIVE)).min(1.0);
+        let count = |name: &Self| name.words.len() as f64;
+        let part = |name: &Self| (agreeing / count(name).max(f64::MIN_POSITIVE)).min(1.0);
         // A name with only one word must have the same spelling.
-        let is_abbreviation = few.words.len() == 1 && agreeing < weight(few);
-        if is_abbreviation { (0.0, 0.0) } else { (0.8 * part(few) + 0.2 * part(many), agreeing) }
+        let is_abbreviation = few.words.len() == 1 && agreeing < count(few);
+        if is_abbreviation { 0.0 } else { 0.8 * part(few) + 0.2 * part(many) }
     }
 }
 
@@ -105,7 +101,7 @@ impl Word {
     fn of(letters: &str) -> Self {
         let has_vowels = letters.contains(['a', 'e', 'i', 'o', 'u']);
         let sound = has_vowels.then(|| skeleton(letters, true));
-        Self { skeleton: skeleton(letters, false), letters: letters.to_owned(), sound, weight: 1.0 }
+        Self { skeleton: skeleton(letters, false), letters: letters.to_owned(), sound }
     }
 
     pub(super) fn likeness(&self, other: &Self) -> f64 {
@@ -127,14 +123,6 @@ impl Word {
         let begin_alike = self.letters.bytes().next() == letters.bytes().next();
         let spelling = if begin_alike { jaro_winkler(&self.letters, letters) } else { 0.0 };
         if spelling >= 0.92 { 0.9 * spelling } else { 0.0 }
-    }
-
-    /// The greatest likeness that a word with these letters and this skeleton can have.
-    pub(super) fn likeness_at_most(&self, letters: &str, skeleton: &str) -> f64 {
-        if self.letters == letters || self.skeleton == skeleton {
-            return 1.0;
-        }
-        self.misspelled(letters)
     }
 }
 
@@ -208,7 +196,7 @@ mod tests {
     fn likeness(a: &str, b: &str, is_person: bool) -> f64 {
         let names = |text| ComparedName::all_of(text, is_person);
         let pairs = names(a).into_iter().flat_map(|a| names(b).into_iter().map(move |b| (a.clone(), b)));
-        pairs.map(|(a, b)| a.likeness(&b).0).fold(0.0, f64::max)
+        pairs.map(|(a, b)| a.likeness(&b)).fold(0.0, f64::max)
     }
 
     #[test]
@@ -273,7 +261,7 @@ mod tests {
         #[test]
         fn no_text_causes_a_panic_and_likeness_is_symmetric(a in "\\PC{0,40}", b in "\\PC{0,40}", is_person: bool) {
             for (a, b) in ComparedName::all_of(&a, is_person).iter().zip(&ComparedName::all_of(&b, is_person)) {
-                let (there, back) = (a.likeness(b).0, b.likeness(a).0);
+                let (there, back) = (a.likeness(b), b.likeness(a));
                 proptest::prop_assert!((0.0..=1.0).contains(&there));
                 proptest::prop_assert!(a.words.len() == b.words.len() || (there - back).abs() < 1e-9);
             }

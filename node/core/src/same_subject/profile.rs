@@ -1,5 +1,8 @@
 //! The data of a record that is needed for matching and for the scope, so that complete lists need not be in memory.
 
+use std::ops::{Deref, DerefMut};
+use std::sync::Arc;
+
 use crate::designation::Designation;
 use crate::edtf::{DateRange, PartialDate};
 use crate::list::EntryId;
@@ -7,12 +10,29 @@ use crate::phrases::{Phrase, SearchableTexts};
 use crate::proposal::PublicPart;
 use crate::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::same_subject::name::ComparedName;
-use crate::same_subject::name_search::NameSearch;
 use crate::subject::{CountryCode, Programme, SourceRecord, Subject, SubjectKind};
 use crate::timestamp::Timestamp;
 
+/// Clones share their data, so the same records can be grouped several times.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Profile {
+pub struct Profile(Arc<Fields>);
+
+impl Deref for Profile {
+    type Target = Fields;
+
+    fn deref(&self) -> &Fields {
+        &self.0
+    }
+}
+
+impl DerefMut for Profile {
+    fn deref_mut(&mut self) -> &mut Fields {
+        Arc::make_mut(&mut self.0)
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Fields {
     record: SourceRecord,
     pub(super) kind: SubjectKind,
     /// The primary name is the first one.
@@ -38,9 +58,10 @@ impl Profile {
     /// The profile of a record in an official list. If a later snapshot does not have the record any more, give it with `delisted_on`,
     /// the day of that snapshot. Otherwise nobody can know that it was removed.
     pub fn of(designation: &Designation) -> Self {
-        let profile = Self::new(designation.record.clone(), &designation.subject, &designation.reasons);
-        let Designation { listed_on, delisted_on, .. } = *designation;
-        Self { legal_basis: designation.legal_basis.clone(), listed_on, delisted_on, ..profile }
+        let mut profile = Self::new(designation.record.clone(), &designation.subject, &designation.reasons);
+        profile.legal_basis = designation.legal_basis.clone();
+        (profile.listed_on, profile.delisted_on) = (designation.listed_on, designation.delisted_on);
+        profile
     }
 
     /// The profile of an entry that is on the agreed list now.
@@ -64,7 +85,7 @@ impl Profile {
         let numbers = subject.identifiers.iter().filter_map(|identifier| UniqueNumber::of(identifier, subject.kind));
         let names = subject.names.iter().map(|name| &name.full);
         let post = subject.positions.iter().max_by_key(|text| text.len()).or(reasons.first()).or(subject.notes.first());
-        Self {
+        let mut fields = Fields {
             kind: subject.kind,
             names: std::iter::once(primary).chain(others).map(str::to_owned).collect(),
             birth_dates: subject.birth_dates.clone(),
@@ -80,7 +101,12 @@ impl Profile {
             listed_on: None,
             delisted_on: None,
             record,
-        }
+        };
+        fields.names.shrink_to_fit();
+        fields.numbers.shrink_to_fit();
+        fields.references.shrink_to_fit();
+        fields.links.shrink_to_fit();
+        Self(Arc::new(fields))
     }
 
     pub fn record(&self) -> &SourceRecord {
@@ -92,6 +118,15 @@ impl Profile {
         self.names.first().map_or("", String::as_str)
     }
 
+    /// The primary name is the first one.
+    pub fn names(&self) -> &[String] {
+        &self.names
+    }
+
+    pub fn kind(&self) -> SubjectKind {
+        self.kind
+    }
+
     pub fn birth_dates(&self) -> &[DateRange] {
         &self.birth_dates
     }
@@ -99,11 +134,6 @@ impl Profile {
     /// The beginning of its longest position. Some lists have that among their reasons or remarks instead. Can be empty.
     pub fn post(&self) -> &str {
         &self.post
-    }
-
-    /// Whether one of its names matches a search.
-    pub fn matches_search(&self, search: &NameSearch) -> bool {
-        self.names.iter().any(|name| search.is_in(name, self.kind == SubjectKind::Person))
     }
 
     /// Whether a name, position, note or reason has the phrase.
@@ -198,7 +228,7 @@ impl Profile {
     }
 
     /// The first of January does not count, because authorities write it if they know only the year.
-    pub(super) fn has_same_birthday(&self, other: &Self) -> bool {
+    pub fn has_same_birthday(&self, other: &Self) -> bool {
         let is_day = |date: &&DateRange| {
             date.to.is_none() && date.from.month().zip(date.from.day()).is_some_and(|day| day != (1, 1))
         };
@@ -261,12 +291,12 @@ fn names_agree(a: &Profile, b: &Profile, least: f64) -> bool {
 }
 
 fn are_alike(these: &[ComparedName], those: &[ComparedName], least: f64) -> bool {
-    these.iter().any(|name| those.iter().any(|other| name.likeness(other).0 >= least))
+    these.iter().any(|name| those.iter().any(|other| name.likeness(other) >= least))
 }
 
 /// Whether two names are spellings of the same words, with none missing: `Silver Tern` is not `Silver Tern Shipping`.
 fn have_same_words(these: &[ComparedName], those: &[ComparedName]) -> bool {
-    let is_same = |a: &ComparedName, b: &ComparedName| a.words.len() == b.words.len() && a.likeness(b).0 >= SAME_NAME;
+    let is_same = |a: &ComparedName, b: &ComparedName| a.words.len() == b.words.len() && a.likeness(b) >= SAME_NAME;
     these.iter().any(|name| those.iter().any(|other| is_same(name, other)))
 }
 

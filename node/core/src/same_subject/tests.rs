@@ -61,7 +61,7 @@ fn an_equal_number_alone_does_not_join_two_people() {
         let profiles =
             vec![listed("uk:1", first.0, &with(number, first.1)), listed("us:7", second.0, &with(number, second.1))];
         let groups = Groups::new(profiles, &[]);
-        (groups.all().len(), groups.candidates(|_| true, 10))
+        (groups.all().len(), Candidates::new(&groups, |_| true).best(10))
     };
     let mira = ("ORLANTE, Mira", "1962-01-14");
     let karim = ("DAHAN, Karim", "1975-03-02");
@@ -100,14 +100,14 @@ fn records_of_one_list_are_not_joined_without_a_decision() {
     let profiles = vec![listed("uk:1", "A", PASSPORT), listed("us:7", "A", PASSPORT), listed("us:8", "A", PASSPORT)];
     let groups = Groups::new(profiles.clone(), &[]);
     assert_eq!(together(&groups), ["uk:1", "us:7", "us:8"]);
-    let candidates = groups.candidates(|_| true, 10);
+    let candidates = Candidates::new(&groups, |_| true).best(10);
     assert_eq!(candidates.len(), 3);
     assert!(candidates[0].because[0].contains("passport"), "{candidates:?}");
     // After a person has decided, there are no more questions.
     let decisions = [decision("uk:1", "us:7", true), decision("us:7", "us:8", false)];
     let groups = Groups::new(profiles, &decisions);
     assert_eq!(together(&groups), ["uk:1 us:7", "us:8"]);
-    assert!(groups.candidates(|_| true, 10).is_empty());
+    assert!(Candidates::new(&groups, |_| true).best(10).is_empty());
 }
 
 fn born(id: &str, name: &str, date: &str) -> Profile {
@@ -177,7 +177,11 @@ fn a_company_and_a_ship_are_joined_only_if_they_have_one_name() {
     ] {
         let profiles = vec![holder("eu:1", first, name, &[number]), holder("us:7", second, "GREY HERON", &[number])];
         let groups = Groups::new(profiles, &[]);
-        assert_eq!((groups.all().len(), groups.candidates(|_| true, 10).len()), (subjects, subjects - 1), "{name}");
+        assert_eq!(
+            (groups.all().len(), Candidates::new(&groups, |_| true).best(10).len()),
+            (subjects, subjects - 1),
+            "{name}"
+        );
     }
 }
 
@@ -280,15 +284,7 @@ fn a_reference_to_a_relative_is_left_to_a_person() {
         referring.birth_dates = vec!["1962".parse().unwrap()];
         let groups = Groups::new(vec![referring, born("un:7", "Selma Orlante", "1990")], &[]);
         assert_eq!(groups.all().len(), 2);
-        assert!(groups.candidates(|_| true, 10)[0].because[0].ends_with("their names agree only in part"));
-    }
-}
-
-#[test]
-fn namesakes_on_one_list_are_candidates_if_born_on_the_same_day() {
-    for (date, candidates) in [("1962-01-14", 1), ("1962", 0)] {
-        let groups = Groups::new(vec![born("us:7", "Mira Orlante", date), born("us:8", "ORLANTE, Mira", date)], &[]);
-        assert_eq!(groups.candidates(|_| true, 10).len(), candidates, "{date}");
+        assert!(Candidates::new(&groups, |_| true).best(10)[0].because[0].ends_with("their names agree only in part"));
     }
 }
 
@@ -320,35 +316,6 @@ fn a_set_does_not_join_the_records_of_two_entries() {
     profiles.extend([entry("CW-2026-0001", "A", &["us:7"]), entry("CW-2026-0002", "B", &["uk:8"])]);
     let new = [decision("us:7", "uk:8", true), decision("us:7", "au:9", true)];
     assert_eq!(Groups::new(profiles, &[]).outcomes(&[], &new), [PairOutcome::JoinsEntries, PairOutcome::New]);
-}
-
-#[test]
-fn equal_names_give_candidates_with_reasons_and_never_join() {
-    let profiles = vec![
-        listed("us:15488", "ARMANAZI, Amr", r#","birth_dates":["1944-02-07"]"#),
-        listed("au:3311", "Amr ARMANZI", r#","birth_dates":["1944-02-07"],"nationalities":["SY"]"#),
-        listed("ca:190", "Armanazi Amr", ""),
-        listed("us:1", "AL-HASSAN, Bassam", r#","birth_dates":["1961"]"#),
-        listed("uk:2", "AL HASSAN, Bassam", r#","birth_dates":["1975"]"#),
-    ];
-    let groups = Groups::new(profiles.clone(), &[]);
-    assert_eq!(groups.all().len(), 5);
-    let candidates = groups.candidates(|group| group.name().contains("ARMAN"), 10);
-    let pairs: Vec<String> = candidates.iter().map(|c| format!("{} {}", c.a, c.b)).collect();
-    assert_eq!(pairs, ["au:3311 us:15488", "ca:190 us:15488", "au:3311 ca:190"]);
-    assert_eq!(
-        candidates[0].because,
-        ["`Amr ARMANZI` and `ARMANAZI, Amr` are alike", "both have the date of birth or foundation 1944-02-07"]
-    );
-    assert_eq!(
-        candidates[1].because,
-        ["`Armanazi Amr` and `ARMANAZI, Amr` are one name", "nothing but the name is known to agree"]
-    );
-    // Different dates of birth are evidence against it, but a person's decision counts.
-    assert!(groups.candidates(|group| group.name().contains("HASSAN"), 10).is_empty());
-    let groups = Groups::new(profiles, &[decision("au:3311", "us:15488", false)]);
-    assert!(!groups.candidates(|_| true, 10).iter().any(|c| (&c.a, &c.b) == (&record("au:3311"), &record("us:15488"))));
-    assert_eq!(groups.candidates(|_| true, 1).len(), 1);
 }
 
 /// The data for a random record: list, person or not, removed or not, passports, references.
@@ -495,44 +462,15 @@ proptest! {
         shuffled.sort_by_key(|profile| crate::sha256(format!("{seed} {}", profile.record()).as_bytes()));
         let again = Groups::new(shuffled, &decisions.into_iter().rev().collect::<Vec<_>>());
         prop_assert_eq!(format!("{:?}", groups.all()), format!("{:?}", again.all()));
-        prop_assert_eq!(groups.candidates(|_| true, 100), again.candidates(|_| true, 100));
+        prop_assert_eq!(Candidates::new(&groups, |_| true).best(100), Candidates::new(&again, |_| true).best(100));
         for (i, group) in groups.all().iter().enumerate() {
             prop_assert!(group.records().all(|record| groups.position(record) == Some(i)));
         }
     }
 }
 
-fn supports(profiles: Vec<Profile>) -> Vec<Support> {
-    Groups::new(profiles, &[]).candidates(|_| true, 10).iter().map(|candidate| candidate.support).collect()
-}
-
 fn born_on(date: &str) -> String {
     format!(r#","birth_dates":["{date}"]"#)
-}
-
-#[test]
-fn two_people_need_a_date_or_a_number_and_nothing_against_them() {
-    let two = |a: &str, b: &str| supports(vec![listed("uk:1", "Mira ORLANTE", a), listed("us:7", "ORLANTE, Mira", b)]);
-    let syrian = r#","nationalities":["SY"],"programmes":[{"authority":"X","code":"SYRIA"}]"#;
-    assert_eq!(two("", ""), [Support::NameOnly]);
-    assert_eq!(two(syrian, &(born_on("1965") + syrian)), [Support::NameOnly]);
-    assert_eq!(two(&born_on("1965"), &born_on("1965-03-15")), [Support::Supported]);
-    assert_eq!(
-        two(&(born_on("1965") + r#","nationalities":["YE"]"#), &(born_on("1965-03-15") + syrian)),
-        [Support::Against]
-    );
-}
-
-#[test]
-fn a_date_of_a_third_record_counts_against_a_pair() {
-    let mira = |id: &str, date: &str| listed(id, "Mira ORLANTE", &born_on(date));
-    let by_year = vec![mira("au:1", "1965-03-15"), mira("uk:1", "1965"), mira("us:7", "1965-08-02")];
-    assert_eq!(supports(by_year), [Support::Against; 2]);
-    let elder = listed("au:1", "Mira ORLANTE", &(born_on("1947") + PASSPORT));
-    assert_eq!(
-        supports(vec![elder, listed("uk:1", "Mira ORLANTE", PASSPORT), mira("us:7", "1971")]),
-        [Support::Against]
-    );
 }
 
 #[test]
@@ -565,5 +503,8 @@ fn a_record_of_a_mixed_entry_does_not_join_another_entry() {
     let decisions = [decision("a:1", "b:1", false), decision("b:1", "c:1", true)];
     let found = Groups::new(profiles.clone(), &decisions[..1]).contradiction(&decisions[..1], &decisions[1]);
     assert!(matches!(found, Some(Contradiction::Entries(_))));
-    assert_eq!(together(&Groups::new(profiles, &decisions)), ["a:1", "agreed:CW-2026-0001", "agreed:CW-2026-0002 c:1", "b:1"]);
+    assert_eq!(
+        together(&Groups::new(profiles, &decisions)),
+        ["a:1", "agreed:CW-2026-0001", "agreed:CW-2026-0002 c:1", "b:1"]
+    );
 }

@@ -47,7 +47,7 @@ fn the_index_loses_less_than_a_hundredth_of_what_comparing_all_names_finds() {
         (Class::Organization, include_str!("../../counts/organizations.txt")),
     ] {
         let listed = prop::collection::vec(names(counts), NAMES).new_tree(runner).unwrap().current();
-        let index = Index::new(class, listed.iter().map(|words| tokens(&words.join(" "))));
+        let index = Index::new(class, listed.iter().map(|words| tokens(&words.join(" "))), true);
         let (mut found, mut chosen, mut lost) = (0, 0, Vec::new());
         for mut words in listed {
             changes.new_tree(runner).unwrap().current().into_iter().for_each(|how| change(&mut words, how));

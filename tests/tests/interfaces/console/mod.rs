@@ -16,6 +16,7 @@ mod proposals;
 mod records;
 mod refusals;
 mod relay;
+mod screening;
 mod served;
 mod set_requests;
 mod sets;

@@ -25,12 +25,21 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     (
         "comity-app",
-        &["comity-core", "comity-dossier", "comity-system", "comity-policy", "comity-store", "comity-consensus"],
+        &[
+            "comity-core",
+            "comity-names",
+            "comity-dossier",
+            "comity-system",
+            "comity-policy",
+            "comity-store",
+            "comity-consensus",
+        ],
     ),
     (
         "comity-api",
         &[
             "comity-core",
+            "comity-names",
             "comity-system",
             "comity-policy",
             "comity-store",
@@ -60,8 +69,8 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("comity-import", &["comity-core", "comity-system"]),
     ("comity-publish", &["comity-core", "comity-system", "comity-design"]),
     ("comity-screen", &["comity-core", "comity-system", "comity-names", "comity-import", "comity-publish"]),
-    ("comity-client", &["comity-core", "comity-system", "comity-identity", "comity-proto"]),
-    ("comity-console", &["comity-core", "comity-system", "comity-client", "comity-design"]),
+    ("comity-client", &["comity-core", "comity-names", "comity-system", "comity-identity", "comity-proto"]),
+    ("comity-console", &["comity-core", "comity-names", "comity-system", "comity-client", "comity-design"]),
     (
         "comity-cli",
         &[

@@ -221,6 +221,9 @@ impl Caller<'_> {
             "MatchService/ListSubjects" => {
                 v1::ListSubjectsRequest { name: "nobody".into(), ..Default::default() }.encode_to_vec()
             }
+            "MatchService/ScreenName" => {
+                v1::ScreenNameRequest { name: "nobody".into(), ..Default::default() }.encode_to_vec()
+            }
             "MatchService/DecideMatch" => v1::DecideMatchRequest {
                 a: "un-sc:QDi.900".into(),
                 b: "un-sc:QDi.901".into(),

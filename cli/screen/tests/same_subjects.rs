@@ -53,7 +53,7 @@ fn confirming_likely_matches_groups_the_records_of_all_states() {
         let is_it = |group: &Group| group.records().any(|other| *other == record);
         // The records share no number, and a name alone is not enough to group them.
         assert_eq!(lists(groups.of(&record).unwrap()), BTreeSet::from(["us-ofac-sdn"]));
-        let candidates = groups.candidates(is_it, 20);
+        let candidates = comity_names::candidates(&groups, is_it, 20);
         for candidate in &candidates {
             eprintln!("{} {} {}: {}", candidate.score, candidate.a, candidate.b, candidate.because.join("; "));
         }
@@ -66,7 +66,7 @@ fn confirming_likely_matches_groups_the_records_of_all_states() {
         });
         let confirmed = Groups::new(profiles.clone(), &confirmed.collect::<Vec<_>>());
         assert_eq!(lists(confirmed.of(&record).unwrap()), expected.iter().copied().collect(), "{id}");
-        assert!(confirmed.candidates(is_it, 20).is_empty());
+        assert!(comity_names::candidates(&confirmed, is_it, 20).is_empty());
     }
 }
 

@@ -1,0 +1,104 @@
+//! Screens one name against the agreed list and the imported ones.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use comity_core::list::EntryStatus;
+use comity_core::subject::{SourceRecord, Subject};
+use comity_names::{Customer, DEFAULT_MIN_SCORE, Hit, Leads, NotChecked};
+
+use crate::agreed_list::names::AgreedNames;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::official_lists::OfficialLists;
+use crate::official_lists::kept::ImportedRecords;
+
+/// The result of a screening.
+#[derive(Debug, Default)]
+pub struct Screened {
+    /// The best first.
+    pub hits: Vec<ScreenedHit>,
+    /// Why other hits may be missing.
+    pub not_checked: Option<NotChecked>,
+    /// Entries that were not compared, because this node lacks their texts.
+    pub left_out: usize,
+}
+
+/// A hit with its record.
+#[derive(Debug)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct ScreenedHit {
+    pub record: SourceRecord,
+    pub primary_name: String,
+    pub is_former: bool,
+    pub hit: Hit,
+}
+
+/// By their positions in an index, each with whether it has left its list.
+type Listed = BTreeMap<usize, (SourceRecord, (Subject, bool))>;
+
+impl OfficialLists {
+    /// What `comity screen` finds in the agreed list and in the newest file of each imported list.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn screen(&self, customer: Customer) -> Result<Screened, AppError> {
+        loop {
+            let (joined, asked) = (self.joined().await?, customer.clone());
+            let (agreed, imported) = (Arc::clone(&joined.agreed), Arc::clone(&joined.imported));
+            let leads = tokio::task::spawn_blocking(move || {
+                [&joined.agreed.index, &joined.imported.index].map(|index| index.leads(&asked, DEFAULT_MIN_SCORE))
+            });
+            let [in_agreed, in_imported] = leads.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
+            let mut screened = Screened { left_out: agreed.left_out(), ..Screened::default() };
+            screened.add(&customer, &self.entries_at(&agreed, in_agreed.subjects()).await?, in_agreed);
+            screened.add(&customer, &self.records_at(&imported, in_imported.subjects()).await?, in_imported);
+            // INVARIANT: the records that were read are those of the index. Otherwise an import could hide a hit.
+            if self.snapshots(None, None).await? == imported.snapshots {
+                return Ok(screened);
+            }
+        }
+    }
+
+    async fn entries_at(&self, agreed: &AgreedNames, positions: Vec<usize>) -> Result<Listed, AppError> {
+        let mut listed = Listed::new();
+        for at in positions {
+            if let Some((entry, _)) = agreed.indexed.get(at)
+                && !matches!(entry.status, EntryStatus::Merged { .. })
+                && let Some(subject) = entry.subject(&self.consensus).await?
+            {
+                listed.insert(at, (SourceRecord::of_entry(&entry.id), (subject, entry.status != EntryStatus::Listed)));
+            }
+        }
+        Ok(listed)
+    }
+
+    async fn records_at(&self, imported: &ImportedRecords, positions: Vec<usize>) -> Result<Listed, AppError> {
+        let (mut listed, lists, now) = (Listed::new(), self.store.official_lists(), comity_system::now());
+        for at in positions {
+            if let Some(profile) = imported.profiles.get(at)
+                && !imported.gone.contains(&at)
+                && let Some(found) = lists.designation(profile.record()).await.map_err(InternalError::Store)?
+            {
+                let is_former = found.delisted_on.is_some_and(|day| !day.is_after(now));
+                listed.insert(at, (found.record, (found.subject, is_former)));
+            }
+        }
+        Ok(listed)
+    }
+}
+
+impl Screened {
+    fn add(&mut self, customer: &Customer, listed: &Listed, leads: Leads) {
+        let finding = leads.finding(customer, |at| listed.get(&at).map(|(_, subject)| subject));
+        self.not_checked = self.not_checked.or(finding.not_checked);
+        self.hits.extend(finding.hits.into_iter().filter_map(|hit| {
+            let (record, (subject, is_former)) = listed.get(&hit.subject)?;
+            let primary_name = subject.primary_name().to_owned();
+            Some(ScreenedHit { record: record.clone(), primary_name, is_former: *is_former, hit })
+        }));
+        self.hits.sort_by_key(|it| Reverse((it.hit.verdict, it.hit.score)));
+    }
+}

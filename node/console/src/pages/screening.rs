@@ -1,0 +1,113 @@
+//! Screens a name against the agreed list and the imported ones. The form is posted, so that no address has the name.
+
+mod result;
+
+use askama::Template;
+use comity_client::answer::{Screening, Snapshot};
+use comity_core::rpc::Rpc;
+use comity_core::subject::SubjectKind;
+use comity_names::Customer;
+
+use super::editor::lines;
+use super::subject::Subject;
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::parts::{Choice, Form, Item, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |_| Box::pin(async { Ok(Vec::new()) }) };
+
+const PAGES: &[Page] = &[Page {
+    path: "/screening",
+    call: Rpc::named("MatchService/ScreenName"),
+    in_navigation: Some(|language| Words::of(language).title),
+    show: |visit| Box::pin(async { form(visit).content() }),
+    send: Some(|visit| Box::pin(send(visit))),
+}];
+
+texts! { struct Words {
+    title: "Screen a name", "Vérifier un nom";
+    intro: "Compare a person, an organisation or a vessel with the agreed list and with the official lists that your ministry has imported. The name is not stored, and no partner learns it.", "Comparez une personne, une organisation ou un navire à la liste commune et aux listes officielles importées par votre ministère. Le nom n’est pas conservé et aucun partenaire n’en a connaissance.";
+    screened: "“{}” was screened on {}. Who owns or controls a company was not checked.", "« {} » a été vérifié le {}. La propriété et le contrôle des sociétés n’ont pas été vérifiés.";
+    name: "Full name", "Nom complet";
+    name_hint: "In any script or spelling.", "Quelles qu’en soient l’écriture et l’orthographe.";
+    kind: "Type (optional)", "Type (facultatif)";
+    any: "Not known", "Inconnu";
+    born: "Date of birth (optional)", "Date de naissance (facultatif)";
+    born_hint: "Such as 4 March 1961, or 1961.", "Par exemple 4 mars 1961, ou 1961.";
+    countries: "Countries (optional)", "Pays (facultatif)";
+    countries_hint: "Of nationality, residence or registration. One on each line.", "De nationalité, de résidence ou d’immatriculation. Un par ligne.";
+    numbers: "Identification numbers (optional)", "Numéros d’identification (facultatif)";
+    numbers_hint: "Of a passport, a registration or a vessel. One on each line.", "D’un passeport, d’une immatriculation ou d’un navire. Un par ligne.";
+    button: "Screen", "Vérifier";
+    again: "Screen again", "Nouvelle vérification";
+} }
+
+#[derive(Template)]
+#[template(path = "screening.html")]
+struct ScreeningPage {
+    words: &'static Words,
+    lead: String,
+    warnings: Vec<String>,
+    tables: Vec<Table>,
+    form: Form,
+    items: Vec<Item>,
+}
+
+impl ScreeningPage {
+    fn content(&self) -> Result<PageContent, Problem> {
+        PageContent::new(self.words.title, HighestMarking::default(), self)
+    }
+}
+
+fn form(visit: &Visit) -> ScreeningPage {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let kinds = [SubjectKind::Person, SubjectKind::Organization, SubjectKind::Vessel, SubjectKind::Aircraft];
+    let kinds = kinds.map(|kind| Choice::new(kind.as_str(), language.term("kind", kind.as_str())));
+    let items = vec![
+        visit.field("name", words.name).hint(words.name_hint).into(),
+        Item::Select(visit.choices(
+            "kind",
+            words.kind,
+            [Choice::new("", words.any)].into_iter().chain(kinds).collect(),
+        )),
+        visit.field("birth_date", words.born).hint(words.born_hint).into(),
+        visit.field("countries", words.countries).hint(words.countries_hint).rows(2).into(),
+        visit.field("identifiers", words.numbers).hint(words.numbers_hint).rows(2).into(),
+    ];
+    ScreeningPage {
+        words,
+        lead: words.intro.to_owned(),
+        warnings: Vec::new(),
+        tables: Vec::new(),
+        form: visit.form(),
+        items,
+    }
+}
+
+async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (language, name) = (visit.language, visit.typed("name"));
+    let born = Some(visit.typed("birth_date")).filter(|text| !text.is_empty()).map(|text| language.read_dates(text));
+    let numbers = visit.typed("identifiers").lines().map(str::trim).filter(|line| !line.is_empty());
+    let customer = Customer {
+        name: name.to_owned(),
+        aliases: Vec::new(),
+        kind: visit.typed("kind").parse().ok(),
+        birth_dates: Vec::from_iter(born.transpose().map_err(|why| Problem::field("birth_date", why))?),
+        countries: lines::read(language, visit.typed("countries"), &[])
+            .map_err(|why| Problem::field("countries", why))?,
+        identifiers: numbers.map(str::to_owned).collect(),
+    };
+    // In this order, the page names no list that is newer than the one that was screened.
+    let lists = Snapshot::newest(visit.node()).await?;
+    let found = Screening::of(visit.node(), customer).await?;
+    let page = ScreeningPage {
+        lead: fill(Words::of(language).screened, &[name, &language.time(Some(jiff::Timestamp::now()))]),
+        warnings: result::warnings(language, &found),
+        tables: result::hits(language, &found).into_iter().chain([result::lists(language, &lists)]).collect(),
+        ..form(visit)
+    };
+    Ok(Done::show(page.content()?.status(result::verdict(language, &found))))
+}

@@ -1,0 +1,151 @@
+//! The names and numbers of many subjects. The subjects themselves need not be in memory.
+
+use std::borrow::Cow;
+use std::collections::BTreeSet;
+use std::hash::BuildHasher as _;
+use std::sync::OnceLock;
+
+use comity_core::subject::{Subject, SubjectKind};
+use rustc_hash::FxBuildHasher;
+
+use crate::index::Index;
+use crate::letters::{Letters, Token, tokens};
+use crate::name::{Class, Name};
+use crate::number;
+use crate::table::Table;
+
+/// The position of a subject, and that of one of its names or identifiers.
+pub(crate) type Place = (usize, usize);
+
+/// What searches, screenings and proposed matches need. A subject is known by the order in which it was added. The words are indexed
+/// at the first use, which blocks.
+#[derive(Default)]
+pub struct NameIndex {
+    /// Keeps every name ready for comparisons: faster, in several times the memory.
+    pub(crate) keeps_names: bool,
+    subjects: u32,
+    /// In the order of [`Class::ALL`].
+    classes: [Texts; 3],
+    /// Each with its subject, and its position there if a screening compares it.
+    numbers: BTreeSet<(Box<str>, u32, Option<u32>)>,
+}
+
+/// The names of one class.
+#[derive(Default)]
+struct Texts {
+    written: String,
+    /// One on each line.
+    lower_case: String,
+    names: Vec<Text>,
+    /// Also the names by the hashes of their letters without spaces.
+    indexed: OnceLock<(Index, Table)>,
+}
+
+struct Text {
+    subject: u32,
+    position: u32,
+    written_end: usize,
+    lower_case_end: usize,
+}
+
+/// The names of one class with their index.
+#[derive(Clone, Copy)]
+pub(crate) struct Names<'a> {
+    texts: &'a Texts,
+    pub(crate) index: &'a Index,
+    by_letters: &'a Table,
+}
+
+impl NameIndex {
+    /// Adds the next subject.
+    pub fn add(&mut self, subject: &Subject) {
+        for (identifier, position) in subject.identifiers.iter().zip(0..) {
+            // Many firms have the same code of a tax office or an industry.
+            let is_own = identifier.kind.as_str() != "classification_code";
+            let position = (is_own && number::comparable(&identifier.value).is_some()).then_some(position);
+            self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
+        }
+        self.add_names(subject.kind, subject.names.iter().map(|name| &name.full));
+    }
+
+    pub(crate) fn add_names<'a>(&mut self, kind: SubjectKind, names: impl Iterator<Item = &'a String>) {
+        if let Some(texts) = self.classes.get_mut(Class::of(kind) as usize) {
+            texts.indexed.take();
+            for (name, position) in names.zip(0..) {
+                texts.written.push_str(name);
+                texts.lower_case.extend([&name.to_lowercase(), "\n"]);
+                let (written_end, lower_case_end) = (texts.written.len(), texts.lower_case.len());
+                texts.names.push(Text { subject: self.subjects, position, written_end, lower_case_end });
+            }
+        }
+        self.subjects += 1;
+    }
+
+    pub(crate) fn classes(&self) -> impl Iterator<Item = Names<'_>> {
+        self.classes.iter().zip(Class::ALL).map(|(texts, class)| {
+            let (index, by_letters) = texts.indexed.get_or_init(|| {
+                let mut by_letters = Vec::new();
+                let names = (0..texts.names.len()).map(|at| {
+                    let tokens = tokens(texts.written(at));
+                    by_letters.extend(without_spaces(&tokens).map(|letters| (hash(&letters), at as u32)));
+                    tokens
+                });
+                (Index::new(class, names, self.keeps_names), Table::new(by_letters))
+            });
+            Names { texts, index, by_letters }
+        })
+    }
+
+    /// The subjects with a [plain](number::plain) number, each with the identifier's position if a screening compares it.
+    pub(crate) fn with_number(&self, number: &str) -> impl Iterator<Item = (usize, Option<usize>)> + use<'_> {
+        let holders = self.numbers.range((number.into(), 0, None)..(number.into(), u32::MAX, None));
+        holders.map(|(_, subject, position)| (*subject as usize, position.map(|it| it as usize)))
+    }
+}
+
+impl Texts {
+    fn written(&self, at: usize) -> &str {
+        let end = |at: usize| self.names.get(at).map_or(0, |name| name.written_end);
+        self.written.get(at.checked_sub(1).map_or(0, end)..end(at)).unwrap_or_default()
+    }
+}
+
+impl<'a> Names<'a> {
+    pub(crate) fn place(self, at: usize) -> Option<Place> {
+        self.texts.names.get(at).map(|name| (name.subject as usize, name.position as usize))
+    }
+
+    pub(crate) fn written(self, at: usize) -> &'a str {
+        self.texts.written(at)
+    }
+
+    pub(crate) fn name(self, at: usize) -> Cow<'a, Name> {
+        let read = || Cow::Owned(Name::new(tokens(self.written(at)), self.index.class));
+        self.index.names.get(at).map_or_else(read, Cow::Borrowed)
+    }
+
+    /// The names with the same letters, whatever their spaces.
+    pub(crate) fn equal_to(self, asked: &[Token]) -> impl Iterator<Item = usize> {
+        without_spaces(asked).flat_map(move |letters| {
+            let found = self.by_letters.get(hash(&letters)).map(|at| at as usize);
+            found.filter(move |at| without_spaces(&tokens(self.written(*at))).any(|listed| listed == letters))
+        })
+    }
+
+    /// The names with a text in lower case.
+    pub(crate) fn containing(self, text: &str) -> impl Iterator<Item = usize> {
+        let found = memchr::memmem::find_iter(self.texts.lower_case.as_bytes(), text);
+        found.map(move |start| self.texts.names.partition_point(|name| name.lower_case_end <= start))
+    }
+}
+
+/// All letters of a name: as it is written, and with what stands before a comma at the end.
+fn without_spaces(tokens: &[Token]) -> impl Iterator<Item = Letters> {
+    let starts = [0].into_iter().chain(tokens.iter().position(|token| token.follows_comma));
+    let from = |start| tokens.iter().cycle().skip(start).take(tokens.len()).flat_map(|token| &token.letters).copied();
+    starts.map(move |start| from(start).collect::<Letters>()).filter(|letters| letters.len() > 1)
+}
+
+fn hash(letters: &[u8]) -> u32 {
+    FxBuildHasher.hash_one(letters) as u32
+}

@@ -1,0 +1,94 @@
+//! A ministry screens names while the lists change.
+
+use comity_core::Role::{Auditor, Operator};
+use comity_testkit::{Need, need};
+use comity_tests::browser::Browser;
+
+use crate::console::browser::{act_as, axe, look};
+use crate::console::visitor::Visitor;
+use crate::support::Setup;
+
+/// Imports a list of one person, and returns its file.
+async fn import(setup: &Setup, number: u8, name: &str) -> String {
+    let list = format!(
+        "<CONSOLIDATED_LIST dateGenerated=\"2026-01-0{number}T00:00:00Z\"><INDIVIDUALS><INDIVIDUAL><FIRST_NAME>{name}</FIRST_NAME>\
+         <UN_LIST_TYPE>CHEM</UN_LIST_TYPE><REFERENCE_NUMBER>QDi.90{number}</REFERENCE_NUMBER><INDIVIDUAL_DATE_OF_BIRTH>\
+         <TYPE_OF_DATE>EXACT</TYPE_OF_DATE><DATE>1961-03-04</DATE></INDIVIDUAL_DATE_OF_BIRTH></INDIVIDUAL></INDIVIDUALS>\
+         <ENTITIES/></CONSOLIDATED_LIST>"
+    );
+    let file = setup.file("un.xml", &list);
+    setup.ok("FR", Operator, &["import", "un-xml", &file]).await;
+    file
+}
+
+#[track_caller]
+fn assert_screened(visitor: &Visitor, form: &str, expected: &[&str]) {
+    let page = visitor.send("/screening", form).text;
+    assert!(expected.iter().all(|words| page.contains(words)), "{form} lacks one of {expected:?}: {page}");
+}
+
+async fn found(setup: &Setup, name: &str) -> usize {
+    setup.ok("FR", Operator, &["match", "find", name]).await["subjects"].as_array().unwrap().len()
+}
+
+async fn adopt(setup: &Setup, motion: &[&str]) {
+    let ballot = setup.moved("FR", motion).await;
+    setup.vote("DE", &ballot).await;
+    setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_annulments() {
+    let Some(_) = need(Need::Slow) else { return };
+    let setup = &Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let visitor = &Visitor::at(setup).await;
+    visitor.act_as(&setup.context("FR", Operator));
+    assert_screened(visitor, "name=Oskar+Dravenne", &[">No match<"]);
+
+    let list = format!("un-xml:{}", import(setup, 1, "OSKAR DRAVENNE").await);
+    for (born, verdict, tag) in [
+        ("1961-03-04", "certain", ">Certain match<"),
+        ("1961", "possible", ">Possible match<"),
+        ("1970-01-01", "possible", ">Possible match<"),
+        ("1990", "none", ">No match<"),
+    ] {
+        let command = ["screen", "--name", "Oscar Dravenne", "--birth-date", born, "--list", &list, "-o", "jsonl"];
+        let printed = setup.run("FR", Operator, &command).await.out;
+        assert!(printed.contains(&format!("\"verdict\":\"{verdict}\"")), "{born}: {printed}");
+        assert_screened(visitor, &format!("name=Oscar+Dravenne&birth_date={born}"), &[tag, "1 January 2026"]);
+    }
+    assert_screened(visitor, "name=Dravenne", &[">Not checked<", "Enter the full name"]);
+    for wrong in ["name=", "name=A&birth_date=soon", "name=A&countries=Atlantis"] {
+        assert_eq!(visitor.send("/screening", wrong).status, 422, "{wrong}");
+    }
+    assert!(!visitor.send("/screening", "name=%3Cblink%3E").text.contains("<blink>"));
+    assert_eq!([found(setup, "Дравенн").await, found(setup, "Kasreli").await], [1, 0]);
+
+    import(setup, 2, "BAHOUR QASRELI").await;
+    assert_screened(visitor, "name=Oskar+Dravenne", &[">No match<"]);
+    let entry = &setup.listed("FR", &["FR", "DE"], "QASRELI, Bahur").await;
+    let link = &format!("/list/{entry}");
+    assert_screened(visitor, "name=Bahur+Kasreli", &[link, "QDi.902", "is a spelling of"]);
+    assert_eq!(found(setup, "Kasreli").await, 2);
+    if let Some(axe) = axe() {
+        let (mut browser, second) = (Browser::start().unwrap(), Visitor::at(setup).await);
+        browser.open(&second.link).unwrap();
+        browser.arrive_at("/people").unwrap();
+        act_as(&mut browser, &second, &setup.context("FR", Operator));
+        look(&mut browser, &axe, &second.address, "/screening", "screening");
+    }
+
+    let other = &setup.listed("FR", &["FR", "DE"], "ORLANTE, Mirko").await;
+    adopt(setup, &["list", "merge", other, "--into", entry, "--statement", "They are one person."]).await;
+    assert_screened(visitor, "name=Mirko+Orlante", &[link, "Also known as ORLANTE, Mirko"]);
+    adopt(
+        setup,
+        &["list", "delist", entry, "--ground", "mistaken_identity", "--statement", "Somebody else was meant."],
+    )
+    .await;
+    assert_screened(visitor, "name=Mirko+Orlante", &[">No match<"]);
+    assert_eq!([found(setup, "Orlante").await, found(setup, "Kasreli").await], [0, 1]);
+
+    let log = setup.ok("FR", Auditor, &["audit", "log", "--limit", "1000"]).await.to_string();
+    assert!(log.contains("ScreenName") && !log.contains("Dravenne"), "{log}");
+}
