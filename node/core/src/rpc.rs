@@ -59,7 +59,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ImportService/GetDesignation", READERS, ["opened it in an official list", "ouverture dans une liste officielle"]),
     Rpc::for_people("ImportService/DiffSnapshots", READERS, ["compared official lists", "comparaison de listes officielles"]).stream(),
 
-    Rpc::for_people("MatchService/ListCandidates", READERS, ["viewed possible duplicates", "consultation de possibles doublons"]).needs_list().reads_list(),
+    Rpc::for_people("MatchService/ListCandidates", READERS, ["viewed possible duplicates", "consultation de possibles doublons"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"]).needs_list().reads_list(),
     Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list(),
     Rpc::for_people("MatchService/ScreenName", READERS, ["screened a name", "vérification d’un nom"]).needs_list().reads_list(),

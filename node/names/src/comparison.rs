@@ -140,6 +140,14 @@ impl<'a> Comparison<'a> {
         self.main_pairs().map(rarity).sum()
     }
 
+    /// Whether two words are similar and yet may be two names, as `Jamal` and `Kamal` are.
+    pub(crate) fn has_other_word(&self) -> bool {
+        self.pairs.iter().filter(|pair| pair.likeness == Likeness::Similar).any(|pair| {
+            let words = self.asked.words(pair.asked).zip(self.listed.words(pair.listed)).next();
+            words.is_some_and(|(a, b)| !a.word.is_close(&b.word, pair.cost, false))
+        })
+    }
+
     /// Whether they differ only in their order, and in titles, particles and legal forms.
     pub(crate) fn has_same_words(&self) -> bool {
         (self.extra & self.asked.needed) | (self.missing & self.listed.needed) == 0

@@ -21,6 +21,8 @@ use crate::word::Word;
 const RARE_BITS: f32 = 9.0;
 /// The common words must have this share of the rarity of the customer's name.
 const SHARE_MIN: f32 = 0.36;
+/// Pairs are not sought by a word that more names have, since their number grows with its square.
+const HOLDERS_MAX: usize = 1_000;
 /// In longer words, no letter is deleted.
 const DELETION_MAX_LETTERS: usize = 32;
 /// A shorter word is hardly two words in another spelling.
@@ -143,30 +145,44 @@ impl Index {
         self.lengths.get(name).map_or(0, |length| u32::from(*length))
     }
 
-    /// The position of each name with a word that is like an asked one.
-    pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
+    /// The position of each name with a word that is like an asked one. A word that more than `holders_max` names have does not choose
+    /// them, unless no asked word is rarer.
+    pub(crate) fn common_words(&self, asked: &Name, holders_max: usize) -> impl Iterator<Item = (usize, Common)> {
         let mut names = FxHashMap::<u32, Common>::with_capacity_and_hasher(400, FxBuildHasher);
-        for term in asked.terms.iter().filter(|term| term.places & (asked.main | asked.needed) != 0) {
-            for word in self.alike(term, asked).iter() {
-                for name in self.by_word.get(word.position) {
-                    let common = names.entry(name).or_default();
+        let terms = asked.terms.iter().filter(|term| term.places & (asked.main | asked.needed) != 0).map(|term| {
+            let alike = self.alike(term, asked);
+            (alike.iter().map(|word| self.by_word.get(word.position).len()).sum::<usize>(), term, alike)
+        });
+        let mut terms: Vec<_> = terms.collect();
+        terms.sort_by_key(|(holders, ..)| *holders);
+        let fewest = terms.iter().find(|(_, term, _)| !term.is_joined()).map_or(0, |(holders, ..)| *holders);
+        for (holders, term, alike) in terms {
+            for word in alike.iter() {
+                let add = |common: &mut Common| {
                     common.alike |= term.places;
                     common.close |= if word.is_close { term.places } else { 0 };
                     common.has_rare |= word.is_rare;
+                };
+                let with_word = self.by_word.get(word.position);
+                if holders <= holders_max.max(fewest) {
+                    with_word.for_each(|name| add(names.entry(name).or_default()));
+                } else if with_word.len() < 8 * names.len() {
+                    with_word.for_each(|name| names.get_mut(&name).into_iter().for_each(add));
+                } else {
+                    names.iter_mut().filter(|it| self.by_word.contains(word.position, *it.0)).for_each(|it| add(it.1));
                 }
             }
         }
         names.into_iter().map(|(name, common)| (name as usize, common))
     }
 
-    /// The names that have three quarters of the asked one's words, or the reverse, and at least a third of the longer one's.
+    /// The names that have three quarters of the asked one's words, or the reverse: one rare word, or a third of the longer name.
     pub(crate) fn near(&self, asked: &Name) -> Vec<usize> {
         let own = asked.core().count_ones();
-        let near = self.common_words(asked).filter(|(name, common)| {
+        let near = self.common_words(asked, HOLDERS_MAX).filter(|(name, common)| {
             let (both, other) = ((common.alike & asked.main).count_ones(), self.length(*name));
-            4 * both >= 3 * own.min(other)
-                && 3 * both >= own.max(other)
-                && (both > 1 || common.has_rare || own == other)
+            let is_enough = if both == 1 { common.has_rare || own == other } else { 3 * both >= own.max(other) };
+            4 * both >= 3 * own.min(other) && is_enough
         });
         let mut near: Vec<usize> = near.map(|(name, _)| name).collect();
         near.sort_unstable();
@@ -181,7 +197,7 @@ impl Index {
             .filter(|term| term.word.letters.len() > 1 && term.word.value.is_none())
             .count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
-        let chosen = self.common_words(asked).filter(|(_, Common { alike: places, has_rare, .. })| {
+        let chosen = self.common_words(asked, usize::MAX).filter(|(_, Common { alike: places, has_rare, .. })| {
             (*has_rare || (places & asked.main).count_ones() as usize >= words_min) && asked.rarity(*places) >= bits_min
         });
         chosen.map(|(name, _)| name).collect()
@@ -212,7 +228,11 @@ impl Index {
             let word = listed.word(self.class);
             let (_, cost) = term.word.likeness_joined(&word, (term.is_joined(), listed.is_joined))?;
             let is_rare = term.word.rarity.min(word.rarity) - cost / 2.0 >= RARE_BITS;
-            Some(Alike { position, is_rare, is_close: term.word.is_close(cost, term.is_joined() || listed.is_joined) })
+            Some(Alike {
+                position,
+                is_rare,
+                is_close: term.word.is_close(&word, cost, term.is_joined() || listed.is_joined),
+            })
         };
         found.into_iter().filter_map(alike).collect()
     }

@@ -19,6 +19,7 @@ mod name;
 mod number;
 mod pairs;
 mod rarity;
+mod respelling;
 mod screener;
 mod search;
 mod sound;

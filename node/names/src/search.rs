@@ -9,6 +9,7 @@ use crate::letters::tokens;
 use crate::listed::NameIndex;
 use crate::name::{Class, Name, Term};
 use crate::number;
+use crate::respelling::typed_name;
 
 /// What somebody typed.
 #[derive(Debug, Clone)]
@@ -37,7 +38,7 @@ impl NameSearch {
     pub fn new(text: &str) -> Option<Self> {
         // No name is longer.
         let text: String = text.trim().chars().take(subject::Name::MAX_CHARS + 1).collect();
-        let names = |text: &str| Class::ALL.map(|class| Name::new(tokens(text), class)).into();
+        let names = |text: &str| Class::ALL.map(|class| typed_name(text, class)).into();
         (!text.is_empty()).then(|| Self {
             lower_case: text.to_lowercase(),
             number: number::plain(&text),
@@ -53,7 +54,7 @@ impl NameSearch {
             let is_there = |a: &&Term| {
                 listed.terms.iter().any(|b| {
                     let likeness = a.word.likeness_joined(&b.word, (a.is_joined(), b.is_joined()));
-                    likeness.is_some_and(|(_, cost)| a.word.is_close(cost, a.is_joined() || b.is_joined()))
+                    likeness.is_some_and(|(_, cost)| a.word.is_close(&b.word, cost, a.is_joined() || b.is_joined()))
                 })
             };
             let there = asked.terms.iter().filter(is_there).fold(0, |places, term| places | term.places);
@@ -83,7 +84,7 @@ impl NameIndex {
             found.fitting.extend(names.containing(&search.lower_case).filter_map(subject));
             let before_date = search.before_date.iter().filter(|asked| asked.class == Class::Person);
             for asked in search.names.iter().chain(before_date).filter(|asked| asked.class == names.index.class) {
-                for (at, Common { alike, close, .. }) in names.index.common_words(asked) {
+                for (at, Common { alike, close, .. }) in names.index.common_words(asked, usize::MAX) {
                     let (fit, all) = ((close & asked.needed).count_ones(), asked.needed.count_ones());
                     let has_half = fit >= 2 && 2 * fit >= all;
                     if fit == all {
@@ -129,13 +130,19 @@ mod tests {
             ("al-Hassan", "HASSAN, Bassam"),
             ("Bassam al-Hassan", "بسام الحسن"),
             ("Shchukin", "Иван Щукин"),
-            ("Chevtchenko, Schewtschenko, Shevchenko, Szewczenko", "Шевченко"),
+            ("Chevtchenko, Schewtschenko, Shevchenko, Szewczenko, Ševčenko", "Шевченко"),
             ("Chevtchenko, Schewtschenko, Shevchenko", "Szewczenko"),
             ("Iouri Joukov, Schukow", "Юрий Жуков"),
+            ("Igor Khomoutov, Igor Chomutow", "Хомутов Игорь"),
+            ("Olga Tsoï, Olga Zoi, Olga Coj", "Цой Ольга"),
+            ("Omar Djamel, Umar Dschamal, Omar Gamal, Umar Dżamal", "جمال عمر"),
+            ("Hanāʾ al-Ḥalabī, Χανά Χαλαμπί", "الحلبي هناء"),
+            ("Kim Min-jun, Minjun Kim, Gim Minjun, 김민준", "김 민준"),
+            ("Lee Ji-hoon, Ri Ji Hun", "이 지훈"),
             ("Kusnezow", "Кузнецов"),
             ("Dschamal Chalid", "جمال خالد"),
             ("Oualid", "وليد"),
-            ("Youssef Cheikh, Jussuf Scheich", "يوسف الشيخ"),
+            ("Youssef Cheikh, Jussuf Scheich, Jusuf Szajch", "يوسف الشيخ"),
             ("Najibullah", "نجيب الله"),
             ("Kim Jong Nam", "김정남"),
             ("Park Chul-soo", "박철수"),
@@ -163,6 +170,7 @@ mod tests {
         assert_eq!(fits("Amjad Mustafa Abbas", "Abbas, Amjad"), [false; 2]);
         assert_eq!(search("Amjad Mustafa Abbas", "Abbas, Amjad").shorter.len(), 1);
         assert_eq!(search("Amjad Mustafa Abbas", "Abbas, Amjad Khalid").similar.len(), 1);
+        assert_eq!(search("Ihor Khomutov", "Хомутов Игорь").similar.len(), 1);
     }
 
     proptest::proptest! {

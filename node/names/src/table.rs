@@ -30,12 +30,22 @@ impl Table {
     }
 
     /// In ascending order.
-    pub(crate) fn get(&self, key: u32) -> impl Iterator<Item = u32> {
+    pub(crate) fn get(&self, key: u32) -> impl ExactSizeIterator<Item = u32> {
+        self.pairs_of(key).iter().map(|(_, value)| *value)
+    }
+
+    pub(crate) fn contains(&self, key: u32, value: u32) -> bool {
+        self.pairs_of(key).binary_search(&(key, value)).is_ok()
+    }
+
+    fn pairs_of(&self, key: u32) -> &[(u32, u32)] {
         let bucket = match self.starts.get((key >> self.shift) as usize..) {
             Some([from, to, ..]) => self.pairs.get(*from as usize..*to as usize).unwrap_or_default(),
             _ => &[],
         };
-        bucket.iter().filter(move |(other, _)| *other == key).map(|(_, value)| *value)
+        bucket
+            .get(bucket.partition_point(|it| it.0 < key)..bucket.partition_point(|it| it.0 <= key))
+            .unwrap_or_default()
     }
 }
 

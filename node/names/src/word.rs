@@ -26,7 +26,8 @@ const ASKED_FREQUENT: f32 = 1.75;
 const SHORT: f32 = 1.5;
 /// In words with more letters than this, a difference counts less.
 const USUAL_LETTERS: f32 = 6.0;
-/// Up to this cost, a search takes two words for one. In a word of more than [`USUAL_LETTERS`], it also allows a typing error.
+/// Up to this cost, a search takes two words for one. In a word of more than [`USUAL_LETTERS`], it also allows a typing error
+/// after the first letter.
 const CLOSE_MAX: f32 = 3.5;
 
 #[derive(Debug, PartialEq)]
@@ -129,8 +130,13 @@ impl Word {
     }
 
     /// Whether a search for this word finds one that is like it at this cost.
-    pub(crate) fn is_close(&self, cost: f32, is_either_joined: bool) -> bool {
-        cost <= if self.letters.len() as f32 > USUAL_LETTERS && !is_either_joined { TYPO } else { CLOSE_MAX }
+    pub(crate) fn is_close(&self, listed: &Self, cost: f32, is_either_joined: bool) -> bool {
+        let is_long = self.letters.len() as f32 > USUAL_LETTERS;
+        cost <= if is_long && self.outline.initial == listed.outline.initial && !is_either_joined {
+            TYPO
+        } else {
+            CLOSE_MAX
+        }
     }
 
     pub(crate) fn is_number(&self) -> bool {

@@ -64,11 +64,20 @@ type GroupMember<'a> = (usize, &'a Profile);
 /// A name of each of two records.
 #[derive(Debug)]
 pub struct SimilarNames<'a> {
-    pub names: [(&'a Profile, &'a str); 2],
+    pub names: [&'a str; 2],
     /// 1 for the same words, and about 0.85 for the most distant spellings of one name.
     pub likeness: f64,
     /// From 0 to 1. A frequent name is weak evidence, a rare one is strong evidence.
     pub rarity: f64,
+    /// They may well be two names, as those of twins are.
+    pub is_doubtful: bool,
+}
+
+impl SimilarNames<'_> {
+    /// How much they speak for the pair, up to 1.
+    pub fn weight(&self) -> f64 {
+        self.likeness * (0.5 + 0.5 * self.rarity)
+    }
 }
 
 /// Collects the subjects that may be the same.
@@ -99,15 +108,18 @@ impl<'a> Candidates<'a> {
 
     /// Whether similar names would be a reason to ask a person about these records.
     pub fn compares_names(&self, x: &Profile, y: &Profile) -> bool {
+        // No name makes up for different dates.
+        if x.dates_differ(y) {
+            return false;
+        }
         let groups = self.groups.position(x.record()).zip(self.groups.position(y.record()));
         groups.is_some_and(|(a, b)| self.is_open(a, b) && (!self.are_on_one_list(a, b) || x.has_same_birthday(y)))
     }
 
     /// Adds two records for which [`Self::compares_names`] is true, unless too much is against it.
-    pub fn add_names(&mut self, similar: &SimilarNames<'_>) {
-        let SimilarNames { mut names, likeness, rarity } = *similar;
-        names.sort_by_key(|(profile, _)| profile.record());
-        let [(x, name), (y, other)] = names;
+    pub fn add_names(&mut self, [x, y]: [&Profile; 2], similar: &SimilarNames<'_>) {
+        let SimilarNames { names: [name, other], likeness, is_doubtful, .. } = *similar;
+        let (name, other) = if x.record() < y.record() { (name, other) } else { (other, name) };
         let Some((a, b)) = self.groups.position(x.record()).zip(self.groups.position(y.record())) else { return };
         let circumstances = Circumstances::of(x, y);
         let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
@@ -116,7 +128,7 @@ impl<'a> Candidates<'a> {
             because.push("nothing but the name is known to agree".to_owned());
         }
         because.extend(circumstances.because);
-        self.keep_best((a, x), (b, y), 70.0 * likeness * (0.5 + 0.5 * rarity) + circumstances.score, because);
+        self.keep_best((a, x), (b, y), 70.0 * similar.weight() + circumstances.score, because, is_doubtful);
     }
 
     /// The most likely first.
@@ -138,17 +150,27 @@ impl<'a> Candidates<'a> {
         a != b && matters && !self.groups.different.contains(&pair(a, b))
     }
 
-    fn keep_best(&mut self, (a, x): GroupMember<'_>, (b, y): GroupMember<'_>, score: f64, because: Vec<String>) {
-        if score < MIN_SCORE {
+    fn keep_best(
+        &mut self,
+        (a, x): GroupMember<'_>,
+        (b, y): GroupMember<'_>,
+        score: f64,
+        mut because: Vec<String>,
+        is_doubtful: bool,
+    ) {
+        let (rounded, first, second) =
+            (score.min(100.0).round() as u8, x.record().min(y.record()), x.record().max(y.record()));
+        let is_better = |old: &Candidate| (rounded, &old.a, &old.b) > (old.score, first, second);
+        if score < MIN_SCORE || !self.best.get(&pair(a, b)).is_none_or(is_better) {
             return;
         }
-        let support = Support::of(x, y);
-        let (x, y) = (x.record().min(y.record()).clone(), x.record().max(y.record()).clone());
-        let new = Candidate { a: x, b: y, score: score.min(100.0).round() as u8, because, support };
-        let better = |old: &Candidate| (new.score, &old.a, &old.b) > (old.score, &new.a, &new.b);
-        if self.best.get(&pair(a, b)).is_none_or(better) {
-            self.best.insert(pair(a, b), new);
+        let mut support = Support::of(x, y);
+        if is_doubtful && support == Support::Supported {
+            because.push("against it: their names differ by more than their spelling".to_owned());
+            support = Support::Against;
         }
+        self.best
+            .insert(pair(a, b), Candidate { a: first.clone(), b: second.clone(), score: rounded, because, support });
     }
 
     /// Pairs with evidence that was not applied because it would have joined too much.
@@ -178,7 +200,7 @@ impl<'a> Candidates<'a> {
                     let mut because = vec![format!("{}; but {but}", join.because)];
                     let circumstances = Circumstances::of(x.1, y.1);
                     because.extend(circumstances.because);
-                    self.keep_best(*x, *y, 85.0 + circumstances.score / 2.0, because);
+                    self.keep_best(*x, *y, 85.0 + circumstances.score / 2.0, because, false);
                     self.contested.insert(pair(x.0, y.0));
                 }
             }
@@ -238,7 +260,7 @@ impl<'a> Candidates<'a> {
                         let mut because =
                             vec![format!("they have the same {number}, as far as the lists say who issued it")];
                         because.extend(circumstances.because);
-                        self.keep_best(*x, *y, 75.0 + circumstances.score, because);
+                        self.keep_best(*x, *y, 75.0 + circumstances.score, because, false);
                     }
                 }
             }

@@ -101,8 +101,7 @@ fn a_date_of_a_third_record_counts_against_a_pair() {
 
 #[test]
 fn a_pair_is_proposed_across_scripts_whichever_of_the_two_matters() {
-    for (a, b) in [("Iouri Chevtchenko", "Шевченко Юрий Иванович"), ("Park Chul-soo", "박철수")]
-    {
+    for (a, b) in [("Iouri Chevtchenko", "Шевченко Юрий Иванович"), ("Pak Chol Su", "박철수")] {
         let groups = Groups::new(vec![listed("eu:1", a, &born_on("1965")), listed("us:7", b, &born_on("1965"))], &[]);
         let [there, back] = [a, b].map(|name| candidates(&groups, |group| group.name() == name, 10));
         assert_eq!((there.len(), &there), (1, &back), "{a}");
@@ -116,4 +115,18 @@ fn one_rare_name_scores_70_and_with_the_day_of_birth_95() {
             Groups::new(vec![listed("uk:1", "Orlante Mira", more), listed("us:7", "ORLANTE, Mira", more)], &[]);
         assert_eq!(candidates(&groups, |_| true, 10)[0].score, score);
     }
+}
+
+#[test]
+fn twins_with_similar_names_are_not_accepted_in_a_set() {
+    let twin = |id, name| listed(id, &format!("{name} Mustafa ORLANTE"), &born_on("1955-05-04"));
+    assert_eq!(supports(vec![twin("uk:1", "Jamal"), twin("us:7", "Kamal")]), [Support::Against]);
+    assert_eq!(supports(vec![twin("uk:1", "Jamal"), twin("us:7", "Djamel")]), [Support::Supported]);
+}
+
+#[test]
+fn an_abbreviation_in_brackets_is_a_name_and_a_place_is_not() {
+    let others = |name| forms(name, Class::Organization).iter().skip(1).map(|form| form.0).collect::<Vec<_>>();
+    assert_eq!(others("Meridan Research Center (MRC)"), ["MRC"]);
+    assert!(others("MERIDAN RESEARCH INSTITUTE (SYRIA)").is_empty());
 }
