@@ -23,6 +23,7 @@ use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::reason::Reason;
+use comity_core::subject::SubjectKind;
 use comity_identity::SigningKeyFile;
 use comity_names::NameSearch;
 use serde::Serialize;
@@ -344,7 +345,8 @@ impl Filter {
 
     fn fits(&self, approval: &Approval) -> bool {
         let text = format!("{} {}", approval.id, approval.summary).to_lowercase();
-        let is_subject = |name: NameSearch| approval.act.as_ref().is_some_and(|act| name.is_in(&act.subject, None));
+        let is_subject =
+            |name: NameSearch| approval.act.as_ref().is_some_and(|act| name.is_in(&act.subject, SubjectKind::Person));
         let has_name =
             |name: &str| text.contains(&name.trim().to_lowercase()) || NameSearch::new(name).is_some_and(is_subject);
         self.status.is_none_or(|status| status.state() == approval.state) && self.name.as_deref().is_none_or(has_name)

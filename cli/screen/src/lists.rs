@@ -93,9 +93,6 @@ impl FromStr for ListFile {
 }
 
 impl ListInfo {
-    /// A list of more days ago is old.
-    pub const FRESH_DAYS: i64 = 7;
-
     fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
         let (list, taken_out) = (list.to_owned(), TakenOut::default());
         let mut info = Self { list, date, is_old: false, entries, left_out: 0, taken_out, ended: None, content };
@@ -104,8 +101,7 @@ impl ListInfo {
     }
 
     pub fn update_age(&mut self, now: Timestamp) {
-        let fresh_since = Timestamp::from_micros(now.as_micros() - Self::FRESH_DAYS * 86_400_000_000);
-        self.is_old = self.date.zip(fresh_since).is_some_and(|(date, since)| date.is_before(since));
+        self.is_old = self.date.is_some_and(|date| comity_names::list_age::is_old(date, now));
     }
 
     pub fn version(&self) -> ListVersion {

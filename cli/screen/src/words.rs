@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::subject::{Name, Slug};
+use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, Verdict};
 
 use crate::answer::{ListHit, Unchecked};
@@ -21,8 +22,7 @@ impl ListInfo {
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         let list = &self.list;
         let warnings = [
-            self.is_old
-                .then(|| format!("{} is more than {} days old: fetch it again", self.in_words(), Self::FRESH_DAYS)),
+            self.is_old.then(|| format!("{} is more than {} days old: fetch it again", self.in_words(), FRESH_DAYS)),
             self.date.is_none().then(|| format!("{list} has no date in its file: make sure that it is the newest")),
             self.ended.map(|ended| format!("{list}: {ended}")),
             (self.left_out > 0).then(|| {

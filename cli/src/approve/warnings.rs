@@ -23,7 +23,9 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
                  a task to amend them",
                 Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")
             ),
-ApprovalWarning::TypedDate => "the date of this measure was typed: it is not the date in the official list".to_owned(),
+            ApprovalWarning::TypedDate => {
+                "warning: the date of this measure was typed: it is not the date in the official list".to_owned()
+            }
             ApprovalWarning::UseNotNamed => {
                 "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
                  tells the receiver so"

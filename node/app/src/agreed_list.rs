@@ -197,7 +197,10 @@ impl AgreedList {
 
     #[boxed]
     pub(crate) async fn names(&self) -> Result<std::sync::Arc<AgreedNames>, AppError> {
-        Ok(self.names.get(&self.consensus).await?)
+        // A separate task goes on if this caller gives up.
+        let list = self.clone();
+        let names = tokio::spawn(async move { list.names.get(&list.consensus).await }).await;
+        Ok(names.map_err(|error| InternalError::Stopped(error.to_string()))??)
     }
 
     /// The entries that a search finds, former ones too.

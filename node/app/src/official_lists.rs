@@ -71,7 +71,7 @@ pub struct Fields {
     records: Records,
     ballots: Ballots,
     approvals: Approvals,
-    kept: kept::Kept,
+    kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
     /// A cache for `is_id_reused`: for a record and the time of a decision, the snapshot that was checked and the
     /// result.
     reused_ids: tokio::sync::Mutex<BTreeMap<(SourceRecord, Timestamp), (u64, bool)>>,
@@ -186,7 +186,7 @@ impl OfficialLists {
             records,
             ballots,
             approvals,
-            kept: kept::Kept::default(),
+            kept: tokio::sync::Mutex::default(),
             reused_ids: tokio::sync::Mutex::default(),
             deciding: tokio::sync::Mutex::default(),
             drafting: tokio::sync::Mutex::default(),

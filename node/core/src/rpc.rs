@@ -61,8 +61,8 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("MatchService/ListCandidates", READERS, ["viewed possible duplicates", "consultation de possibles doublons"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"]).needs_list().reads_list(),
-    Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list(),
-    Rpc::for_people("MatchService/ScreenName", READERS, ["screened a name", "vérification d’un nom"]).needs_list().reads_list(),
+    Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("MatchService/ScreenName", READERS, ["screened a name", "vérification d’un nom"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("MatchService/DecideMatch", OPERATORS, ["decided whether two records are one subject", "décision sur un possible doublon"]).needs_list().repeatable(),
     Rpc::for_people("MatchService/DecideMatches", OPERATORS, ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"]).needs_list().repeatable(),
     Rpc::for_people("MatchService/ListMixedTexts", READERS, ["listed texts that mix two subjects", "recherche de textes confondant deux personnes ou entités"]).needs_list().within_ms(SET_DEADLINE_MS),

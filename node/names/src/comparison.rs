@@ -140,8 +140,14 @@ impl<'a> Comparison<'a> {
         self.main_pairs().map(rarity).sum()
     }
 
-    /// Whether two words are similar and yet may be two names, as `Jamal` and `Kamal` are.
+    /// Whether a word may tell relatives apart: `Jamal` and `Kamal`, or `Jr`.
     pub(crate) fn has_other_word(&self) -> bool {
+        let mut unpaired = self.asked.words(self.extra).chain(self.listed.words(self.missing));
+        if unpaired
+            .any(|term| matches!(term.word.letters.as_slice(), b"jr" | b"junior" | b"sr" | b"senior" | b"ii" | b"iii"))
+        {
+            return true;
+        }
         self.pairs.iter().filter(|pair| pair.likeness == Likeness::Similar).any(|pair| {
             let words = self.asked.words(pair.asked).zip(self.listed.words(pair.listed)).next();
             words.is_some_and(|(a, b)| !a.word.is_close(&b.word, pair.cost, false))

@@ -5,6 +5,7 @@
 
 use std::borrow::Cow;
 use std::hash::BuildHasher as _;
+use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use rustc_hash::{FxBuildHasher, FxHashMap};
@@ -36,6 +37,7 @@ pub(crate) struct Index {
     /// For each name, the number of its [core](Name::core) words.
     lengths: Vec<u8>,
     words: Vec<IndexedWord>,
+    spellings: Vec<u8>,
     /// Positions in `words`, by the hashes of their keys.
     by_key: Table,
     /// The positions of names, by the positions of their words.
@@ -52,8 +54,9 @@ struct IndexedWord {
 
 /// Joined words are most of all words, and are seldom compared. So an index that keeps no names has only their spellings.
 enum Form {
-    Spelled(Box<[u8]>, Script, bool),
-    Ready(Arc<Word>, Box<OnceLock<Vec<Alike>>>),
+    /// With its place in [`Index::spellings`].
+    Spelled(Range<u32>, Script, bool),
+    Ready(Box<(Arc<Word>, OnceLock<Vec<Alike>>)>),
 }
 
 /// A word that is like another.
@@ -85,12 +88,13 @@ enum Key {
 }
 
 impl IndexedWord {
-    fn word(&self, class: Class) -> Cow<'_, Arc<Word>> {
+    fn word(&self, class: Class, spellings: &[u8]) -> Cow<'_, Arc<Word>> {
         match &self.form {
-            Form::Spelled(letters, script, is_korean) => {
+            Form::Spelled(place, script, is_korean) => {
+                let letters = spellings.get(place.start as usize..place.end as usize).unwrap_or_default();
                 Cow::Owned(Arc::new(Word::new(letters, *script, *is_korean, class.counts())))
             }
-            Form::Ready(word, _) => Cow::Borrowed(word),
+            Form::Ready(ready) => Cow::Borrowed(&ready.0),
         }
     }
 }
@@ -98,15 +102,17 @@ impl IndexedWord {
 impl Index {
     pub(crate) fn new(class: Class, listed: impl Iterator<Item = Vec<Token>>, keeps_names: bool) -> Self {
         let (mut names, mut lengths, mut by_word) = (Vec::new(), Vec::new(), Vec::new());
-        let mut words: Vec<IndexedWord> = Vec::new();
+        let (mut words, mut spellings) = (Vec::<IndexedWord>::new(), Vec::new());
         let mut known = FxHashMap::<(Letters, Script, bool), usize>::default();
         for (tokens, number) in listed.zip(0..) {
             let mut positions = SmallVec::<[usize; 16]>::new();
             let name = Name::with(tokens, class, |letters, script, is_korean| {
                 let position = *known.entry((letters.into(), script, is_korean)).or_insert(words.len());
                 positions.push(position);
-                words.get(position).map(|known| known.word(class).into_owned()).unwrap_or_else(|| {
-                    let form = Form::Spelled(letters.into(), script, is_korean);
+                words.get(position).map(|known| known.word(class, &spellings).into_owned()).unwrap_or_else(|| {
+                    let start = spellings.len() as u32;
+                    spellings.extend_from_slice(letters);
+                    let form = Form::Spelled(start..spellings.len() as u32, script, is_korean);
                     words.push(IndexedWord { form, is_joined: true, has_deletions: false });
                     Arc::new(Word::new(letters, script, is_korean, class.counts()))
                 })
@@ -114,7 +120,7 @@ impl Index {
             for (term, position) in name.terms.iter().zip(positions) {
                 let Some(word) = words.get_mut(position) else { continue };
                 if (keeps_names || !term.is_joined()) && matches!(word.form, Form::Spelled(..)) {
-                    word.form = Form::Ready(Arc::clone(&term.word), Box::default());
+                    word.form = Form::Ready(Box::new((Arc::clone(&term.word), OnceLock::new())));
                 }
                 if term.places & (name.main | name.needed) != 0 {
                     word.is_joined &= term.is_joined();
@@ -128,12 +134,12 @@ impl Index {
         drop(known);
         let mut by_key = Vec::new();
         for (indexed, position) in words.iter().zip(0..) {
-            let word = indexed.word(class);
+            let word = indexed.word(class, &spellings);
             let keys = keys(&word, indexed.has_deletions, &[indexed.is_joined], word.script == Script::Arabic);
             let whole = (!indexed.is_joined).then(|| hash(Key::Whole, &word.letters));
             by_key.extend(keys.into_iter().chain(whole).map(|key| (key, position)));
         }
-        Self { class, names, lengths, words, by_key: Table::new(by_key), by_word: Table::new(by_word) }
+        Self { class, names, lengths, words, spellings, by_key: Table::new(by_key), by_word: Table::new(by_word) }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -155,7 +161,10 @@ impl Index {
         });
         let mut terms: Vec<_> = terms.collect();
         terms.sort_by_key(|(holders, ..)| *holders);
-        let fewest = terms.iter().find(|(_, term, _)| !term.is_joined()).map_or(0, |(holders, ..)| *holders);
+        let fewest = terms
+            .iter()
+            .find(|(holders, term, _)| *holders > 0 && !term.is_joined())
+            .map_or(0, |(holders, ..)| *holders);
         for (holders, term, alike) in terms {
             for word in alike.iter() {
                 let add = |common: &mut Common| {
@@ -207,7 +216,7 @@ impl Index {
     fn alike(&self, term: &Term, asked: &Name) -> Cow<'_, [Alike]> {
         let spelled = (!term.is_joined()).then(|| self.by_key.get(hash(Key::Whole, &term.word.letters)));
         let kept = spelled.into_iter().flatten().find_map(|position| match &self.words.get(position as usize)?.form {
-            Form::Ready(word, alike) if *word == term.word => Some(alike),
+            Form::Ready(ready) if ready.0 == term.word => Some(&ready.1),
             _ => None,
         });
         match kept {
@@ -225,7 +234,7 @@ impl Index {
         found.dedup();
         let alike = |position: u32| {
             let listed = self.words.get(position as usize)?;
-            let word = listed.word(self.class);
+            let word = listed.word(self.class, &self.spellings);
             let (_, cost) = term.word.likeness_joined(&word, (term.is_joined(), listed.is_joined))?;
             let is_rare = term.word.rarity.min(word.rarity) - cost / 2.0 >= RARE_BITS;
             Some(Alike {

@@ -13,6 +13,7 @@ mod comparison;
 mod distance;
 mod index;
 mod letters;
+pub mod list_age;
 mod listed;
 mod minor_words;
 mod name;

@@ -48,7 +48,7 @@ impl NameSearch {
     }
 
     /// Whether a name has the text, or a spelling of each of its words. Filters use this, so nothing looser counts.
-    pub fn is_in(&self, name: &str, kind: Option<SubjectKind>) -> bool {
+    pub fn is_in(&self, name: &str, kind: SubjectKind) -> bool {
         let has_words = |asked: &Name| {
             let listed = Name::new(tokens(name), asked.class);
             let is_there = |a: &&Term| {
@@ -58,9 +58,12 @@ impl NameSearch {
                 })
             };
             let there = asked.terms.iter().filter(is_there).fold(0, |places, term| places | term.places);
-            there != 0 && asked.needed & !there == 0
+            // `Sheikh` can be a family name.
+            let may_lack =
+                |term: &Term| asked.class != Class::Person || matches!(term.word.letters.as_slice(), b"al" | b"el");
+            there != 0 && asked.needed & !there == 0 && asked.words(!there).all(may_lack)
         };
-        let mut names = self.names.iter().filter(|asked| kind.is_none_or(|kind| Class::of(kind) == asked.class));
+        let mut names = self.names.iter().filter(|asked| Class::of(kind) == asked.class);
         name.to_lowercase().contains(&self.lower_case) || names.any(has_words)
     }
 }
@@ -118,14 +121,14 @@ mod tests {
 
     /// By the index, and by a filter.
     fn fits(text: &str, name: &str) -> [bool; 2] {
-        [!search(text, name).fitting.is_empty(), NameSearch::new(text).unwrap().is_in(name, None)]
+        [!search(text, name).fitting.is_empty(), NameSearch::new(text).unwrap().is_in(name, SubjectKind::Person)]
     }
 
     #[test]
     fn a_part_of_a_name_is_found_in_any_script_and_spelling() {
         let mut missed = Vec::new();
         for (texts, name) in [
-            ("husayn, hussein omar, usse, General Omar Hussein", "AL-HUSSEIN, Omar Khalid"),
+            ("husayn, hussein omar, usse", "AL-HUSSEIN, Omar Khalid"),
             ("الحسن, Muḥammad al-Ḥasan, Μοχάμεντ Χασάν", "AL-HASSAN, Muhammad"),
             ("al-Hassan", "HASSAN, Bassam"),
             ("Bassam al-Hassan", "بسام الحسن"),
@@ -164,7 +167,15 @@ mod tests {
 
     #[test]
     fn a_search_but_no_filter_takes_numbers_dates_and_other_words() {
-        for text in ["n12", "N-1.2", "IMO9074729", "Abbas 1961", "Abbas 7.2.1961", "Abbas, 7 février 1961"] {
+        for text in [
+            "n12",
+            "N-1.2",
+            "IMO9074729",
+            "General Amjad Abbas",
+            "Abbas 1961",
+            "Abbas 7.2.1961",
+            "Abbas, 7 février 1961",
+        ] {
             assert_eq!(fits(text, "Abbas, Amjad"), [true, false], "{text}");
         }
         assert_eq!(fits("Amjad Mustafa Abbas", "Abbas, Amjad"), [false; 2]);

@@ -1,7 +1,7 @@
-//! Numbers by a number, in ten bytes each.
+//! Numbers by a number, in nine bytes each.
 
-/// The average number of pairs in a bucket.
-const BUCKET_PAIRS: usize = 2;
+/// The least average number of pairs in a bucket.
+const BUCKET_PAIRS: usize = 4;
 
 /// A map from a key to several values, which is made once.
 pub(crate) struct Table {

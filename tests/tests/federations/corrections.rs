@@ -61,7 +61,7 @@ async fn wrong_dates_are_replaced_by_two_sets_and_no_entry_is_ever_without_a_mea
     list_all(setup).await;
     let draft = "gaps draft --legal-act Act-1 --imposes asset_freeze --from 2017";
     let one = ok(setup, &format!("{draft} --name ORLANTE")).await["approvals"][0].clone();
-    assert!(setup.read("FR", Approver, &["approve", "show", one.as_str().unwrap()]).await.contains("was typed"));
+    assert!(setup.run("FR", Approver, &["approve", "show", one.as_str().unwrap()]).await.err.contains("was typed"));
     let rest = ok(setup, draft).await;
     let shown = as_approver(setup, "show", &rest["approvals"][0]).await;
     assert!(

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use comity_app::{ApprovalView, BallotView, Node};
 use comity_core::access::Touched;
+use comity_core::subject::SubjectKind;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId};
 use comity_names::NameSearch;
 use comity_proto::v1;
@@ -91,7 +92,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let is_wanted = |view: &BallotView| {
             let is_so = state == v1::BallotState::Unspecified || convert::ballot_state(&view.ballot.state) == state;
             let is_missed = || was_missed(&convert::ballot(view.clone(), false), &us);
-            let has_name = || name.as_ref().is_none_or(|name| name.is_in(&view.subject, None));
+            let has_name = || name.as_ref().is_none_or(|name| name.is_in(&view.subject, SubjectKind::Person));
             let is_on_proposal =
                 proposals.is_empty() || view.ballot.motion.proposal().is_some_and(|id| proposals.contains(&id));
             is_on_proposal && is_so && has_name() && (!request.missed_only || is_missed())

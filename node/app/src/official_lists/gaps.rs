@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::designation::Designation;
 use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, missing_details};
 use comity_core::list::{Entry, EntryId, Motion};
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subject::{Slug, SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
 use comity_names::NameSearch;
 use comity_store::judgements::Judgement;
@@ -285,8 +285,8 @@ impl SurveyResult {
     fn is_called(&self, gap: &Gap, name: &NameSearch) -> bool {
         let group = gap.records.iter().find_map(|record| self.subjects.groups.of(record));
         let mut profiles = group.into_iter().flat_map(|group| group.profiles());
-        name.is_in(&gap.subject, None)
-            || profiles.any(|it| it.names().iter().any(|own| name.is_in(own, Some(it.kind()))))
+        name.is_in(&gap.subject, SubjectKind::Person)
+            || profiles.any(|it| it.names().iter().any(|own| name.is_in(own, it.kind())))
     }
 
     fn is_under(&self, record: &SourceRecord, code: &str) -> bool {

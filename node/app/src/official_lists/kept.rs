@@ -3,19 +3,12 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
-use comity_core::same_subject::{Groups, Profile};
+use comity_core::same_subject::{Decision, Groups, Profile};
 use comity_core::scope::Scope;
 use comity_names::NameIndex;
 use comity_store::official::Snapshot;
-use tokio::sync::Mutex;
 
 use crate::agreed_list::names::AgreedNames;
-
-#[derive(Default)]
-pub(super) struct Kept {
-    pub(super) imported: Mutex<Arc<ImportedRecords>>,
-    pub(super) joined: Mutex<Option<Arc<Joined>>>,
-}
 
 /// All records that an official list has or had.
 #[derive(Default)]
@@ -35,6 +28,7 @@ pub(super) struct Joined {
     pub(super) agreed: Arc<AgreedNames>,
     /// The position of the last judgement.
     pub(super) judged: u64,
+    pub(super) decisions: Vec<Decision>,
     pub(super) groups: Arc<Groups>,
     /// Without the rules about record ids that were reused.
     pub(super) scope: Scope,

@@ -45,16 +45,19 @@ impl OfficialLists {
             let agreed =
                 entries.iter().filter_map(|view| Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)));
             let agreed = agreed.collect();
-            Arc::new(join(&joined.imported, agreed, self.decisions().await?).await?)
+            Arc::new(join(&joined.imported, agreed, joined.decisions.clone()).await?)
         };
         let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
         Ok(Subjects { groups, scope, lapsed_rules, entries, snapshots: joined.imported.snapshots.clone() })
     }
 
     /// The subjects if only these decisions are in force.
-    pub(super) async fn groups_with(&self, decisions: Vec<Decision>) -> Result<Groups, AppError> {
-        let (imported, agreed) = (self.imported().await?, self.agreed_list.names().await?);
-        join(&imported, profiles_of(&agreed), decisions).await
+    pub(super) async fn groups_with(&self, decisions: Vec<Decision>) -> Result<Arc<Groups>, AppError> {
+        let joined = self.joined().await?;
+        if joined.decisions == decisions {
+            return Ok(Arc::clone(&joined.groups));
+        }
+        Ok(Arc::new(join(&joined.imported, profiles_of(&joined.agreed), decisions).await?))
     }
 
     /// Joins the records of all lists to subjects, unless nothing has changed.
@@ -67,28 +70,32 @@ impl OfficialLists {
     }
 
     async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
-        let mut kept = self.kept.joined.lock().await;
+        let mut kept = self.kept.lock().await;
         // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
         let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
         let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
+        let imported = kept.as_ref().map(|old| Arc::clone(&old.imported)).filter(|old| old.snapshots == snapshots);
         // What is out of date is freed first.
-        kept.take_if(|old| {
-            old.judged != judged || old.imported.snapshots != snapshots || !Arc::ptr_eq(&old.agreed, &agreed)
-        });
+        kept.take_if(|old| old.judged != judged || imported.is_none() || !Arc::ptr_eq(&old.agreed, &agreed));
         if let Some(current) = &*kept {
             return Ok(Arc::clone(current));
         }
-        let imported = self.imported().await?;
+        let imported = match imported {
+            Some(current) => current,
+            None => Arc::new(self.read_imported(snapshots).await?),
+        };
+        let decisions: Vec<Decision> = self.match_decisions().await?.into_iter().map(|it| it.decision).collect();
         let (scope, lapsed_rules) = match self.scope().await? {
             Some(version) => self.without_reused_ids(version).await?,
             None => Default::default(),
         };
-        let groups = Arc::new(join(&imported, profiles_of(&agreed), self.decisions().await?).await?);
+        let groups = Arc::new(join(&imported, profiles_of(&agreed), decisions.clone()).await?);
         let joined = tokio::task::spawn_blocking(move || Joined {
             standing: standing(&scope, &groups),
             imported,
             agreed,
             judged,
+            decisions,
             groups,
             scope,
             lapsed_rules,
@@ -97,22 +104,12 @@ impl OfficialLists {
         Ok(Arc::clone(kept.insert(Arc::new(joined))))
     }
 
-    async fn decisions(&self) -> Result<Vec<Decision>, AppError> {
-        Ok(self.match_decisions().await?.into_iter().map(|decided| decided.decision).collect())
-    }
-
-    async fn imported(&self) -> Result<Arc<ImportedRecords>, AppError> {
-        let mut kept = self.kept.imported.lock().await;
-        let snapshots = self.snapshots(None, None).await?;
-        if kept.snapshots != snapshots {
-            *kept = Arc::default();
-            let mut records = ImportedRecords::default();
-            for snapshot in &snapshots {
-                self.read_records(snapshot, &mut records).await?;
-            }
-            *kept = Arc::new(ImportedRecords { snapshots, ..records });
+    async fn read_imported(&self, snapshots: Vec<Snapshot>) -> Result<ImportedRecords, AppError> {
+        let mut records = ImportedRecords::default();
+        for snapshot in &snapshots {
+            self.read_records(snapshot, &mut records).await?;
         }
-        Ok(Arc::clone(&kept))
+        Ok(ImportedRecords { snapshots, ..records })
     }
 
     async fn read_records(&self, snapshot: &Snapshot, records: &mut ImportedRecords) -> Result<(), AppError> {

@@ -68,7 +68,9 @@ impl Headlines {
         let (language, words) = (visit.language, Words::of(visit.language));
         let named = news.lines.iter().filter(|line| line.count == 1 && line.subject.is_empty());
         let has_title = |kind| matches!(kind, RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence);
-        let ids: Vec<_> = named.filter_map(|line| line.record).filter(|id| has_title(id.kind())).collect();
+        let ids: Vec<_> = named
+            .filter_map(|line| line.record.filter(|id| has_title(id.kind()) || line.kind == NewsKind::InquiryReplied))
+            .collect();
         let titles = Titles::get(visit.node(), ids).await?;
         let line = |line: &NewsLine| {
             let time = language.time(line.time);

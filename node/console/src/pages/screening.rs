@@ -105,7 +105,10 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     let found = Screening::of(visit.node(), customer).await?;
     let page = ScreeningPage {
         lead: fill(Words::of(language).screened, &[name, &language.time(Some(jiff::Timestamp::now()))]),
-        warnings: result::warnings(language, &found),
+        warnings: result::warnings(language, &found)
+            .into_iter()
+            .chain(result::list_warning(language, &lists))
+            .collect(),
         tables: result::hits(language, &found).into_iter().chain([result::lists(language, &lists)]).collect(),
         ..form(visit)
     };

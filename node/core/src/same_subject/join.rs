@@ -42,7 +42,7 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
 
     let roots: Vec<usize> = (0..profiles.len()).map(|i| sets.root(i)).collect();
     let mut places_of_groups = HashMap::new();
-    let mut groups = Groups { ignored, ..Groups::default() };
+    let mut groups = Groups { ignored, positions: HashMap::with_capacity(profiles.len()), ..Groups::default() };
     for (profile, root) in profiles.into_iter().zip(&roots) {
         let at = *places_of_groups.entry(*root).or_insert_with(|| {
             groups.groups.push(Group { profiles: Vec::with_capacity(1), joins: Vec::new() });

@@ -121,6 +121,7 @@ fn one_rare_name_scores_70_and_with_the_day_of_birth_95() {
 fn twins_with_similar_names_are_not_accepted_in_a_set() {
     let twin = |id, name| listed(id, &format!("{name} Mustafa ORLANTE"), &born_on("1955-05-04"));
     assert_eq!(supports(vec![twin("uk:1", "Jamal"), twin("us:7", "Kamal")]), [Support::Against]);
+    assert_eq!(supports(vec![twin("uk:1", "Jamal Jr"), twin("us:7", "Jamal")]), [Support::Against]);
     assert_eq!(supports(vec![twin("uk:1", "Jamal"), twin("us:7", "Djamel")]), [Support::Supported]);
 }
 

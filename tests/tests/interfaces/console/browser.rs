@@ -33,14 +33,18 @@ pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &
         // An error page is accessible too, so check that this is not one by accident.
         let wrong = browser.find("(document.querySelector('main [role=alert]') || {}).textContent || ''").unwrap();
         assert_eq!(wrong == "", name != "nothing", "{path}: {wrong}");
-        let violations = browser.accessibility_violations(axe).unwrap();
-        assert_eq!(violations, Vec::<String>::new(), "{path} in {language}, {width} pixels wide");
-        if let Some(folder) = std::env::var_os(PICTURES) {
-            browser.picture(&PathBuf::from(folder).join(format!("{name}-{language}-{width}.png"))).unwrap();
-        }
+        assert_accessible(browser, axe, &format!("{name}-{language}-{width}"));
     }
     browser.look_like(1200, 900, false).unwrap();
     browser.open(&format!("http://{address}/language?code=en&from={from}")).unwrap();
+}
+
+/// Checks the page that is open, and saves a picture of it if pictures are wanted.
+pub fn assert_accessible(browser: &mut Browser, axe: &str, name: &str) {
+    assert_eq!(browser.accessibility_violations(axe).unwrap(), Vec::<String>::new(), "{name}");
+    if let Some(folder) = std::env::var_os(PICTURES) {
+        browser.picture(&PathBuf::from(folder).join(format!("{name}.png"))).unwrap();
+    }
 }
 
 /// Switches the browser to another person, and opens the start page.

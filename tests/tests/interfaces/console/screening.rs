@@ -4,7 +4,7 @@ use comity_core::Role::{Auditor, Operator};
 use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 
-use crate::console::browser::{act_as, axe, look};
+use crate::console::browser::{act_as, assert_accessible, axe, look, text};
 use crate::console::visitor::Visitor;
 use crate::support::Setup;
 
@@ -31,9 +31,11 @@ async fn found(setup: &Setup, name: &str) -> usize {
     setup.ok("FR", Operator, &["match", "find", name]).await["subjects"].as_array().unwrap().len()
 }
 
-async fn adopt(setup: &Setup, motion: &[&str]) {
+async fn adopt(setup: &Setup, motion: &[&str], voters: &[&str]) {
     let ballot = setup.moved("FR", motion).await;
-    setup.vote("DE", &ballot).await;
+    for member in voters {
+        setup.vote(member, &ballot).await;
+    }
     setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
 }
 
@@ -43,7 +45,7 @@ async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_ann
     let setup = &Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = &Visitor::at(setup).await;
     visitor.act_as(&setup.context("FR", Operator));
-    assert_screened(visitor, "name=Oskar+Dravenne", &[">No match<"]);
+    assert_screened(visitor, "name=Oskar+Dravenne", &[">No match<", "no official list"]);
 
     let list = format!("un-xml:{}", import(setup, 1, "OSKAR DRAVENNE").await);
     for (born, verdict, tag) in [
@@ -55,7 +57,11 @@ async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_ann
         let command = ["screen", "--name", "Oscar Dravenne", "--birth-date", born, "--list", &list, "-o", "jsonl"];
         let printed = setup.run("FR", Operator, &command).await.out;
         assert!(printed.contains(&format!("\"verdict\":\"{verdict}\"")), "{born}: {printed}");
-        assert_screened(visitor, &format!("name=Oscar+Dravenne&birth_date={born}"), &[tag, "1 January 2026"]);
+        assert_screened(
+            visitor,
+            &format!("name=Oscar+Dravenne&birth_date={born}"),
+            &[tag, "1 January 2026", "more than 7 days old"],
+        );
     }
     assert_screened(visitor, "name=Dravenne", &[">Not checked<", "Enter the full name"]);
     for wrong in ["name=", "name=A&birth_date=soon", "name=A&countries=Atlantis"] {
@@ -76,14 +82,21 @@ async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_ann
         browser.arrive_at("/people").unwrap();
         act_as(&mut browser, &second, &setup.context("FR", Operator));
         look(&mut browser, &axe, &second.address, "/screening", "screening");
+        browser.fill("[name=name]", "Bahur Kasreli").unwrap();
+        browser.fill("[name=birth_date]", "4 March 1961").unwrap();
+        browser.click("main form button").unwrap();
+        assert!(text(&mut browser).contains("Certain match"));
+        assert_accessible(&mut browser, &axe, "screening-result");
     }
 
     let other = &setup.listed("FR", &["FR", "DE"], "ORLANTE, Mirko").await;
-    adopt(setup, &["list", "merge", other, "--into", entry, "--statement", "They are one person."]).await;
+    adopt(setup, &["list", "merge", other, "--into", entry, "--statement", "They are one person."], &["FR", "DE"])
+        .await;
     assert_screened(visitor, "name=Mirko+Orlante", &[link, "Also known as ORLANTE, Mirko"]);
     adopt(
         setup,
         &["list", "delist", entry, "--ground", "mistaken_identity", "--statement", "Somebody else was meant."],
+        &["DE"],
     )
     .await;
     assert_screened(visitor, "name=Mirko+Orlante", &[">No match<"]);

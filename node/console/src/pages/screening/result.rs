@@ -1,7 +1,7 @@
 //! The result of a screening in words.
 
 use comity_client::answer::{NotChecked, Screening, ScreeningHit, Snapshot};
-use comity_names::Reason;
+use comity_names::{Reason, list_age};
 
 use crate::language::{Language, capitalised};
 use crate::parts::{Cell, Table, Tone};
@@ -26,7 +26,8 @@ texts! { struct Words {
     dated: "Date of the list", "Date de la liste";
     undated: "Not stated", "Non indiquée";
     imported: "Imported on", "Importée le";
-    old: "Somebody who was listed since then is not found.", "Une inscription postérieure n’est pas détectée.";
+    old: "These lists are undated or more than {} days old, so newer listings are not found: {}. Import them again.", "Ces listes ne sont pas datées ou ont plus de {} jours, et les inscriptions plus récentes ne sont pas détectées : {}. Importez-les de nouveau.";
+    no_lists: "Your ministry has imported no official list. Only the agreed list was searched.", "Votre ministère n’a importé aucune liste officielle. Seule la liste commune a été consultée.";
     only: "Only these programmes: {}", "Uniquement ces programmes : {}";
     whole_name: "This is too little to compare, so matches may be missing. Enter the full name, and select the type.", "Ces éléments sont insuffisants et des correspondances peuvent manquer. Saisissez le nom complet et sélectionnez le type.";
     too_long: "This is too long to compare, so matches may be missing. Enter only the name.", "Ce texte est trop long et des correspondances peuvent manquer. Saisissez uniquement le nom.";
@@ -59,8 +60,9 @@ texts! { struct Words {
 pub(super) fn verdict(language: Language, found: &Screening) -> Cell {
     let words = Words::of(language);
     match found.hits.iter().min_by_key(|hit| hit.is_former) {
-        Some(best) => tag(words, best),
-        None if found.not_checked.is_some() || found.entries_left_out > 0 => Cell::tag(words.not_checked, Tone::Alarm),
+        Some(best) if !best.is_former => tag(words, best),
+        _ if found.not_checked.is_some() || found.entries_left_out > 0 => Cell::tag(words.not_checked, Tone::Alarm),
+        Some(former) => tag(words, former),
         None => Cell::tag(words.none, Tone::Calm),
     }
 }
@@ -93,6 +95,17 @@ pub(super) fn warnings(language: Language, found: &Screening) -> Vec<String> {
     plain.into_iter().flatten().map(str::to_owned).chain(counted).collect()
 }
 
+/// Why somebody who is listed today may be missing from the lists.
+pub(super) fn list_warning(language: Language, imported: &[Snapshot]) -> Option<String> {
+    let (words, now) = (Words::of(language), comity_system::now());
+    if imported.is_empty() {
+        return Some(words.no_lists.to_owned());
+    }
+    let old = imported.iter().filter(|list| list.published.is_none_or(|date| list_age::is_old(date, now)));
+    let old: Vec<String> = old.map(|list| language.term("official_list", list.list.as_str())).collect();
+    (!old.is_empty()).then(|| fill(words.old, &[&list_age::FRESH_DAYS.to_string(), &old.join("; ")]))
+}
+
 /// `None` without a hit.
 pub(super) fn hits(language: Language, found: &Screening) -> Option<Table> {
     let words = Words::of(language);
@@ -119,8 +132,7 @@ pub(super) fn lists(language: Language, imported: &[Snapshot]) -> Table {
         if !list.programmes.is_empty() {
             name = name.note(fill(words.only, &[&list.programmes.join(", ")]));
         }
-        let date =
-            list.published.map_or_else(|| words.undated.into(), |day| Cell::from(language.date(day)).note(words.old));
+        let date = list.published.map_or_else(|| words.undated.into(), |day| Cell::from(language.date(day)));
         vec![name, date, language.time(list.time).into()]
     };
     let rows =
