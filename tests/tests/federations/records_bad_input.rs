@@ -99,7 +99,7 @@ async fn an_invalid_record_is_refused_with_its_field_and_not_stored() {
     large["description"] = "w".repeat(9 << 20).into();
     let refused = staff.draft(v1::RecordKind::Incident, &large.to_string()).await.unwrap_err();
     assert_eq!(refused.code(), Code::OutOfRange, "{refused:?}");
-    for kind in [0, 10, 99, -1, i32::MAX] {
+    for kind in [0, 12, 99, -1, i32::MAX] {
         let create = v1::CreateRecordRequest { document: good.clone().into_bytes(), kind, ..Default::default() };
         let refused = staff.records().create_record(create).await.unwrap_err();
         assert_eq!((refused.code(), violated(&refused)), (Code::InvalidArgument, vec!["kind".to_owned()]), "{kind}");
