@@ -189,7 +189,7 @@ impl Entry {
     }
 
     fn official(designation: &Designation, state: Option<MemberId>, now: Timestamp) -> Self {
-        let former = designation.delisted_on.is_some_and(|day| !day.is_after(now));
+        let former = designation.is_delisted(now);
         let begins = designation.listed_on.filter(|day| day.is_after(now));
         let measure =
             StateMeasure { state, imposes: designation.imposes.clone(), begins, legal_act: designation.legal_act() };

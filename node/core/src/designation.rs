@@ -4,10 +4,10 @@ mod legal_basis;
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical;
 use crate::edtf::PartialDate;
 use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
+use crate::{Timestamp, canonical};
 
 /// A subject on an official list, as it was on one day.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,6 +56,11 @@ impl Designation {
             reasons: Vec::new(),
             imposes: Vec::new(),
         }
+    }
+
+    /// Whether the day of its removal from the list has begun.
+    pub fn is_delisted(&self, now: Timestamp) -> bool {
+        self.delisted_on.is_some_and(|day| !day.is_after(now))
     }
 
     /// The first act that its legal basis cites. A remark or the name of a regime is no act.

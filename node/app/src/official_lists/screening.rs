@@ -82,7 +82,7 @@ impl OfficialLists {
                 && !imported.gone.contains(&at)
                 && let Some(found) = lists.designation(profile.record()).await.map_err(InternalError::Store)?
             {
-                let is_former = found.delisted_on.is_some_and(|day| !day.is_after(now));
+                let is_former = found.is_delisted(now);
                 listed.insert(at, (found.record, (found.subject, is_former)));
             }
         }
