@@ -1,10 +1,11 @@
-//! Verifies Ed25519 signatures with a table of multiples of the key, for keys that sign often.
+//! Verifies Ed25519 signatures with a table of multiples of the key.
 //!
 //! INVARIANT: it accepts exactly what `VerifyingKey::verify_strict` accepts, or nodes of two versions would compute different lists. It
 //! computes the same point, `[S]B - [k]A` of RFC 8032, 5.1.7, from additions of `curve25519-dalek`. Its time depends on the data, all of
 //! which is public.
 
-use std::sync::LazyLock;
+use std::collections::VecDeque;
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 
 use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
 use curve25519_dalek::traits::Identity as _;
@@ -14,19 +15,47 @@ use sha2::{Digest as _, Sha512};
 
 static BASE: LazyLock<Comb> = LazyLock::new(|| Comb::of(ED25519_BASEPOINT_POINT));
 
+/// The tables of 512 keys take 20 MiB. There must be a limit, because a member can replace its keys as often as it likes.
+const KEYS_MAX: usize = 512;
+
+/// A key is prepared after a valid signature. At the limit, it replaces the one that was prepared first.
+#[derive(Debug, Default)]
+pub(crate) struct PreparedKeys(Mutex<VecDeque<Arc<PreparedKey>>>);
+
+impl PreparedKeys {
+    pub(crate) fn verifies(&self, key: &VerifyingKey, message: &[u8], signature: &[u8; 64]) -> bool {
+        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = lock().iter().rfind(|prepared| prepared.key == *key).cloned();
+        if let Some(prepared) = found {
+            return prepared.verifies(message, signature);
+        }
+        let is_valid = key.verify_strict(message, &Signature::from_bytes(signature)).is_ok();
+        if is_valid {
+            // Two threads may prepare the same key at once. That only takes one more place.
+            let prepared = Arc::new(PreparedKey::new(*key));
+            let mut all = lock();
+            if all.len() == KEYS_MAX {
+                all.pop_front();
+            }
+            all.push_back(prepared);
+        }
+        is_valid
+    }
+}
+
 /// A key with its table. That takes 40 KiB, and about as long to make as two verifications.
-pub(crate) struct PreparedKey {
+struct PreparedKey {
     key: VerifyingKey,
     is_weak: bool,
     negated: Comb,
 }
 
 impl PreparedKey {
-    pub(crate) fn new(key: VerifyingKey) -> Self {
+    fn new(key: VerifyingKey) -> Self {
         Self { key, is_weak: key.is_weak(), negated: Comb::of(-key.to_edwards()) }
     }
 
-    pub(crate) fn verifies(&self, message: &[u8], signature: &[u8; 64]) -> bool {
+    fn verifies(&self, message: &[u8], signature: &[u8; 64]) -> bool {
         let signature = Signature::from_bytes(signature);
         let Some(s) = Option::<Scalar>::from(Scalar::from_canonical_bytes(*signature.s_bytes())) else { return false };
         let k = challenge(signature.r_bytes(), &self.key, message);
@@ -97,6 +126,23 @@ mod tests {
                 [*byte, carry] = (u16::from(*byte) + u16::from(added) + u16::from(carry)).to_le_bytes();
             }
             assert!(!compared(&key, &message, &flipped) && !compared(&key, &message, &unreduced));
+        }
+    }
+
+    #[test]
+    fn only_valid_signatures_leave_a_table_and_their_number_is_limited() {
+        let keys = PreparedKeys::default();
+        let count = || keys.0.lock().unwrap().len();
+        // The first key signs again after it has lost its table.
+        for (before, seed) in (0..=KEYS_MAX).chain([0]).enumerate() {
+            let signer = SigningKey::from_bytes(&crate::sha256(&seed.to_le_bytes()));
+            let (key, signature) = (signer.verifying_key(), signer.sign(b"signed").to_bytes());
+            assert!(!keys.verifies(&key, b"other", &signature));
+            assert_eq!(count(), before.min(KEYS_MAX));
+            for _ in 0..2 {
+                assert!(keys.verifies(&key, b"signed", &signature) && !keys.verifies(&key, b"other", &signature));
+                assert_eq!(count(), (before + 1).min(KEYS_MAX));
+            }
         }
     }
 

@@ -85,12 +85,12 @@ impl Checked {
         let message = pre_authentication_encoding(&self.envelope.payload_type, &self.envelope.payload);
         let mut good = Vec::with_capacity(self.envelope.signatures.len());
         for signature in self.envelope.signatures.iter().filter(|_| !fault::is(Fault::SkipSignatureCheck)) {
-            let Some((known, key)) = keyring.prepared(signature.keyid) else { continue };
+            let Some(known) = keyring.get(signature.keyid) else { continue };
             if known.member != member {
                 let problem = format!("key {} is another member's", signature.keyid);
                 return Err(Refusal::Signature { member, problem });
             }
-            if !key.verifies(&message, &signature.sig) {
+            if !keyring.prepared().verifies(&known.key.0, &message, &signature.sig) {
                 let problem = InvalidEnvelope::BadSignature(signature.keyid).to_string();
                 return Err(Refusal::Signature { member, problem });
             }

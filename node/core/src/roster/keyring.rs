@@ -2,14 +2,14 @@
 //! are applied. Whether a key may sign a command is checked when that is applied.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::RosterMember;
 use crate::member::MemberId;
-use crate::prepared_key::PreparedKey;
+use crate::prepared_key::PreparedKeys;
 
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,32 +21,35 @@ pub struct KeyUse {
     pub is_node_key: bool,
 }
 
-/// Every key that was ever in the roster. A key is prepared at its first signature, and clones share that.
+/// Every key that was ever in the roster.
 #[derive(Debug, Clone, Default)]
-pub struct Keyring(BTreeMap<KeyId, (KeyUse, Arc<OnceLock<PreparedKey>>)>);
+pub struct Keyring {
+    keys: BTreeMap<KeyId, KeyUse>,
+    prepared: Arc<PreparedKeys>,
+}
 
 impl Keyring {
     pub fn get(&self, id: KeyId) -> Option<&KeyUse> {
-        self.0.get(&id).map(|(known, _)| known)
+        self.keys.get(&id)
     }
 
-    pub(crate) fn prepared(&self, id: KeyId) -> Option<(&KeyUse, &PreparedKey)> {
-        self.0.get(&id).map(|(known, prepared)| (known, prepared.get_or_init(|| PreparedKey::new(known.key.0))))
+    pub(crate) fn prepared(&self) -> &PreparedKeys {
+        &self.prepared
     }
 
     /// Whether the key was ever in the roster, or another one with the same id. Nobody can register such a key: each key has one owner and
     /// one purpose for ever.
     pub fn knows(&self, key: PublicKey) -> bool {
-        self.0.contains_key(&KeyId::of(&key.0))
+        self.keys.contains_key(&KeyId::of(&key.0))
     }
 
     /// Every key that a member's node ever had, revoked ones included.
     pub fn node_keys_of(&self, member: MemberId) -> impl Iterator<Item = &PublicKey> {
-        self.iter().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
+        self.keys.values().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &KeyUse> {
-        self.0.values().map(|(known, _)| known)
+        self.keys.values()
     }
 
     /// Adds the key of one of a member's people.
@@ -61,7 +64,7 @@ impl Keyring {
     }
 
     fn insert(&mut self, known: KeyUse) {
-        self.0.entry(KeyId::of(&known.key.0)).or_insert((known, Arc::default()));
+        self.keys.entry(KeyId::of(&known.key.0)).or_insert(known);
     }
 }
 

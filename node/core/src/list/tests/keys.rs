@@ -306,6 +306,26 @@ fn known_keys_are_verified_early_and_unknown_ones_are_ignored() {
 }
 
 #[test]
+fn a_wrong_signature_is_refused_alike_before_and_after_a_valid_one() {
+    let mut history = four();
+    let ballot = history.table(fr());
+    let vote = history.federation.vote_command(de(), ballot, Choice::Yes, None, 1);
+    let valid = signed(&vote, &[&decision(), &MemberKeys::of(1).node]);
+    let check = |submission: &Submission| {
+        let checked = crate::list::check_submission(history.federation.genesis.federation(), submission).unwrap();
+        checked.verify_with(history.state.roster().keyring()).err()
+    };
+    for place in [0, 1, 0] {
+        let mut envelope = crate::dsse::Envelope::from_bytes(&valid.envelope).unwrap();
+        envelope.signatures[place].sig[0] ^= 1;
+        let problem = format!("bad signature by key {}", envelope.signatures[place].keyid);
+        let wrong = Submission { envelope: envelope.to_bytes(), public_text: None };
+        assert_eq!(check(&wrong), Some(Refusal::Signature { member: de(), problem }));
+        assert_eq!(check(&valid), None);
+    }
+}
+
+#[test]
 fn the_people_of_a_member_are_limited() {
     let mut history = four();
     let person = crate::roster::Person {
