@@ -15,7 +15,7 @@ pub(super) fn next() -> Option<[Hex32; 2]> {
     UNUSED.with_borrow_mut(|unused| {
         if unused.is_empty() {
             let mut drawn = vec![[[0; 32]; 2]; LEAVES_AT_ONCE];
-            aws_lc_rs::rand::fill(drawn.as_flattened_mut().as_flattened_mut()).ok()?;
+            getrandom::fill(drawn.as_flattened_mut().as_flattened_mut()).ok()?;
             *unused = drawn;
         }
         Some(unused.pop()?.map(Hex32))
