@@ -1,7 +1,7 @@
 //! `console`: how long a person waits for a page: of `comity console`, and of the node's own console, alone and with many others.
 //!
 //! `comity console` runs as its own process, as on an operator's machine. All members' nodes run on this machine, and their list is written
-//! into their databases before they start. The pages of the list alternate with the same answers over gRPC.
+//! into their databases before they start. The pages of the list alternate with calls for entries over gRPC.
 
 mod answers;
 mod at_node;

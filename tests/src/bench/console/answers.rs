@@ -3,7 +3,7 @@
 use comity_client::answer::{Ballot, BallotFilter, Entry, EntryFilter};
 use comity_client::{CallError, Node};
 
-/// As many entries as on a page of the console.
+/// The console itself reads up to 1,000 entries for a page.
 const ENTRIES: usize = 400;
 const BALLOTS: usize = 1_000;
 
