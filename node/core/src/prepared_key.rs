@@ -164,4 +164,28 @@ mod tests {
         }
         assert!(accepted_mixed > 0);
     }
+
+    /// A point has a second encoding if its y is below 19, or its x is 0. Signatures can be made only for those of small order.
+    #[test]
+    fn second_encodings_of_points_are_refused_as_key_and_as_r() {
+        let secret = Scalar::from(7_u8);
+        let honest = PreparedKey::new(EdwardsPoint::mul_base(&secret).into());
+        let signature = |r, s: Scalar| Signature::from_components(r, s.to_bytes()).to_bytes();
+        let mut tried = 0;
+        // y is 1, p - 1, p and p + 1.
+        for (lowest, others) in [(1, 0), (0xec, 0xff), (0xed, 0xff), (0xee, 0xff)] {
+            for sign in [0, 0x80] {
+                let mut bytes = [others; 32];
+                (bytes[0], bytes[31]) = (lowest, others & 0x7f | sign);
+                let weak = PreparedKey::new(VerifyingKey::from_bytes(&bytes).unwrap());
+                tried += usize::from(weak.key.to_edwards().compress().0 != bytes);
+                for message in (0..16).map(|message| [message]) {
+                    assert!(!compared(&weak, &message, &signature(honest.key.to_bytes(), secret)));
+                    let s = challenge(&bytes, &honest.key, &message) * secret;
+                    assert!(!compared(&honest, &message, &signature(bytes, s)));
+                }
+            }
+        }
+        assert_eq!(tried, 6);
+    }
 }
