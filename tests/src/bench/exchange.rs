@@ -99,11 +99,11 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
     loop {
         let copies = receiver.copies_from("FR").await?;
         let now = Instant::now();
-        if copies > 0 && first.is_none() {
-            first = Some((copies, now, cpu_seconds(sender_pid) + cpu_seconds(receiver_pid)));
-        }
         if copies as usize >= records {
             break;
+        }
+        if copies > 0 && first.is_none() {
+            first = Some((copies, now, cpu_seconds(sender_pid) + cpu_seconds(receiver_pid)));
         }
         if copies > watched.0 {
             watched = (copies, now);
@@ -117,7 +117,8 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    let (had, from, cpu_before) = first.ok_or("nothing came")?;
+    let (had, from, cpu_before) =
+        first.ok_or("all records arrived before the measurement began: choose a larger --case")?;
     let (moved, seconds) = (records as u64 - had, from.elapsed().as_secs_f64());
     let cpu = cpu_seconds(sender_pid) + cpu_seconds(receiver_pid) - cpu_before;
     note(&format!(
