@@ -473,8 +473,25 @@ proptest! {
             let expected = ListExport::verify(&good, &history.federation.genesis).unwrap();
             let cosigners = verified.cosigners.clone();
             prop_assert!(cosigners.len() >= 3 && cosigners.iter().all(|c| expected.cosigners.contains(c)));
-            prop_assert_eq!(VerifiedList { cosigners: expected.cosigners.clone(), ..verified }, expected);
+            prop_assert_eq!(verified, cosigned_by(expected, cosigners));
         }
+    }
+}
+
+/// The same list with other cosigners, all of them founders.
+fn cosigned_by(mut list: VerifiedList, cosigners: Vec<MemberId>) -> VerifiedList {
+    list.known_signers.cosigners.clone_from(&cosigners);
+    VerifiedList { cosigners, ..list }
+}
+
+#[test]
+fn a_cosigner_whose_name_is_damaged_is_not_counted() {
+    let history = history();
+    for depth in [Depth::Public, Depth::Members] {
+        let mut export = export(&history, depth);
+        let whole = verify(&history, &export).unwrap();
+        export.checkpoint = export.checkpoint.replace("de.comity.example", "d!.comity.example");
+        assert_eq!(verify(&history, &export), Ok(cosigned_by(whole, ["AU", "CA", "FR"].map(member).to_vec())));
     }
 }
 
