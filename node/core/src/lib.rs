@@ -46,7 +46,6 @@ pub mod party_group;
 pub mod peer_problem;
 mod phrases;
 pub mod policy_preview;
-mod prepared_key;
 pub mod proposal;
 pub mod reached;
 pub mod reason;

@@ -3,7 +3,7 @@
 
 use crate::canonical::Hex32;
 use crate::document_version::DocumentVersion;
-use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey, pre_authentication_encoding};
+use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
 use crate::fault::{self, Fault};
 use crate::genesis::{check_endpoint, check_roots};
 use crate::list::command::{Command, Motion, PublicText, Statement, Submission};
@@ -82,7 +82,6 @@ impl Checked {
     /// A signature is wrong, or the key belongs to another member. Then every node refuses the command.
     pub fn verify_with(mut self, keyring: &Keyring) -> Result<Self, Refusal> {
         let member = self.command.member();
-        let message = pre_authentication_encoding(&self.envelope.payload_type, &self.envelope.payload);
         let mut good = Vec::with_capacity(self.envelope.signatures.len());
         for signature in self.envelope.signatures.iter().filter(|_| !fault::is(Fault::SkipSignatureCheck)) {
             let Some(known) = keyring.get(signature.keyid) else { continue };
@@ -90,10 +89,7 @@ impl Checked {
                 let problem = format!("key {} is another member's", signature.keyid);
                 return Err(Refusal::Signature { member, problem });
             }
-            if !keyring.prepared().verifies(&known.key.0, &message, &signature.sig) {
-                let problem = InvalidEnvelope::BadSignature(signature.keyid).to_string();
-                return Err(Refusal::Signature { member, problem });
-            }
+            self.envelope.verify_among(&known.key.0).map_err(|e| signature_problem(member, &e))?;
             good.push(known.key);
         }
         self.verified = Verified::By(good);
@@ -111,6 +107,10 @@ impl Checked {
             Verified::By(keys) => keys.contains(key) || self.envelope.verify_among(&key.0).is_ok(),
         }
     }
+}
+
+fn signature_problem(member: MemberId, error: &InvalidEnvelope) -> Refusal {
+    Refusal::Signature { member, problem: error.to_string() }
 }
 
 /// Checks everything that depends neither on earlier commands nor on the roster. Has no side effects, so that many commands can be checked

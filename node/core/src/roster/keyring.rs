@@ -2,14 +2,12 @@
 //! are applied. Whether a key may sign a command is checked when that is applied.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::RosterMember;
 use crate::member::MemberId;
-use crate::prepared_key::PreparedKeys;
 
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,33 +21,26 @@ pub struct KeyUse {
 
 /// Every key that was ever in the roster.
 #[derive(Debug, Clone, Default)]
-pub struct Keyring {
-    keys: BTreeMap<KeyId, KeyUse>,
-    prepared: Arc<PreparedKeys>,
-}
+pub struct Keyring(BTreeMap<KeyId, KeyUse>);
 
 impl Keyring {
     pub fn get(&self, id: KeyId) -> Option<&KeyUse> {
-        self.keys.get(&id)
-    }
-
-    pub(crate) fn prepared(&self) -> &PreparedKeys {
-        &self.prepared
+        self.0.get(&id)
     }
 
     /// Whether the key was ever in the roster, or another one with the same id. Nobody can register such a key: each key has one owner and
     /// one purpose for ever.
     pub fn knows(&self, key: PublicKey) -> bool {
-        self.keys.contains_key(&KeyId::of(&key.0))
+        self.0.contains_key(&KeyId::of(&key.0))
     }
 
     /// Every key that a member's node ever had, revoked ones included.
     pub fn node_keys_of(&self, member: MemberId) -> impl Iterator<Item = &PublicKey> {
-        self.keys.values().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
+        self.0.values().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &KeyUse> {
-        self.keys.values()
+        self.0.values()
     }
 
     /// Adds the key of one of a member's people.
@@ -64,7 +55,7 @@ impl Keyring {
     }
 
     fn insert(&mut self, known: KeyUse) {
-        self.keys.entry(KeyId::of(&known.key.0)).or_insert(known);
+        self.0.entry(KeyId::of(&known.key.0)).or_insert(known);
     }
 }
 

@@ -306,7 +306,7 @@ fn known_keys_are_verified_early_and_unknown_ones_are_ignored() {
 }
 
 #[test]
-fn a_wrong_signature_is_refused_alike_before_and_after_a_valid_one() {
+fn a_wrong_signature_of_either_key_is_refused() {
     let mut history = four();
     let ballot = history.table(fr());
     let vote = history.federation.vote_command(de(), ballot, Choice::Yes, None, 1);
@@ -315,7 +315,7 @@ fn a_wrong_signature_is_refused_alike_before_and_after_a_valid_one() {
         let checked = crate::list::check_submission(history.federation.genesis.federation(), submission).unwrap();
         checked.verify_with(history.state.roster().keyring()).err()
     };
-    for place in [0, 1, 0] {
+    for place in [0, 1] {
         let mut envelope = crate::dsse::Envelope::from_bytes(&valid.envelope).unwrap();
         envelope.signatures[place].sig[0] ^= 1;
         let problem = format!("bad signature by key {}", envelope.signatures[place].keyid);
