@@ -1,8 +1,8 @@
-//! The `comity` program: all commands, and `comity demo`, which runs a federation of four members on this machine, one designation from
-//! draft to entry, and then a coalition at work.
+//! `comity demo`, which runs a federation of four members on this machine, one designation from draft to entry, and
+//! then a coalition at work.
 //!
-//! Only this crate links both the commands and the node: the program starts itself again for each node. Tests use its federation, too. It
-//! must not use a node's store, policy or consensus directly.
+//! The program starts itself again for each node. Tests use the federation, too. This crate must not use a node's
+//! store, policy or consensus directly.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod coalition;
@@ -15,12 +15,10 @@ pub mod runner;
 mod site;
 pub mod steps;
 
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
-use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use comity_cli::{DemoOptions, Demonstrating, Exit, Failure, NODE_PROCESS, Output, stopped};
+use comity_cli::{DemoOptions, Demonstrating, Failure, NODE_PROCESS, Output, stopped};
 use comity_core::Role;
 use comity_core::list::ListState;
 use comity_core::rule::Rules;
@@ -34,30 +32,11 @@ const START: Duration = Duration::from_secs(90);
 /// How long to wait until they have ended.
 const END: Duration = Duration::from_secs(15);
 
-/// The whole program: runs a command or, as a child process of itself, a node.
-pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
-    let mut rest = arguments.iter().cloned();
-    let program = rest.next();
-    if rest.next().is_some_and(|first| first == NODE_PROCESS) {
-        return comity_node::main_with(program.into_iter().chain(rest));
-    }
-    comity_cli::main_with(arguments, demonstrate)
-}
-
-/// Runs one command line in this process. The first argument is the program's name.
-pub async fn run<I>(arguments: I, output: &mut Output) -> Exit
-where
-    I: IntoIterator,
-    I::Item: Into<OsString> + Clone,
-{
-    comity_cli::run(arguments, output, demonstrate).await
-}
-
-fn demonstrate(options: DemoOptions, output: &mut Output) -> Demonstrating<'_> {
+/// `comity demo`, in the form that the commands call.
+pub fn demonstrate(options: DemoOptions, output: &mut Output) -> Demonstrating<'_> {
     Box::pin(demo(options, output))
 }
 
-/// `comity demo`.
 async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> {
     let mut stop = std::pin::pin!(stopped());
     let temporary;

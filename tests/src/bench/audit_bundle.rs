@@ -110,7 +110,7 @@ async fn verify(path: &Path, folder: &Path) -> Result<(), Problem> {
         "--genesis".as_ref(),
         genesis.as_ref(),
     ];
-    match comity_demo::run(words, &mut output).await {
+    match comity_cli::run(words, &mut output, comity_demo::demonstrate).await {
         Exit::Ok => Ok(()),
         _ => Err(captured.err().into()),
     }

@@ -3,5 +3,5 @@
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
-    comity_demo::main_with(std::env::args_os().collect())
+    comity::main_with(std::env::args_os().collect())
 }

@@ -101,6 +101,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-node",
         ],
     ),
+    ("comity", &["comity-cli", "comity-demo", "comity-node"]),
     (TESTKIT, &[]),
     ("comity-simulation", &["comity-core", "comity-identity", "comity-proto", "comity-consensus"]),
     (
@@ -121,6 +122,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-console",
             "comity-cli",
             "comity-demo",
+            "comity",
             TESTKIT,
         ],
     ),
