@@ -109,12 +109,13 @@ enum Bench {
     /// Official lists read into designations, compared with their parsers alone
     ///
     /// A case is a format, for example un-xml. An operation is a record, a latency is that of a whole list, and the memory is that of the
-    /// benchmark. Needs the lists in ../shared/data/lists beside the checkout.
+    /// benchmark. Needs the official lists in COMITY_TEST_DATA.
     Import(Options),
     /// `comity screen` for many customers against 37,000 listed names, compared with rapidfuzz
     ///
-    /// Needs ../shared/data beside the checkout. Without a Python that has rapidfuzz and numpy, only comity is measured. An operation is a
-    /// customer, and the latency is the time of the whole command. --seconds and --case have no effect.
+    /// Needs the lists and screening cases in COMITY_TEST_DATA. Without a Python that has rapidfuzz and numpy, only
+    /// comity is measured. An operation is a customer, and the latency is the time of the whole command. --seconds and
+    /// --case have no effect.
     Screen(screen::ScreenOptions),
     /// Durable records of the access log a second, compared with commits of SQLite alone
     ///

@@ -2,6 +2,7 @@
 
 import json
 import lzma
+import os
 import re
 import shutil
 
@@ -80,7 +81,9 @@ def released_file(path):
 
 
 def install_released(machines):
-    programs = CHECKOUT.parent / "shared/released" / RELEASED / "bin"
+    data = os.environ.get("COMITY_TEST_DATA", "")
+    check(data, "set COMITY_TEST_DATA to the folder with the released programs: see CONTRIBUTING.md")
+    programs = CHECKOUT / data / "released" / RELEASED / "bin"
     check(programs.is_dir(), f"the released programs are not in {programs}")
     for member in MEMBERS:
         machine = machines.new(member)

@@ -21,7 +21,7 @@ const LISTS: &[(&str, &str)] = &[
 
 #[test]
 fn the_example_scope_finds_the_network_of_the_ssrc() {
-    let Some(folder) = need(Need::Shared("data/lists")) else { return };
+    let Some(folder) = need(Need::Data("data/lists")) else { return };
     let (folder, mut designations) = (PathBuf::from(folder), Vec::new());
     for (format, file) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);

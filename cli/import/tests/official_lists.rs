@@ -13,9 +13,9 @@ use comity_core::subject::NameQuality;
 use comity_import::{Format, Progress, Tally, read};
 use comity_testkit::{Need, need};
 
-/// The files of a list. `None` if the folder of official lists is not beside the checkout.
+/// The files of a list. `None` without the outside test data.
 fn official(files: &[&str]) -> Option<Vec<PathBuf>> {
-    let folder = PathBuf::from(need(Need::Shared("data/lists"))?);
+    let folder = PathBuf::from(need(Need::Data("data/lists"))?);
     Some(files.iter().map(|file| folder.join(file)).collect())
 }
 

@@ -27,7 +27,7 @@ const LISTS: &[(&str, &str, bool)] = &[
 
 #[test]
 fn a_draft_quotes_every_record_of_its_subject() {
-    let Some(folder) = need(Need::Shared("data/lists")) else { return };
+    let Some(folder) = need(Need::Data("data/lists")) else { return };
     let (folder, mut designations) = (PathBuf::from(folder), Vec::new());
     for (format, file, is_sample) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);

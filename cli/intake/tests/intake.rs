@@ -41,7 +41,7 @@ fn findings(report: &Report) -> String {
 
 #[test]
 fn the_conformance_bags_of_the_library_of_congress_get_their_verdicts() {
-    let Some(suite) = need(Need::Shared("data/deliveries/bagit")) else { return };
+    let Some(suite) = need(Need::Data("data/deliveries/bagit")) else { return };
     let below = |path: std::path::PathBuf| path.read_dir().into_iter().flatten().map(|entry| entry.unwrap().path());
     let bags: Vec<_> = below(suite.into()).flat_map(below).flat_map(below).collect();
     assert_eq!(bags.len(), 32);

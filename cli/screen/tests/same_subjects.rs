@@ -20,7 +20,7 @@ const LISTS: &[(&str, &str)] = &[
 ];
 
 fn profiles() -> Option<Vec<Profile>> {
-    let folder = PathBuf::from(need(Need::Shared("data/lists"))?);
+    let folder = PathBuf::from(need(Need::Data("data/lists"))?);
     let mut profiles = Vec::new();
     for (format, file) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);

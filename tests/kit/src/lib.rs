@@ -3,8 +3,10 @@
 //! It uses no other crate of the workspace, and no program for members uses it.
 #![allow(clippy::panic, reason = "a test that cannot go on fails")]
 
+mod data;
 mod need;
 mod wait;
 
+pub use data::test_data;
 pub use need::{Need, need};
 pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking, wait_up_to};

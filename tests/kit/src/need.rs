@@ -2,17 +2,18 @@
 
 use std::io::Write as _;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::LazyLock;
+
+use crate::data;
 
 /// Something that not every machine has. Each variant says what [`need`] returns for it.
 #[derive(Clone, Copy, Debug)]
 pub enum Need<'a> {
     /// The path of a program on the `PATH`.
     Program(&'a str),
-    /// The path of a file or folder in `../shared` beside the checkout, such as `data/lists`.
-    Shared(&'a str),
+    /// The path of a file or folder in `COMITY_TEST_DATA`, such as `data/lists`.
+    Data(&'a str),
     /// The URL of a PostgreSQL database, from `COMITY_TEST_POSTGRES`.
     Postgres,
     /// The URL of a database behind PgBouncer, from `COMITY_TEST_PGBOUNCER`.
@@ -37,7 +38,7 @@ pub enum Need<'a> {
 ///
 /// # Panics
 ///
-/// If it is missing and required. Data is required wherever `../shared` exists, and nowhere else. Everything else is
+/// If it is missing and required. Data is required if `COMITY_TEST_DATA` is set, and only then. Everything else is
 /// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed. Slow tests
 /// and the thorough run are never required.
 #[must_use]
@@ -48,7 +49,6 @@ pub fn need(what: Need<'_>) -> Option<String> {
 
 /// What decides whether something is required.
 struct Machine {
-    shared: PathBuf,
     requires_tools: bool,
     is_root: bool,
 }
@@ -56,7 +56,6 @@ struct Machine {
 impl Machine {
     fn this() -> Self {
         Self {
-            shared: Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared"),
             requires_tools: is_on("COMITY_REQUIRE_TOOLS"),
             is_root: std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0),
         }
@@ -83,10 +82,7 @@ impl Machine {
                 .map(|folder| folder.join(name))
                 .find(|path| path.metadata().is_ok_and(|file| file.is_file() && file.mode() & 0o111 != 0))
                 .map(|path| path.display().to_string()),
-            Need::Shared(name) => {
-                let path = self.shared.join(name);
-                path.exists().then(|| path.display().to_string())
-            }
+            Need::Data(name) => data::test_data(name).ok().map(|path| path.display().to_string()),
             Need::Postgres => variable("COMITY_TEST_POSTGRES"),
             Need::PgBouncer => variable("COMITY_TEST_PGBOUNCER"),
             Need::Python => variable("COMITY_TEST_PYTHON"),
@@ -101,7 +97,7 @@ impl Machine {
 
     fn requires(&self, what: Need<'_>) -> bool {
         match what {
-            Need::Shared(_) => self.shared.is_dir(),
+            Need::Data(_) => data::folder().is_some(),
             Need::Root | Need::Mount => self.requires_tools && self.is_root,
             Need::Slow | Need::Thorough => false,
             _ => self.requires_tools,
@@ -114,7 +110,7 @@ impl Need<'_> {
     fn describe(self) -> String {
         let text = match self {
             Self::Program(name) => return format!("the program {name} ({})", how_to_install(name)),
-            Self::Shared(name) => return format!("../shared/{name} beside the checkout (see CONTRIBUTING.md)"),
+            Self::Data(name) => return data::describe(name),
             Self::Postgres => {
                 "PostgreSQL (apt-get install postgresql, and set COMITY_TEST_POSTGRES to the postgres:// URL of an empty database)"
             }
@@ -246,17 +242,25 @@ mod tests {
     }
 
     #[test]
-    fn data_is_required_exactly_where_the_shared_folder_exists() {
-        let with = Machine { shared: env!("CARGO_MANIFEST_DIR").into(), requires_tools: false, is_root: false };
-        assert!(with.need(Need::Shared("src")).unwrap().ends_with("/src"));
-        assert!(std::panic::catch_unwind(|| with.need(Need::Shared("missing"))).is_err());
-        let without = Machine { shared: "/nonexistent".into(), requires_tools: true, is_root: true };
-        assert!(without.find(Need::Shared("src")).is_none() && !without.requires(Need::Shared("src")));
+    fn data_is_required_exactly_if_its_folder_is_named() {
+        if variable(CHILD).is_some() {
+            return drop(need(Need::Data("kit/src")));
+        }
+        let (passed, printed) = run_again(&[("COMITY_REQUIRE_TOOLS", "1")]);
+        assert!(passed && printed.contains("needs kit/src in the folder that COMITY_TEST_DATA names"), "{printed}");
+        for folder in ["tests", concat!(env!("CARGO_MANIFEST_DIR"), "/..")] {
+            let (passed, printed) = run_again(&[("COMITY_TEST_DATA", folder)]);
+            assert!(passed && !printed.contains("SKIPPED"), "{folder}: {printed}");
+        }
+        for folder in ["docs", "/nonexistent"] {
+            let (passed, printed) = run_again(&[("COMITY_TEST_DATA", folder)]);
+            assert!(!passed && printed.contains("needs kit/src"), "{folder}: {printed}");
+        }
     }
 
     #[test]
     fn privileges_are_required_only_of_root() {
-        let machine = |requires_tools, is_root| Machine { shared: PathBuf::new(), requires_tools, is_root };
+        let machine = |requires_tools, is_root| Machine { requires_tools, is_root };
         for privilege in [Need::Root, Need::Mount] {
             assert_eq!(machine(true, false).find(privilege), None);
             assert!(machine(true, true).requires(privilege));

@@ -33,10 +33,7 @@ fn files(format: Format) -> &'static [&'static str] {
 }
 
 pub(super) fn run(options: &Options) -> Result<(Vec<Row>, Vec<String>), Problem> {
-    let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/lists"));
-    if !folder.is_dir() {
-        return Err(format!("{}: put the official lists there", folder.display()).into());
-    }
+    let folder = comity_testkit::test_data("data/lists")?;
     let (mut rows, mut lines) = (Vec::new(), Vec::new());
     for format in Format::all().filter(|format| options.case.as_ref().is_none_or(|case| *case == format.to_string())) {
         let files: Vec<PathBuf> = files(format).iter().map(|file| folder.join(file)).collect();

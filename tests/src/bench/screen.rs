@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use comity_import::{Format, Progress};
+use comity_testkit::test_data;
 
 use super::measure::micros;
 use super::options::Options;
@@ -15,7 +16,6 @@ use super::process::{COMMAND, children_cpu_seconds, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 
-const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data");
 const LISTS: [(&str, &str); 3] = [
     ("ofac-csv", "us-ofac-sdn-2021-07"),
     ("un-xml", "un/consolidated-2026-02-27.xml"),
@@ -89,8 +89,8 @@ pub(super) fn run(options: &ScreenOptions) -> Result<(Vec<Row>, Vec<String>), Pr
 
 /// One in fifty is listed. The others get their first word from another customer of their culture. Returns the first names.
 fn write_customers(file: &Path, count: usize) -> Result<Vec<String>, Problem> {
-    let cases = format!("{DATA}/screening/cases.csv");
-    let cases = csv::Reader::from_path(&cases).map_err(|error| format!("{cases}: {error}"))?;
+    let cases = test_data("data/screening/cases.csv")?;
+    let cases = csv::Reader::from_path(&cases).map_err(|error| format!("{}: {error}", cases.display()))?;
     let cases: Vec<Case> = cases.into_deserialize().collect::<Result<_, _>>()?;
     let of = |group: &'static str| cases.iter().filter(move |case| case.group == group);
     let mut clean: Vec<&Case> = of("clean").collect();
@@ -116,7 +116,9 @@ fn write_customers(file: &Path, count: usize) -> Result<Vec<String>, Problem> {
 
 fn command() -> Result<Command, Problem> {
     let mut command = Command::new(std::env::current_exe()?);
-    command.args([COMMAND, "screen"]).args(LISTS.map(|(format, path)| format!("--list={format}:{DATA}/lists/{path}")));
+    let lists = test_data("data/lists")?;
+    let options = LISTS.map(|(format, path)| format!("--list={format}:{}", lists.join(path).display()));
+    command.args([COMMAND, "screen"]).args(options);
     Ok(command)
 }
 
@@ -150,7 +152,7 @@ fn screen(case: &str, customers: &Path, operations: u64) -> Result<Row, Problem>
 fn listed_names() -> Result<Vec<String>, Problem> {
     let mut names = Vec::new();
     for (format, path) in LISTS {
-        let (format, files): (Format, _) = (format.parse()?, [format!("{DATA}/lists/{path}").into()]);
+        let (format, files): (Format, _) = (format.parse()?, [test_data("data/lists")?.join(path)]);
         comity_import::read(format, format.list().parse()?, &files, &Progress::default(), &mut |designation| {
             names.extend(designation.subject.names.into_iter().map(|name| name.full));
             Ok(())

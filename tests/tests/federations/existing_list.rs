@@ -37,7 +37,7 @@ const LISTS: [OfficialList; 4] = [
 
 #[tokio::test(flavor = "multi_thread")]
 async fn five_members_list_three_hundred_real_subjects_in_a_few_commands() {
-    let Some(folder) = need(Need::Thorough).and_then(|_| need(Need::Shared("data/lists"))) else { return };
+    let Some(folder) = need(Need::Thorough).and_then(|_| need(Need::Data("data/lists"))) else { return };
     let setup = Setup::start(&MEMBERS, "unanimity").await;
     let ministries = MEMBERS.map(|member| Ministry { setup: &setup, member, commands: Cell::new(0) });
     let proposer = &ministries[0];

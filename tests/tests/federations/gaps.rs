@@ -205,7 +205,7 @@ fn record_of(format: &str, files: &str, words: &[&str]) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_official_lists_show_what_the_present_list_misses() {
     let Some(_) = need(Need::Slow) else { return };
-    let Some(folder) = need(Need::Shared("data/lists")) else { return };
+    let Some(folder) = need(Need::Data("data/lists")) else { return };
     let at = |file: &str| format!("{folder}/{file}");
     let us = ["ofac-csv", &at("us-ofac-sdn-2021-07")];
     let gb = ["uk-ofsi-csv", &at("uk/ofsi-sanctionsconlist-2018-04-13.csv")];

@@ -16,7 +16,7 @@ const UIDS: [u64; 6] = [21623, 16235, 9352, 22253, 20069, 28264];
 #[tokio::test(flavor = "multi_thread")]
 async fn six_real_subjects_are_complete_on_every_members_list() {
     let Some(_) = need(Need::Slow) else { return };
-    let Some(folder_text) = need(Need::Shared("data/lists/us-ofac-sdn-2021-07")) else { return };
+    let Some(folder_text) = need(Need::Data("data/lists/us-ofac-sdn-2021-07")) else { return };
     let folder = Path::new(&folder_text);
     let official = subjects(folder);
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -32,7 +32,7 @@ fn numbers(files: &str) -> BTreeSet<String> {
 #[tokio::test(flavor = "multi_thread")]
 async fn ofacs_changes_from_2019_to_2021_are_reported() {
     let Some(_) = need(Need::Slow) else { return };
-    let Some(folder) = need(Need::Shared("data/lists")) else { return };
+    let Some(folder) = need(Need::Data("data/lists")) else { return };
     let [before, after] = ["us-ofac-sdn-2019-01", "us-ofac-sdn-2021-07"].map(|list| format!("{folder}/{list}"));
     let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     for list in [&before, &after] {

@@ -287,7 +287,7 @@ fn a_file_truncated_between_rows_is_refused() {
 
 /// A folder with a published list. These are not in the repository.
 fn published(list: &str) -> Option<PathBuf> {
-    need(Need::Shared(&format!("data/lists/{list}"))).map(PathBuf::from)
+    need(Need::Data(&format!("data/lists/{list}"))).map(PathBuf::from)
 }
 
 #[test]

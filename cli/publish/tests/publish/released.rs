@@ -35,8 +35,8 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&bob, Ground::Death);
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
-    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6)] {
-        let Some(packed) = need(Need::Shared(&format!("released/{release}/bin/comity.xz"))) else { return };
+    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7)] {
+        let Some(packed) = need(Need::Data(&format!("released/{release}/bin/comity.xz"))) else { return };
         let home = tempfile::tempdir().unwrap();
         let home = home.path();
         // Another process writes the program: a file that this one has open for writing could not be run.

@@ -90,9 +90,9 @@ pub(crate) struct Programs {
 }
 
 impl Programs {
-    /// `None` if they are not beside the checkout.
+    /// `None` without the outside test data.
     pub(crate) fn unpack(release: &Release, folder: &Path) -> Option<Self> {
-        let packed = PathBuf::from(need(Need::Shared(&format!("released/{}/bin", release.name)))?);
+        let packed = PathBuf::from(need(Need::Data(&format!("released/{}/bin", release.name)))?);
         need(Need::Program("xz"))?;
         let unpacked = |name: &str| {
             let path = folder.join(name);
