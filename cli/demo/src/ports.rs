@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 const PORTS: Range<u16> = 20_000..30_000;
 const BLOCK: u16 = 50;
 /// Blocks with the ports of a federation in `tests/released`, which its genesis fixes.
-const KEPT: [u16; 2] = [21_150, 29_750];
+const KEPT: [u16; 3] = [21_150, 25_950, 29_750];
 
 /// Ports that nobody listens on now.
 ///

@@ -10,9 +10,10 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 
 /// The version of the rules for writing a folder. The index names it. New folders always use the newest.
 ///
-/// INVARIANT: the data files of a released edition keep their bytes for ever. Write a change to them as
-/// `if edition >= Edition::Seventh`, naming the newest edition. Pages are made in the newest edition only, so their code
-/// never asks for the edition. Once the newest is released, the next change to a file or page adds an edition.
+/// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
+/// newest. All editions here are released, so the next change to a file or page adds one. Write a change to a data
+/// file as `if edition >= Edition::Eighth`. Pages are made in the newest edition only, so their code never asks for
+/// the edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Edition {
     /// Every measure that was not ended is in force. There is no site.
@@ -22,7 +23,7 @@ pub(crate) enum Edition {
     Fifth = 5,
     /// Only members that voted yes are named as agreeing. Forged documents are called so. A text never splits a line.
     Sixth = 6,
-    /// Not released yet. The site has the design of the console. Links are typed edges that end at entries, and are in `links.csv`.
+    /// The site has the design of the console. Links are typed edges that end at entries, and are in `links.csv`.
     Seventh = 7,
 }
 

@@ -279,24 +279,18 @@ mod tests {
             (Edition::First, "7f6880b483ab9497b74c85a1873e26cacb9cf1b0d89e8a39fd2119b81fdfe76a"),
             (Edition::Fifth, "0966470440e589fd5a895a24c2850dc7b849d7fd461b07913e3b6ee4dcd2b181"),
             (Edition::Sixth, "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767"),
+            (Edition::Seventh, "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395"),
         ] {
             assert_eq!(sha256_in(&home.path().join("list"), edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
     }
 
-    /// Change these hashes only while the newest edition is not released. After that, add an edition, and move the hash
-    /// of the index to the test above.
+    /// Edition 7 is released. If this fails, its published sites are no longer proven: add an edition for the change.
     #[test]
-    fn the_newest_edition_has_the_same_files_and_pages_on_every_machine() {
+    fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
-        let hashes =
-            [INDEX, PAGES].map(|file| sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, file));
-        assert_eq!(
-            hashes,
-            [
-                "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395",
-                "96d620a213bd18ff24346d39cb4fd8af956053af07ee1bc9ac8fb4543504a8ec"
-            ]
-        );
+        let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
+        let pinned = (Edition::Seventh, "96d620a213bd18ff24346d39cb4fd8af956053af07ee1bc9ac8fb4543504a8ec");
+        assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

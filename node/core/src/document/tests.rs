@@ -106,6 +106,26 @@ fn a_document_that_is_written_and_read_is_the_same() {
     }
 }
 
+/// If this fails, released nodes refuse a page, or sign and store other bytes. Never change the kept file. A row has a
+/// kind, a document version, a document, and its views `read` and `read_sources`.
+#[test]
+fn documents_up_to_version_three_keep_their_bytes() {
+    let text = |bytes| String::from_utf8(bytes).unwrap();
+    let mut kinds = BTreeSet::new();
+    for row in include_str!("../../../../tests/released/22a40dc0/documents.tsv").lines() {
+        let [kind, version, json, read, sources] = row.split('\t').collect::<Vec<_>>().try_into().unwrap();
+        let document = Document::from_json(kind.parse().unwrap(), json.as_bytes()).unwrap();
+        assert_eq!(document.version().to_string(), version, "{kind}");
+        assert_eq!(text(document.to_json()), json);
+        assert_eq!(text(canonical::to_vec(&document.read_body())), read);
+        assert_eq!(text(canonical::to_vec(&document.sources_body())), sources);
+        assert_eq!(canonical::from_slice::<ReadBody>(read.as_bytes()).unwrap(), document.read_body());
+        assert_eq!(canonical::from_slice::<SourcesBody>(sources.as_bytes()).unwrap(), document.sources_body());
+        kinds.insert(kind);
+    }
+    assert_eq!(kinds.len(), 11, "{kinds:?}");
+}
+
 #[test]
 fn invalid_fields_are_named() {
     for (kind, text, field) in [

@@ -59,7 +59,7 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         if release.is_before_third() {
             // The list of CA has reached the other new node.
             setup.until_local_status("AU", "too old to enforce revocations").await;
-        } else {
+        } else if release.is_before_fourth() {
             partitions_reach_only_new_nodes(&setup).await;
         }
 

@@ -139,7 +139,7 @@ fn missing(command: &Command, arguments: &str, options: &str) -> Vec<String> {
     }
     let mut known = Vec::new();
     for option in options.split(", ").filter(|option| !option.is_empty()) {
-        let name = option.split(' ').find_map(|word| word.strip_prefix("--")).unwrap();
+        let name = option.split([' ', '[']).find_map(|word| word.strip_prefix("--")).unwrap();
         known.push(name);
         let Some(now) = command.get_arguments().find(|now| is_called(now, name)) else {
             missing.push(format!("--{name} is gone"));

@@ -1,4 +1,4 @@
-//! A new node, CA, has a record that the released node of FR cannot read.
+//! A new node, CA, has a record that the released node of FR cannot read, or only just can.
 
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator};
@@ -87,6 +87,27 @@ async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_ver
     assert_eq!(old.run(&setup, "FR", Operator, &["opinion", "show", &id])["id"], id.as_str());
     let asked = setup.ok("FR", Operator, &["inquiry", "decline", &id]).await;
     assert_eq!(old.run(&setup, "FR", Approver, &["approve", "list"])["approvals"][0]["id"], asked["id"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn requests_for_assistance_and_replies_pass_both_ways_with_a_node_that_reads_version_three() {
+    let Some(_) = need(Need::Slow) else { return };
+    let (release, folder) = (Release::named("22a40dc0"), tempfile::tempdir().unwrap());
+    let Some(old) = Programs::unpack(&release, folder.path()) else { return };
+    let setup = old.federation(release.rules_version()).await;
+    let example = setup.read("CA", Operator, &["inquiry", "add", "--example"]).await;
+    let file = setup.file("request.yaml", &example.replace("[FR, DE]", "[FR, CA]"));
+    exchange(&setup, "CA", "FR").await;
+    exchange(&setup, "FR", "CA").await;
+    for (asker, asked) in [("CA", "FR"), ("FR", "CA")] {
+        let id = setup.ok(asker, Operator, &["inquiry", "add", "-f", &file]).await["id"].as_str().unwrap().to_owned();
+        setup.approved(asker, Operator, &["inquiry", "share", &id, "--with", asked]).await;
+        setup.runner.until("the request", &setup.context(asked, Operator), &["opinion", "show", &id], |_| true).await;
+        setup.approved(asked, Operator, &["inquiry", "decline", &id]).await;
+        let is_declined =
+            |listed: &Value| listed["inquiries"].as_array().unwrap().iter().any(|it| it["asked"][asked] == "declined");
+        setup.runner.until("the reply", &setup.context(asker, Operator), &["inquiry", "list"], is_declined).await;
+    }
 }
 
 /// Shares a request in the new form with FR. The preview says why FR does not get it.

@@ -1,7 +1,7 @@
 //! Runs the federation of a released version with today's nodes, at the time when it was stopped.
 
 use std::net::TcpListener;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use comity_demo::federation::{Federation, Host};
@@ -31,13 +31,7 @@ impl Kept {
 
     /// Starts its nodes after a change to its folder, and does not wait until they serve.
     pub async fn spawn_after(release: &Release, change: impl FnOnce(&Path, &Clock)) -> Option<Self> {
-        need(Need::Program("zstd"))?;
-        let folder = tempfile::tempdir().unwrap();
-        let archive = release.folder.join("federation.tar.zst");
-        let unpacked =
-            Command::new("tar").args(["-x", "--zstd", "-f"]).arg(archive).arg("-C").arg(folder.path()).status();
-        assert!(unpacked.unwrap().success(), "the federation of {} cannot be unpacked", release.name);
-        let root = folder.path().join("federation");
+        let (folder, root) = unpack(release)?;
         let clock = Clock::at(last_change(&root))?;
         let program = clock.node(&program());
         let mut federation = Federation::open(&root, program).unwrap();
@@ -77,8 +71,19 @@ impl Kept {
     }
 }
 
+/// A temporary folder, and in it the folder of the release's federation. `None` if this machine lacks `zstd`.
+pub fn unpack(release: &Release) -> Option<(tempfile::TempDir, PathBuf)> {
+    need(Need::Program("zstd"))?;
+    let folder = tempfile::tempdir().unwrap();
+    let archive = release.folder.join("federation.tar.zst");
+    let unpacked = Command::new("tar").args(["-x", "--zstd", "-f"]).arg(archive).arg("-C").arg(folder.path()).status();
+    assert!(unpacked.unwrap().success(), "the federation of {} cannot be unpacked", release.name);
+    let root = folder.path().join("federation");
+    Some((folder, root))
+}
+
 /// When a file in this folder was last written: the nodes stopped then.
-fn last_change(path: &Path) -> Timestamp {
+pub fn last_change(path: &Path) -> Timestamp {
     if !path.is_dir() {
         return path.metadata().unwrap().modified().unwrap().try_into().unwrap();
     }

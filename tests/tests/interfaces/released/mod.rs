@@ -6,6 +6,7 @@ mod backup;
 mod both_versions;
 mod command_lines;
 mod document_versions;
+mod handed_out;
 mod interface;
 mod keep;
 mod kept;
@@ -38,6 +39,12 @@ impl Release {
     /// Whether it is 0.1.0 or 0.2.0. They know no sets, revocations, document versions or backups.
     pub fn is_before_third(&self) -> bool {
         self.rules_version() < 3
+    }
+
+    /// Whether it is older than 0.4.0. Those know no dossiers, receipts, requests for assistance or partitions of a
+    /// revocation list.
+    pub fn is_before_fourth(&self) -> bool {
+        !self.read("commands.tsv").contains("comity dossier verify")
     }
 
     /// The text of a file in the folder. Tables have one row per line, and tabs between the columns.

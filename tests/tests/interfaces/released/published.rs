@@ -1,5 +1,5 @@
-//! Folders that released versions published: their data is still proven, their pages are not, and today's version can
-//! update them.
+//! Folders that released versions published: their data is still proven, their pages only in the newest edition, and
+//! today's version can update them.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,6 +19,8 @@ const FIRST: &str = "b2f7a5d";
 const FIFTH: &str = "0f55eb7c";
 /// Edition 6, with its site.
 const SIXTH: &str = "b081b2f0";
+/// Edition 7, with its site.
+const SEVENTH: &str = "22a40dc0";
 const PAGE: &str = "en/entry/CW-2026-0001.html";
 const PROVEN: &str = "PROVEN: the list of Demonstration Partnership";
 
@@ -75,6 +77,25 @@ fn the_pages_of_an_older_edition_are_not_proven() {
         machine.forge(PAGE, "forged");
         assert_unproven();
     }
+}
+
+/// A site is proven only if today's version makes the same bytes from its proof.
+#[test]
+fn the_released_site_of_the_newest_edition_is_proven() {
+    let machine = Machine::with(SEVENTH);
+    assert_eq!(machine.ok("verify list --require-pages").lines().next(), Some(PROVEN));
+    machine.forge(PAGE, "forged");
+    machine.refused("verify list", &format!("{PAGE}, line 1: not what follows from the proof"));
+}
+
+#[test]
+fn the_released_program_of_the_newest_edition_proves_todays_site() {
+    let Some(_) = need(Need::Slow) else { return };
+    let machine = Machine::with(SIXTH);
+    let Some(old) = Programs::unpack(&Release::named(SEVENTH), machine.home.path()) else { return };
+    machine.publish("list --site");
+    let (code, out, err) = machine.run(&old.comity, "verify list --require-pages");
+    assert_eq!((code, out.lines().next()), (0, Some(PROVEN)), "{err}");
 }
 
 #[test]

@@ -35,6 +35,7 @@ fn the_log_of_a_released_federation_leads_to_the_state_that_its_nodes_signed() {
         (kept!("b2f7a5d/list-log.json"), 1, 2, 1),
         (kept!("0f55eb7c/list-log.json"), 2, 3, 1),
         (kept!("b081b2f0/list-log.json"), 3, 6, 4),
+        (kept!("22a40dc0/list-log.json"), 3, 6, 4),
     ] {
         let state = replayed(kept);
         let found = (state.rules_version(), state.ballots().count(), state.entry_count());
