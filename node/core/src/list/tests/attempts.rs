@@ -13,6 +13,9 @@ use crate::testing::{
 };
 use crate::timestamp::Timestamp;
 
+/// The newest version of the rules that the second implementation knows.
+pub(super) const NEWEST_RULES: u32 = 3;
+
 /// Parties that can be admitted, and the numbers of their keys.
 pub(super) const NEWCOMERS: [(&str, usize); 2] = [("NZ", 40), ("OPCW", 41)];
 
@@ -65,9 +68,11 @@ pub(super) enum Act {
         decision: bool,
         node: bool,
     },
+    /// One node attests a time this long after list time, and the newest rules that it supports.
     Attest {
         who: usize,
         seconds: i64,
+        supports: u32,
     },
     /// All nodes attest that this much more time has passed.
     Pass {
@@ -154,7 +159,7 @@ fn tried() -> impl Strategy<Value = Tried> {
         1 => who.clone().prop_map(Tried::Expel),
         1 => who.prop_map(Tried::Admit),
         1 => (kind, 0..RULES.len()).prop_map(|(kind, rule)| Tried::Rule(kind, rule)),
-        1 => (2..4_u32).prop_map(Tried::Raise),
+        1 => (2..=NEWEST_RULES + 1).prop_map(Tried::Raise),
     ]
 }
 
@@ -172,6 +177,8 @@ pub(super) fn attempts() -> impl Strategy<Value = Vec<(Act, Fault)>> {
         3 => 1_500..9_000_i64,
         1 => 9_000..60_000_i64,
     ];
+    // Up to ten years earlier or later, almost a minute, and about a day earlier.
+    let seconds = prop_oneof![1 => -315_000_000..315_000_000_i64, 2 => -180..180_i64, 1 => -86_402..-86_398_i64];
     let act = prop_oneof![
         8 => (who.clone(), tried()).prop_map(|(who, motion)| Act::Table { who, motion }),
         1 => (who.clone(), 0..3_u64).prop_map(|(who, proposal)| Act::TableOfAnother { who, proposal }),
@@ -184,9 +191,8 @@ pub(super) fn attempts() -> impl Strategy<Value = Vec<(Act, Fault)>> {
         1 => (who.clone(), any::<bool>(), any::<bool>())
             .prop_map(|(who, decision, node)| Act::Revoke { who, decision, node }),
         1 => (who.clone(), ballot).prop_map(|(who, ballot)| Act::Withdraw { who, ballot }),
-        // Up to ten years earlier or later, and almost a minute.
-        1 => (who.clone(), -315_000_000..315_000_000_i64).prop_map(|(who, seconds)| Act::Attest { who, seconds }),
-        2 => (who, -180..180_i64).prop_map(|(who, seconds)| Act::Attest { who, seconds }),
+        3 => (who, seconds, 1..=NEWEST_RULES)
+            .prop_map(|(who, seconds, supports)| Act::Attest { who, seconds, supports }),
         4 => minutes.prop_map(|minutes| Act::Pass { minutes }),
         2 => (20..100_i64, any::<u16>(), any::<u16>())
             .prop_map(|(hours, one, other)| Act::Live { hours, silent: one & other }),
@@ -307,7 +313,7 @@ impl Author<'_> {
                 .into_iter()
                 .map(|who| {
                     let serial = self.made.len() as u64 + 1;
-                    self.finish(self.attestation(who, time, serial), Fault::None)
+                    self.finish(self.attestation(who, time, NEWEST_RULES, serial), Fault::None)
                 })
                 .collect();
         }
@@ -317,7 +323,7 @@ impl Author<'_> {
                 let time = Timestamp::from_micros(now.as_micros() + step * 115 * 60_000_000).unwrap();
                 for who in (0..count).filter(|who| silent >> who & 1 == 0) {
                     let serial = self.made.len() as u64 + 1;
-                    made.push(self.finish(self.attestation(self.member(who), time, serial), Fault::None));
+                    made.push(self.finish(self.attestation(self.member(who), time, NEWEST_RULES, serial), Fault::None));
                 }
             }
             return made;
@@ -337,7 +343,7 @@ impl Author<'_> {
         let say = |who: MemberId, say: Say| say.command(federation.genesis.federation(), command_id(serial), who);
         let command = match *act {
             Act::Repeat { .. } | Act::Pass { .. } | Act::Live { .. } => {
-                self.attestation(self.member(0), created, serial)
+                self.attestation(self.member(0), created, NEWEST_RULES, serial)
             }
             Act::Table { who, motion } => {
                 let who = self.member(who);
@@ -388,9 +394,9 @@ impl Author<'_> {
                 )
             }
             Act::Revoke { who, decision, node } => say(self.member(who), Say::Revoke(decision, node)),
-            Act::Attest { who, seconds } => {
-                let time = Timestamp::from_micros(created.as_micros() + seconds * 1_000_000).unwrap();
-                self.attestation(self.member(who), time, serial)
+            Act::Attest { who, seconds, supports } => {
+                let time = Timestamp::from_micros(now.as_micros() + seconds * 1_000_000).unwrap();
+                self.attestation(self.member(who), time, supports, serial)
             }
         };
         vec![self.finish(command, fault)]
@@ -411,10 +417,9 @@ impl Author<'_> {
         attempt
     }
 
-    /// The nodes of these federations support version 2 of the rules, the last that the second implementation knows.
-    fn attestation(&self, member: MemberId, time: Timestamp, serial: u64) -> Command {
+    fn attestation(&self, member: MemberId, time: Timestamp, supports: u32, serial: u64) -> Command {
         let (federation, command_id) = (self.federation.genesis.federation(), command_id(serial));
-        Command::AttestTime(AttestTime { federation, command_id, member, time, supports: 2 })
+        Command::AttestTime(AttestTime { federation, command_id, member, time, supports })
     }
 }
 

@@ -5,15 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proptest::prelude::*;
 
-use super::attempts::{Act, Attempt, Author, Fault, NEWCOMERS, RULES, Tried, attempts, days_of_silence};
+use super::attempts::{
+    Act, Attempt, Author, Fault, NEWCOMERS, NEWEST_RULES, RULES, Replaces, Tried, attempts, days_of_silence,
+};
 use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
 use crate::export::{Known, ListExport, UnprovenExport, in_memory};
 use crate::genesis::Genesis;
 use crate::list::{
-    Accepted, Authority, BallotState, Choice, EntryStatus, Event, Publication, PublishedEvent, PublishedProcedure,
-    Refusal, Rejection,
+    Accepted, Authority, BallotState, Choice, EntryStatus, Event, ListState, Publication, PublishedEvent,
+    PublishedProcedure, Refusal, Rejection,
 };
 use crate::member::MemberId;
 use crate::rule::{BallotKind, Rule, Rules};
@@ -95,6 +97,7 @@ fn check_entries(world: &World, history: &History) -> Result<(), TestCaseError> 
 fn check_agreement(world: &World, history: &History, erased: &[Hex32]) -> Result<(), TestCaseError> {
     let state = &history.state;
     prop_assert_eq!(state.list_time(), world.now);
+    prop_assert_eq!(state.ids.leaves().into_keys().collect::<BTreeSet<_>>(), world.known_ids().collect());
     let found: Vec<_> = state.roster().iter().map(|standing| (standing.row.member, standing.status)).collect();
     let expected: Vec<_> = world.roster.iter().map(|person| (person.member, person.status)).collect();
     prop_assert_eq!(found, expected);
@@ -187,8 +190,16 @@ fn federation(version: u32, count: usize, rules: &[usize]) -> Federation {
     federation
 }
 
+/// Whether a node must answer as it did the first time: the last accepted command with this id had the same envelope,
+/// and the id is still known.
+fn is_repetition(world: &World, accepted: &[Attempt], attempt: &Attempt) -> bool {
+    let last = accepted.iter().rfind(|other| other.command.id() == attempt.command.id());
+    last.is_some_and(|last| last.submission.envelope == attempt.submission.envelope)
+        && world.knows(attempt.command.id())
+}
+
 /// Applies every act to both, and compares them after each.
-fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCaseError> {
+fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<History, TestCaseError> {
     let mut history = History::new(federation.clone());
     let mut author = Author { federation, made: Vec::new(), ballots: Vec::new() };
     let mut accepted: Vec<Attempt> = Vec::new();
@@ -223,7 +234,7 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
                     !done.repeated && !done.events.iter().any(|event| matches!(event, Event::Equivocated(..)))
                 });
             prop_assert_eq!(would_count, counted, "{:?}: {:?}", attempt, result);
-            let repeats = accepted.iter().any(|a| a.submission.envelope == attempt.submission.envelope);
+            let repeats = is_repetition(&world, &accepted, &attempt);
             // A wrong text is refused even if the envelope was accepted before: the accepted one had the right text.
             let expected = repeats || !attempt.fault.is_plain() && world.accepts(&attempt.command);
             prop_assert_eq!(result.is_ok(), expected, "{:?}: {:?}", attempt, result);
@@ -233,7 +244,8 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
                     prop_assert_eq!(history.snapshot(), before);
                 }
                 Ok(done) => {
-                    prop_assert!(!repeats);
+                    let is_new = accepted.iter().all(|other| other.submission.envelope != attempt.submission.envelope);
+                    prop_assert!(is_new, "a command takes effect once: {:?}", attempt);
                     erased.extend(texts_erased(&done));
                     world.apply(&attempt.command);
                     accepted.push(attempt);
@@ -250,20 +262,51 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
     // On another node, and again on the same node.
     let mut replayed = history.replayed();
     prop_assert_eq!(Snapshot::from(&replayed), history.snapshot());
-    for submission in &history.accepted {
-        prop_assert!(replayed.apply(submission).unwrap().repeated);
+    for attempt in &accepted {
+        let repeated = replayed.apply(&attempt.submission).ok().map(|done| done.repeated);
+        prop_assert_eq!(repeated, is_repetition(&world, &accepted, attempt).then_some(true), "{:?}", attempt);
     }
     prop_assert_eq!(Snapshot::from(&replayed), history.snapshot());
     check_restored(&history);
-    Ok(())
+    Ok(history)
+}
+
+#[test]
+fn the_second_implementation_knows_the_newest_rules() {
+    assert_eq!(NEWEST_RULES, ListState::SUPPORTED_RULES, "model the new rules in world.rs");
 }
 
 #[test]
 fn both_agree_on_which_version_of_the_rules_can_be_tabled() {
-    for (version, next) in [(1, 2), (1, 3), (2, 2), (2, 3)] {
-        let acts = [Act::Pass { minutes: 5 }, Act::Table { who: 2, motion: Tried::Raise(next) }];
-        compare(&federation(version, 4, &[]), &acts.map(|act| (act, Fault::None))).unwrap();
+    for (version, next, supports, is_tabled) in
+        [(1, 2, 2, true), (1, 3, 3, false), (2, 2, 3, false), (2, 3, 2, false), (2, 3, 3, true), (3, 4, 3, false)]
+    {
+        let acts = [
+            Act::Pass { minutes: 5 },
+            Act::Attest { who: 1, seconds: 120, supports },
+            Act::Table { who: 2, motion: Tried::Raise(next) },
+        ];
+        let history = compare(&federation(version, 4, &[]), &acts.map(|act| (act, Fault::None))).unwrap();
+        assert_eq!(history.state.ballots().count() == 1, is_tabled, "{version} to {next}, one supports {supports}");
     }
+}
+
+/// Random members seldom adopt a raise, so this history has one, with a ballot that stays open for months.
+#[test]
+fn both_agree_on_which_ids_are_forgotten_after_the_raise_to_version_three() {
+    let yes = |who| Act::Vote { who, ballot: 0, choice: Choice::Yes, replaces: Replaces::Nothing };
+    let days = |days: i64| Act::Pass { minutes: days * 24 * 60 };
+    let mut acts = vec![Act::Pass { minutes: 5 }, Act::Table { who: 0, motion: Tried::List(0) }, yes(0), days(40)];
+    acts.extend([Act::Table { who: 0, motion: Tried::Raise(3) }, yes(0), yes(1)]);
+    for pause in [0, 1, 29, 1, 40] {
+        acts.push(days(pause));
+        acts.extend((0..14).map(|which| Act::Repeat { which }));
+    }
+    let mut acts: Vec<_> = acts.into_iter().map(|act| (act, Fault::None)).collect();
+    // Another command may have a forgotten id.
+    acts.push((Act::Table { who: 1, motion: Tried::List(0) }, Fault::IdOf(0)));
+    let history = compare(&federation(2, 2, &[]), &acts).unwrap();
+    assert_eq!((history.state.rules_version(), history.state.ballots().count()), (3, 3));
 }
 
 proptest! {
@@ -271,7 +314,7 @@ proptest! {
 
     #[test]
     fn the_list_follows_from_the_accepted_commands(
-        version in 1..=2_u32,
+        version in 1..=NEWEST_RULES,
         count in 1..=7_usize,
         rules in prop::collection::vec(0..RULES.len(), BallotKind::ALL.len()),
         acts in attempts(),
@@ -322,7 +365,7 @@ proptest! {
     /// The same if listings are decided by silence, and nodes are heard throughout some days and not others.
     #[test]
     fn silence_counts_only_for_members_that_could_speak(
-        version in 1..=2_u32,
+        version in 1..=NEWEST_RULES,
         count in 1..=5_usize,
         listing in 3..RULES.len(),
         acts in days_of_silence(),

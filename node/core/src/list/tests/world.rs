@@ -3,15 +3,17 @@
 
 mod accepts;
 mod ballot;
+mod ids;
 
 use std::collections::BTreeSet;
 
 pub(super) use self::ballot::End;
 use self::ballot::{Ballot, HOUR, Hold, How, PeriodChange, at_least, hours_between};
+use self::ids::UsedId;
 use crate::calendar::{days_after, months_after};
 use crate::canonical::Hex32;
 use crate::genesis::Genesis;
-use crate::list::{BallotId, Choice, Command, CommandId, EntryId, Motion};
+use crate::list::{BallotId, Choice, Command, EntryId, Motion};
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::roster::MemberStatus;
@@ -42,6 +44,8 @@ pub(super) struct Person {
     decision_revoked: bool,
     node_revoked: bool,
     attested: Option<Timestamp>,
+    /// The newest version of the rules that its last attestation supports.
+    supports: u32,
     /// The list times at which its node was heard.
     heard_at: Vec<Timestamp>,
 }
@@ -57,7 +61,7 @@ pub(super) struct World {
     pub(super) entries: Vec<Entry>,
     adopted: Vec<RecordId>,
     measure_ids: Vec<(MemberId, String)>,
-    used_ids: Vec<CommandId>,
+    used_ids: Vec<UsedId>,
     pub(super) erased: Vec<Hex32>,
     pub(super) publications: usize,
 }
@@ -87,7 +91,7 @@ impl World {
     pub(super) fn apply(&mut self, command: &Command) {
         assert!(self.accepts(command), "an accepted command that is none: {command:?}");
         self.change_state(command);
-        self.used_ids.push(command.id());
+        self.use_id(command);
     }
 
     fn add_member(&mut self, member: MemberId, voting: bool) {
@@ -98,6 +102,7 @@ impl World {
             decision_revoked: false,
             node_revoked: false,
             attested: None,
+            supports: 0,
             heard_at: Vec::new(),
         });
         self.roster.sort_by_key(|person| person.member);
@@ -256,6 +261,7 @@ impl World {
             }
             Command::AttestTime(c) => {
                 self.person_mut(by).attested = Some(c.time);
+                self.person_mut(by).supports = c.supports;
                 let voters = self.voters();
                 let said: Vec<Timestamp> = voters.iter().filter_map(|m| self.person(*m).unwrap().attested).collect();
                 for time in &said {
@@ -281,7 +287,7 @@ impl World {
     /// From version 2 on, no ballot is decided by a leap of list time.
     fn leap(&mut self, from: Timestamp) {
         let to = self.now;
-        for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open() && ballot.version == 2) {
+        for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open() && ballot.version >= 2) {
             if let How::Reverse { until, .. } = &mut ballot.how {
                 *until = Timestamp::from_micros(until.as_micros() + to.as_micros() - from.as_micros()).unwrap();
             }
@@ -305,7 +311,7 @@ impl World {
     /// The members that are silent on a ballot and were not heard. None under version 1.
     fn unheard(&self, ballot: &Ballot, end: Timestamp) -> Vec<MemberId> {
         let silent = ballot.electorate.iter().copied().filter(|member| {
-            ballot.version == 2 && *member != ballot.proposer && !ballot.votes.iter().any(|vote| vote.member == *member)
+            ballot.version >= 2 && *member != ballot.proposer && !ballot.votes.iter().any(|vote| vote.member == *member)
         });
         let says_nothing =
             |member: MemberId| !self.was_heard(member, end) || self.person(member).unwrap().decision_revoked;
@@ -399,7 +405,7 @@ impl World {
             How::Silence(_) if ballot.count(Choice::No) > 0 => self.finish(id, End::Objection),
             How::Silence(rule) => {
                 let all_delist = matches!(ballot.motion, Motion::Delist { .. }) && ballot.count(Choice::Yes) == all;
-                if ballot.version == 2 && all_delist && !ballot.is_held() && ballot.is_present_enough(rule) {
+                if ballot.version >= 2 && all_delist && !ballot.is_held() && ballot.is_present_enough(rule) {
                     self.adopt(id);
                 }
             }
@@ -415,7 +421,7 @@ impl World {
                 let was_mistaken = ground == "mistaken_identity" || ground == "court_annulment";
                 let own = *own && self.is_all_by(ballot.motion.entry().unwrap(), ballot.proposer);
                 let soon = 2 * ballot.count(Choice::Yes) > all || own && was_mistaken && others.iter().any(yes);
-                if ballot.version == 2 && soon {
+                if ballot.version >= 2 && soon {
                     self.adopt(id);
                 } else if !others.is_empty() && others.iter().all(keep) {
                     self.finish(id, End::Kept);

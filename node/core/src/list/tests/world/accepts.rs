@@ -1,7 +1,7 @@
 //! Which commands a node must accept, in the simple implementation.
 
-use super::World;
 use super::ballot::{Ballot, HOUR, How};
+use super::{Person, World};
 use crate::list::{Command, Motion};
 use crate::member::MemberId;
 use crate::roster::MemberStatus;
@@ -12,7 +12,7 @@ impl World {
     pub(crate) fn accepts(&self, command: &Command) -> bool {
         let by = command.member();
         let Some(person) = self.person(by) else { return false };
-        if self.used_ids.contains(&command.id()) {
+        if self.knows(command.id()) {
             return false;
         }
         if let Command::RevokeKeys(revoke) = command {
@@ -24,11 +24,12 @@ impl World {
         }
         if let Command::AttestTime(attest) = command {
             let last = person.attested.map(Timestamp::as_micros);
-            // Under version 2, a clock that was an hour ahead of list time can be corrected.
+            // From version 2 on, a clock that was an hour ahead of list time can be corrected.
             let corrects =
-                |last: i64| self.version == 2 && last > self.now.as_micros() + HOUR && attest.time.as_micros() < last;
+                |last: i64| self.version >= 2 && last > self.now.as_micros() + HOUR && attest.time.as_micros() < last;
             let fits = |last: i64| attest.time.as_micros() - last >= 60_000_000 || corrects(last);
-            return !person.node_revoked && last.is_none_or(fits);
+            let is_too_old = self.version >= 3 && attest.time.as_micros() + 24 * HOUR < self.now.as_micros();
+            return !person.node_revoked && !is_too_old && last.is_none_or(fits);
         }
         if person.decision_revoked {
             return false;
@@ -72,7 +73,7 @@ impl World {
         let own = motion.proposal().is_none_or(|proposal| proposal.originator() == by);
         let distinct = !matches!(motion, Motion::Merge { entry, into } if entry == into);
         let leaves_out = matches!(motion, Motion::ChangeRule { rule, .. } if rule.to_string().contains("off="));
-        let known = self.version == 2 || !leaves_out;
+        let known = self.version >= 2 || !leaves_out;
         known && !is_open && own && distinct && self.can_be_done(motion) && motion.excluded() != Some(by)
     }
 
@@ -94,9 +95,8 @@ impl World {
             Motion::Admit { member } => self.person(member.member).is_none(),
             Motion::ChangeRule { kind, rule } => self.rules.of(*kind) != *rule,
             Motion::RaiseVersion { version } => {
-                let voters = self.voters();
-                // Every node that attests here supports version 2, and none supports version 3.
-                self.version == 1 && *version == 2 && voters.iter().all(|m| self.person(*m).unwrap().attested.is_some())
+                let is_ready = |person: &Person| person.attested.is_some() && person.supports >= *version;
+                *version == self.version + 1 && self.voters().iter().all(|m| is_ready(self.person(*m).unwrap()))
             }
             other => panic!("no such motion is tried: {other}"),
         }
