@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use crate::support::fake::{Fake, Speaker, wire};
-use crate::support::{World, leader, same_everywhere, start_all};
-use comity_consensus::{ReadError, Tuning};
+use crate::support::{Node, World, leader, same_everywhere, start_all};
+use comity_consensus::{ReadError, Timing, Tuning};
 use comity_core::canonical::Hex32;
 use comity_core::list::Choice;
 use comity_core::testing::member;
@@ -115,10 +115,30 @@ async fn undecided_commands_are_announced_and_kept() {
     wait_until("nothing is pending", async || node.consensus.pending_commands().is_empty()).await;
 }
 
+/// Three nodes whose leader changes only by a transfer. A transfer waits for several synced writes in a row. On a busy
+/// disk these outlast a short election timeout: the old leader then stops waiting, or another node takes a later term.
+async fn without_timeouts() -> (World, Vec<Node>) {
+    let mut world = World::new(3);
+    // The first election needs a timeout. Only France's node has a short one, and only until a leader is elected.
+    let first = world.start(member("FR")).await;
+    world.timing = Timing { election_min_ms: 60_000, election_max_ms: 61_000, ..Timing::default() };
+    let mut nodes = vec![first, world.start(member("DE")).await, world.start(member("CA")).await];
+    let tabling = world.tabling("DE");
+    wait_until("a leader", async || nodes[0].consensus.submit(tabling.clone()).await).await;
+    same_everywhere(&nodes).await;
+    let first = nodes.remove(0);
+    first.consensus.shutdown().await;
+    first.kill();
+    nodes.push(world.start(member("FR")).await);
+    let tabling = world.tabling("CA");
+    wait_until("a leader", async || nodes[0].consensus.submit(tabling.clone()).await).await;
+    same_everywhere(&nodes).await;
+    (world, nodes)
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_stopping_leader_transfers_leadership() {
-    let world = World::new(3);
-    let mut nodes = start_all(&world).await;
+    let (world, mut nodes) = without_timeouts().await;
     for serial in 1..=5 {
         nodes[0].consensus.submit(world.federation.table(member("FR"), serial).0).await.unwrap();
     }
@@ -146,8 +166,7 @@ async fn a_stopping_leader_transfers_leadership() {
 #[tokio::test(flavor = "multi_thread")]
 async fn leadership_is_not_transferred_to_a_node_that_is_down() {
     for down in 0..2 {
-        let world = World::new(3);
-        let mut nodes = start_all(&world).await;
+        let (world, mut nodes) = without_timeouts().await;
         nodes[0].consensus.submit(world.tabling("FR")).await.unwrap();
         same_everywhere(&nodes).await;
         let stops = nodes.remove(leader(&nodes).await);

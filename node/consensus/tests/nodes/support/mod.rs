@@ -40,6 +40,7 @@ pub(crate) struct World {
     pub(crate) trust: SharedTrust,
     pub(crate) authorities: BTreeMap<MemberId, Authority>,
     pub(crate) folder: tempfile::TempDir,
+    pub(crate) timing: Timing,
     pub(crate) tuning: Tuning,
     /// The row of each member that is or will be in the roster.
     pub(crate) rows: BTreeMap<MemberId, RosterMember>,
@@ -128,7 +129,8 @@ impl World {
         let trust = SharedTrust::new(TrustStore::new(&anchors).unwrap());
         let rows = federation.genesis.members().clone();
         let (folder, tuning, serial) = (tempfile::tempdir().unwrap(), Tuning::default(), AtomicU64::new(1 << 30));
-        Self { federation, trust, authorities, folder, tuning, rows, serial }
+        let timing = Timing { heartbeat_ms: 100, election_min_ms: 500, election_max_ms: 1_000 };
+        Self { federation, trust, authorities, folder, timing, tuning, rows, serial }
     }
 
     /// A new serial number.
@@ -211,7 +213,7 @@ impl World {
             credentials: SharedCredentials::new(self.credentials(member, Role::Node)),
             trust: self.trust.clone(),
             proxy: None,
-            timing: Timing { heartbeat_ms: 100, election_min_ms: 500, election_max_ms: 1_000 },
+            timing: self.timing,
             tuning: self.tuning,
         }
     }
@@ -386,6 +388,5 @@ pub(crate) async fn leader(nodes: &[Node]) -> usize {
         let leads = nodes.iter().position(|node| node.consensus.member() == named)?;
         nodes[leads].consensus.status().quorum_age_ms.filter(|age| *age < 2_000).map(|_| leads)
     };
-    wait_until("somebody leads", async || place(nodes).is_some()).await;
-    place(nodes).unwrap()
+    wait_until("somebody leads", async || place(nodes)).await
 }
