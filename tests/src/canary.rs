@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::seed::{NoSeed, SeededRandom};
+use crate::seed::SeededRandom;
 
 /// How many characters of the word are searched for: enough that they never appear by chance, even in base64.
 const CORE_CHARS: usize = 20;
@@ -34,7 +34,7 @@ impl Canary {
     ///
     /// # Errors
     /// There are no random bytes.
-    pub fn fresh() -> Result<Self, NoSeed> {
+    pub fn fresh() -> Result<Self, getrandom::Error> {
         let mut random = SeededRandom::fresh()?;
         let letter = |n: usize| char::from(LETTERS.get(n).copied().unwrap_or(b'A'));
         let word: String = (0..CORE_CHARS).map(|_| letter(random.below(LETTERS.len()))).collect();

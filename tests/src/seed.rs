@@ -2,36 +2,16 @@
 
 use std::io::Write as _;
 
-/// The environment variable with the seed.
-pub const VARIABLE: &str = "COMITY_SEED";
+use comity_testkit::SEED_VARIABLE;
 
-/// The seed of one test: from the environment, or new. It is printed when the test fails.
+/// The seed of one test. It is printed when the test fails.
 #[derive(Debug)]
 pub struct Seed(u64);
 
-/// Why there is no seed.
-#[derive(Debug, thiserror::Error)]
-pub enum NoSeed {
-    /// The variable is not a number.
-    #[error("{VARIABLE}={0}: expected a number from 0 to 2^64 - 1")]
-    Number(String),
-    /// The system gave no random bytes.
-    #[error("the system gave no random bytes: {0}")]
-    Random(#[from] getrandom::Error),
-}
-
 impl Seed {
-    /// The seed from the environment, or a new one.
-    ///
-    /// # Errors
-    /// The variable is not a number, or there are no random bytes.
-    pub fn take() -> Result<Self, NoSeed> {
-        if let Ok(text) = std::env::var(VARIABLE) {
-            return text.parse().map(Self).map_err(|_| NoSeed::Number(text));
-        }
-        let mut bytes = [0; 8];
-        getrandom::fill(&mut bytes)?;
-        Ok(Self(u64::from_le_bytes(bytes)))
+    /// The seed of this run of the tests.
+    pub fn take() -> Self {
+        Self(comity_testkit::seed())
     }
 
     /// The random numbers for one part of a test. The same part always gets the same ones.
@@ -45,7 +25,7 @@ impl Drop for Seed {
     fn drop(&mut self) {
         if std::thread::panicking() {
             // Not with `eprintln`, because the test harness hides the output of tasks that panic.
-            let _ = writeln!(std::io::stderr(), "to draw the same again: {VARIABLE}={}", self.0);
+            let _ = writeln!(std::io::stderr(), "to draw the same again: {SEED_VARIABLE}={}", self.0);
         }
     }
 }
@@ -60,11 +40,11 @@ impl SeededRandom {
         Self(state)
     }
 
-    /// Random numbers that cannot be repeated.
+    /// Random numbers that cannot be repeated, for ids and salts, which must differ from call to call.
     ///
     /// # Errors
     /// The system gave no random bytes.
-    pub fn fresh() -> Result<Self, NoSeed> {
+    pub fn fresh() -> Result<Self, getrandom::Error> {
         let mut bytes = [0; 8];
         getrandom::fill(&mut bytes)?;
         Ok(Self(u64::from_le_bytes(bytes)))

@@ -163,7 +163,7 @@ fn a_full_disk_leaves_no_half_bag() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, rng_seed: proptest::test_runner::RngSeed::Fixed(8493), failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn no_damage_to_a_manifest_hides_a_changed_file(at in 0..73_usize, bytes in prop::collection::vec(any::<u8>(), 0..4), cut in 0..3_usize) {

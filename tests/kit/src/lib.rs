@@ -5,8 +5,10 @@
 
 mod data;
 mod need;
+mod seed;
 mod wait;
 
 pub use data::test_data;
 pub use need::{Need, need};
+pub use seed::{SEED_VARIABLE, seed};
 pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking, wait_up_to};

@@ -2,7 +2,7 @@
 //! withdrawn and the policy changes. In the end the receiver has exactly what it may have, and the sender recorded
 //! every release before it arrived.
 //!
-//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
+//! `COMITY_KILLS` is the number of kills, and `PROPTEST_RNG_SEED` chooses the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -86,7 +86,7 @@ struct Progress {
 async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut random = seed.random("exchange kills");
     let (mut setup, net, records) = start().await;
     let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();

@@ -1,7 +1,7 @@
 //! `kill -9` of real nodes while clients submit commands. Nothing acknowledged is lost, nothing is invented, and all
 //! nodes end with the same state.
 //!
-//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
+//! `COMITY_KILLS` is the number of kills, and `PROPTEST_RNG_SEED` chooses the run.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
     let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut random = seed.random("kills");
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let load = Load::start(&setup.federation, CLIENTS, PAUSE, &seed).unwrap();

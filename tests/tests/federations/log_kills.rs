@@ -1,7 +1,7 @@
 //! `kill -9` of a node while people read from it and a partner receives its pages. Every answered call is in the log,
 //! and the log is intact after each restart.
 //!
-//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
+//! `COMITY_KILLS` is the number of kills, and `PROPTEST_RNG_SEED` chooses the run.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -43,7 +43,7 @@ type Answered = Arc<BTreeMap<RecordId, AtomicU64>>;
 async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() {
     let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut random = seed.random("log kills");
     let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());

@@ -1,7 +1,7 @@
 //! Real nodes are cut off from each other or paused while clients submit commands. A minority acknowledges nothing, a
 //! majority continues, and all nodes have the same state once they are connected again.
 //!
-//! `COMITY_FAULTS` is the number of faults, and `COMITY_SEED` repeats a run.
+//! `COMITY_FAULTS` is the number of faults, and `PROPTEST_RNG_SEED` chooses the run.
 #![allow(clippy::print_stderr, reason = "a campaign says how it went")]
 
 use std::time::Duration;
@@ -32,14 +32,13 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 async fn nothing_acknowledged_is_lost_when_nodes_are_cut_off_or_paused() {
     let Some(_) = need(Need::Slow) else { return };
     let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
-    campaign(&setup, &net, CLIENTS, &Seed::take().unwrap()).await;
+    campaign(&setup, &net, CLIENTS, &Seed::take()).await;
 }
 
 /// With long distances, several messages are under way to each follower, and can be lost, late or sent again.
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_over_long_distances() {
-    let Some(_) = need(Need::Slow) else { return };
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     net.set_round_trips(ROUND_TRIP);
     net.set_others(Duration::ZERO);
@@ -87,8 +86,7 @@ async fn campaign(setup: &Setup, net: &Net, clients: usize, seed: &Seed) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
-    let Some(_) = need(Need::Slow) else { return };
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut random = seed.random("lonely");
     let (setup, net) = start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let federation = &setup.federation;

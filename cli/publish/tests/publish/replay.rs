@@ -12,7 +12,6 @@ use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 use serde_json::{Value, json};
 
 use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed};
@@ -209,13 +208,13 @@ fn long_list() -> World {
     WORLD.get_or_init(list).clone()
 }
 
-fn seeded(cases: u32) -> ProptestConfig {
+fn with_tries(cases: u32) -> ProptestConfig {
     let cases = comity_core::testing::tries(cases);
-    ProptestConfig { cases, rng_seed: RngSeed::Fixed(21), failure_persistence: None, ..ProptestConfig::default() }
+    ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() }
 }
 
 proptest! {
-    #![proptest_config(seeded(16))]
+    #![proptest_config(with_tries(16))]
 
     #[test]
     fn incremental_and_full_publication_give_the_same_bytes(steps in prop::collection::vec(step(), 1..40)) {
@@ -224,7 +223,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(seeded(4))]
+    #![proptest_config(with_tries(4))]
 
     #[test]
     fn incremental_and_full_publication_of_a_long_list_give_the_same_bytes(steps in prop::collection::vec(step(), 1..12)) {

@@ -293,10 +293,7 @@ fn step() -> impl Strategy<Value = Step> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig {
-        rng_seed: prop::test_runner::RngSeed::Fixed(51),
-        ..ProptestConfig::with_cases(tries(400))
-    })]
+    #![proptest_config(ProptestConfig::with_cases(tries(400)))]
 
     /// The forgers have the keys of a third of the known voters and of everybody else. They use the true commands in any order.
     #[test]

@@ -1,6 +1,5 @@
 use comity_core::subject::{FALSE_SCHEME, NameKind};
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use super::*;
 
@@ -143,7 +142,7 @@ fn kinds() -> impl Strategy<Value = SubjectKind> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), cases: 1_000, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 1_000, ..ProptestConfig::default() })]
 
     #[test]
     fn case_accents_and_spacing_change_nothing(

@@ -368,7 +368,7 @@ impl Shell {
 async fn a_change_at_a_thousand_random_places_is_found_or_harmless_on_sqlite() {
     let Some(_) = need(Need::Slow) else { return };
     let original = Original::new().await;
-    let seed = std::env::var("COMITY_SEED").map_or(2_026, |seed| seed.parse().unwrap());
+    let seed = comity_testkit::seed();
     let (mut random, mut harmless) = (SeededRandom(seed), 0);
     let places = tries(PLACES);
     for place in 0..places {
@@ -396,7 +396,7 @@ async fn a_change_at_a_thousand_random_places_is_found_or_harmless_on_sqlite() {
 async fn a_changed_byte_of_the_file_is_found_or_harmless_on_sqlite() {
     let Some(_) = need(Need::Slow) else { return };
     let original = Original::new().await;
-    let seed = std::env::var("COMITY_SEED").map_or(2_027, |seed| seed.parse().unwrap());
+    let seed = comity_testkit::seed();
     let (mut random, mut found, mut harmless) = (SeededRandom(seed), 0, 0);
     let places = tries(BYTES);
     for place in 0..places {

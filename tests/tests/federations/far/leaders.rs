@@ -39,7 +39,7 @@ async fn a_running_leader_is_not_replaced() {
     let Some(_) = need(Need::Slow) else { return };
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     far.net.set_round_trips(FARTHEST);
-    far.break_connections(&Seed::take().unwrap());
+    far.break_connections(&Seed::take());
     let term = async || {
         let status = far.setup.ok("KE", Admin, &["node", "status"]).await;
         (status["leader"].as_str().unwrap().to_owned(), status["term"].as_u64().unwrap())

@@ -1,7 +1,7 @@
 //! Federations whose members are as far from each other as Ottawa, Paris, Nairobi, Tokyo and Canberra, with the default
 //! configuration: normal work, cut connections, and how soon a lost leader is replaced.
 //!
-//! `COMITY_DISTANCE_PERCENT` scales the distances (default 100), and `COMITY_SEED` repeats a run.
+//! `COMITY_DISTANCE_PERCENT` scales the distances (default 100), and `PROPTEST_RNG_SEED` chooses the run.
 #![allow(clippy::print_stderr, reason = "tells how long things took")]
 
 mod cuts;

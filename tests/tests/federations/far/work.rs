@@ -31,8 +31,7 @@ impl Clock {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn seven_members_do_everything_over_long_connections_that_break() {
-    let Some(_) = need(Need::Slow) else { return };
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut clock = Clock(Instant::now());
     let Far { setup, mut net } = {
         let far = Far::start(&MEMBERS, "quorum(4/7)", SETTINGS).await;

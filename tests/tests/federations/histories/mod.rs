@@ -1,8 +1,8 @@
 //! The answers about ballots at different nodes are linearizable, while nodes are cut off, paused and killed: one order
 //! of all operations explains them. Each ballot is a separate history, short enough to be checked.
 //!
-//! `COMITY_BALLOTS` is the number of ballots, `COMITY_SEED` repeats a run, and `COMITY_DISTANCE_PERCENT` scales the
-//! distances.
+//! `COMITY_BALLOTS` is the number of ballots, `PROPTEST_RNG_SEED` chooses the run, and `COMITY_DISTANCE_PERCENT` scales
+//! the distances.
 #![allow(clippy::print_stderr, reason = "tells how long things took")]
 
 mod model;
@@ -49,7 +49,7 @@ async fn answers_in_ottawa_paris_and_tokyo_are_linearizable() {
 /// People decide ballots at nodes that are this percentage of the real distances apart. Checks each history.
 async fn assert_linearizable(ballots: usize, distance_percent: u32) {
     let ballots = std::env::var("COMITY_BALLOTS").map_or(ballots, |n| n.parse().unwrap());
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     let net = Net::lay(&setup.federation).await.unwrap();
     net.simulate_city_distances(distance_percent);

@@ -3,7 +3,7 @@
 //! partner holds exactly what policies and shares allow, and both sides' logs agree except for declared losses. At the
 //! end every node restarts.
 //!
-//! `COMITY_LOSSES` is the number of losses, and `COMITY_SEED` repeats a run.
+//! `COMITY_LOSSES` is the number of losses, and `PROPTEST_RNG_SEED` chooses the run.
 
 mod coalition;
 mod logs;
@@ -59,7 +59,7 @@ fn drawn_order(random: &mut SeededRandom) -> Vec<Loss> {
 async fn whatever_is_lost_partners_hold_what_is_allowed() {
     let Some(_) = need(Need::Slow) else { return };
     let losses = std::env::var("COMITY_LOSSES").map_or(LOSSES, |n| n.parse().unwrap());
-    let seed = Seed::take().unwrap();
+    let seed = Seed::take();
     let mut random = seed.random("losses");
     let mut coalition = Coalition::start().await;
     for host in 0..MEMBERS.len() {

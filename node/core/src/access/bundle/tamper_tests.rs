@@ -2,7 +2,7 @@
 //! same.
 
 use proptest::prelude::*;
-use proptest::test_runner::{Config, RngSeed};
+use proptest::test_runner::Config;
 
 use super::*;
 use crate::access::{AccessLeaf, Attested, LogRoster};
@@ -180,8 +180,7 @@ impl Victim {
 
 fn a_thousand_places(shape: Shape) {
     let victim = Victim::new(shape);
-    let config =
-        Config { cases: tries(1_000), rng_seed: RngSeed::Fixed(5), failure_persistence: None, ..Config::default() };
+    let config = Config { cases: tries(1_000), failure_persistence: None, ..Config::default() };
     let mut runner = proptest::test_runner::TestRunner::new(config);
     let found = runner.run(&(tamper(), any::<usize>()), |(tamper, place)| {
         let (bytes, leaf) = victim.tampered(tamper, place);

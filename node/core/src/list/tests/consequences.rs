@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use proptest::test_runner::RngSeed;
 
 use super::attempts::RULES;
 use super::{au, ca, de, fr};
@@ -158,7 +157,7 @@ fn answers() -> impl Strategy<Value = BallotAnswer> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: tries(400), rng_seed: RngSeed::Fixed(38), ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(400), ..ProptestConfig::default() })]
 
     #[test]
     fn what_is_stated_is_what_then_happens(

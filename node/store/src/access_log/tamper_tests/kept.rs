@@ -133,7 +133,7 @@ async fn a_change_to_what_was_archived_or_restored_is_found_at_a_thousand_places
     let Some(_) = need(Need::Slow) else { return };
     let original = archived_and_restored().await;
     assert_eq!(look(&original.closed_copy().0).await, Found::Nothing);
-    let seed = std::env::var("COMITY_SEED").map_or(2_028, |seed| seed.parse().unwrap());
+    let seed = comity_testkit::seed();
     let mut random = SeededRandom(seed);
     for place in 0..tries(PLACES) {
         let (folder, path) = original.closed_copy();
