@@ -38,7 +38,7 @@ fn released_commands_and_options_still_exist() {
 #[test]
 fn released_examples_are_still_valid() {
     for release in releases() {
-        let refused: Vec<String> = release.read("examples.txt").lines().filter_map(refusal).collect();
+        let refused: Vec<String> = refusals(release.read("examples.txt").lines());
         assert!(
             refused.is_empty(),
             "what {} showed and today's programs refuse:\n{}",
@@ -50,7 +50,7 @@ fn released_examples_are_still_valid() {
 
 #[test]
 fn todays_examples_are_valid() {
-    let refused: Vec<String> = examples().iter().filter_map(|line| refusal(line)).collect();
+    let refused: Vec<String> = refusals(examples().iter().map(String::as_str));
     assert!(refused.is_empty(), "what the help shows and is refused:\n{}", refused.join("\n"));
 }
 
@@ -173,13 +173,19 @@ fn takes_many(argument: &Arg) -> bool {
         || matches!(argument.get_action(), ArgAction::Append)
 }
 
+/// Why each of these lines is refused, if it is.
+fn refusals<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let mut programs = programs().clone();
+    lines.filter_map(|line| refusal(&mut programs, line)).collect()
+}
+
 /// Why a line that a person could type is refused.
-fn refusal(line: &str) -> Option<String> {
+fn refusal(programs: &mut [Command], line: &str) -> Option<String> {
     let words = words(line);
-    let Some(program) = programs().iter().find(|known| known.get_name() == words[0]) else {
+    let Some(program) = programs.iter_mut().find(|known| known.get_name() == words[0]) else {
         return Some(format!("{line}\n  there is no program of that name"));
     };
-    let refused = program.clone().try_get_matches_from(&words).err()?;
+    let refused = program.try_get_matches_from_mut(&words).err()?;
     let is_answered = matches!(refused.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
     (!is_answered).then(|| format!("{line}\n  {}", refused.to_string().lines().next().unwrap_or_default()))
 }
