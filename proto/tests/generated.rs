@@ -28,7 +28,7 @@ fn the_generated_code_is_what_the_protos_say() {
         }
         assert!(
             fs::read_to_string(&generated).unwrap() == made,
-            "{} is not what {folder} says. Write it anew: {WRITE}=1 cargo test -p comity-proto",
+            "{} is not what {folder} says. Write it anew: {WRITE}=1 cargo test --workspace --test generated",
             generated.display()
         );
     }

@@ -37,11 +37,6 @@ impl Drop for Browser {
 }
 
 impl Browser {
-    /// Whether Chromium is installed. Otherwise the test is skipped.
-    pub fn is_there() -> bool {
-        need(Need::Program("chromium")).is_some()
-    }
-
     /// Starts the browser.
     ///
     /// # Errors
@@ -80,6 +75,7 @@ impl Browser {
     }
 
     fn start_in(profile: tempfile::TempDir) -> Result<Self, Problem> {
+        need(Need::Program("chromium"));
         let mut child = Command::new("sh")
             // Chromium keeps certificates in the home folder, not in its profile.
             .env("HOME", profile.path())

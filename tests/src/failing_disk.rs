@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use comity_testkit::wait_until;
+use rustix::process::{Pid, Signal, kill_process};
 
 /// While this exists, system calls on one file fail.
 #[derive(Debug)]
@@ -32,7 +33,7 @@ impl Injected {
 impl Drop for Injected {
     fn drop(&mut self) {
         // With SIGTERM, strace detaches from every thread.
-        let _ = Command::new("kill").args(["-TERM", &self.0.id().to_string()]).status();
+        let _ = kill_process(Pid::from_child(&self.0), Signal::TERM);
         let _ = self.0.wait();
     }
 }

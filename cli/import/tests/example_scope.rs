@@ -20,8 +20,9 @@ const LISTS: &[(&str, &str)] = &[
 ];
 
 #[test]
+#[ignore = "needs outside test data"]
 fn the_example_scope_finds_the_network_of_the_ssrc() {
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let folder = need(Need::Data("data/lists"));
     let (folder, mut designations) = (PathBuf::from(folder), Vec::new());
     for (format, file) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);

@@ -13,10 +13,10 @@ use comity_core::subject::NameQuality;
 use comity_import::{Format, Progress, Tally, read};
 use comity_testkit::{Need, need};
 
-/// The files of a list. `None` without the outside test data.
-fn official(files: &[&str]) -> Option<Vec<PathBuf>> {
-    let folder = PathBuf::from(need(Need::Data("data/lists"))?);
-    Some(files.iter().map(|file| folder.join(file)).collect())
+/// The files of a list.
+fn official(files: &[&str]) -> Vec<PathBuf> {
+    let folder = PathBuf::from(need(Need::Data("data/lists")));
+    files.iter().map(|file| folder.join(file)).collect()
 }
 
 fn whole(format: &str, files: &[PathBuf]) -> (Vec<Designation>, Tally) {
@@ -31,12 +31,13 @@ fn whole(format: &str, files: &[PathBuf]) -> (Vec<Designation>, Tally) {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn the_un_lists_are_read_whole() {
     for (file, persons, entities, published) in [
         ("un/consolidated-2026-02-27.xml", 730, 273, "2026-02-27"),
         ("un/consolidated-2020-03-20.xml", 709, 305, "2020-03-20"),
     ] {
-        let Some(files) = official(&[file]) else { return };
+        let files = official(&[file]);
         let (all, tally) = whole("un-xml", &files);
         assert_eq!(tally.records, persons + entities, "{file}");
         assert_eq!(all.iter().filter(|d| d.subject.kind.as_str() == "person").count() as u64, persons, "{file}");
@@ -64,11 +65,12 @@ fn rows(folder: &Path, file: &str) -> Vec<Vec<String>> {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn every_row_of_the_sdn_lists_is_accounted_for() {
     for (folder, subjects, aliases, addresses, without_address) in
         [("us-ofac-sdn-2019-01", 7_379, 9_682, 11_696, 2_222), ("us-ofac-sdn-2021-07", 8_976, 11_910, 13_837, 2_397)]
     {
-        let Some(files) = official(&[folder]) else { return };
+        let files = official(&[folder]);
         let (all, tally) = whole("ofac-csv", &files);
         eprintln!("{folder}: {tally:#?}");
         assert_eq!((all.len(), tally.records), (subjects, subjects as u64), "{folder}");
@@ -116,10 +118,9 @@ fn essence(designation: &Designation) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn the_consolidated_list_is_the_same_in_both_formats() {
-    let Some(files) = official(&["us-ofac-xml/consolidated-2025-03-28.xml", "us-ofac-xml/CONS_ENHANCED.ZIP"]) else {
-        return;
-    };
+    let files = official(&["us-ofac-xml/consolidated-2025-03-28.xml", "us-ofac-xml/CONS_ENHANCED.ZIP"]);
     let (standard, tally) = whole("ofac-xml", &files[..1]);
     eprintln!("standard: {tally:#?}");
     assert_eq!((tally.records, tally.published.unwrap().to_string().as_str()), (443, "2025-03-28"));
@@ -144,8 +145,9 @@ fn the_consolidated_list_is_the_same_in_both_formats() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn the_sample_in_the_advanced_format_is_read() {
-    let Some(files) = official(&["us-ofac-xml/sdn_advanced-fixture-2026-09-09.xml"]) else { return };
+    let files = official(&["us-ofac-xml/sdn_advanced-fixture-2026-09-09.xml"]);
     let (all, tally) = whole("ofac-advanced", &files);
     assert_eq!(tally.published.unwrap().to_string(), "2026-09-09");
     let read = |d: &Designation| (d.record.id.clone(), d.subject.kind.as_str(), d.subject.primary_name().to_owned());
@@ -157,8 +159,9 @@ fn the_sample_in_the_advanced_format_is_read() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn every_row_of_the_screening_list_is_accounted_for() {
-    let Some(files) = official(&["us-csl/consolidated-2022-05-16.csv.gz"]) else { return };
+    let files = official(&["us-csl/consolidated-2022-05-16.csv.gz"]);
     let (all, tally) = whole("us-csl", &files);
     eprintln!("{tally:#?}");
     // 14,160 rows: some subjects are on several lists.
@@ -198,8 +201,9 @@ fn words_of(designation: &Designation) -> HashSet<String> {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn every_row_of_the_ofsi_list_is_accounted_for() {
-    let Some(files) = official(&["uk/ofsi-sanctionsconlist-2018-04-13.csv"]) else { return };
+    let files = official(&["uk/ofsi-sanctionsconlist-2018-04-13.csv"]);
     let (all, tally) = whole("uk-ofsi-csv", &files);
     let found: HashMap<&str, HashSet<String>> = all.iter().map(|d| (d.record.id.as_str(), words_of(d))).collect();
 
@@ -243,8 +247,9 @@ fn every_row_of_the_ofsi_list_is_accounted_for() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn every_record_of_the_canadian_list_is_accounted_for() {
-    let Some(files) = official(&["ca/sema-lmes-2025-05.xml"]) else { return };
+    let files = official(&["ca/sema-lmes-2025-05.xml"]);
     let (all, tally) = whole("ca-xml", &files);
     let text = std::fs::read_to_string(&files[0]).unwrap();
     let count = |tag: &str| text.matches(tag).count() as u64;
@@ -269,19 +274,20 @@ fn every_record_of_the_canadian_list_is_accounted_for() {
 
 /// Complete lists in these formats were not available, so only the published samples are tested.
 #[test]
+#[ignore = "needs outside test data"]
 fn published_samples_are_read() {
     for (format, file, records) in [
         ("uk-xml", "uk/uk-sanctions-list-fixture-2026-09-07.xml", 2),
         ("eu-fsf", "eu/fsf-1.1-fixture-2026-08-05.xml", 5),
     ] {
-        let Some(files) = official(&[file]) else { return };
+        let files = official(&[file]);
         let (all, tally) = whole(format, &files);
         assert_eq!(tally.records, records, "{file}");
         eprintln!("{file}: {tally:#?}\n{}", serde_json::to_string_pretty(&all).unwrap());
         assert!(!format.parse::<Format>().unwrap().is_proven_on_whole_lists());
     }
     // The Swiss example has only amendments, so it is not a complete list.
-    let Some(files) = official(&["ch/seco-example-amendment-2024.xml"]) else { return };
+    let files = official(&["ch/seco-example-amendment-2024.xml"]);
     let format: Format = "ch-xml".parse().unwrap();
     let refused =
         read(format, format.list().parse().unwrap(), &files, &Progress::default(), &mut |_| Ok(())).unwrap_err();
@@ -295,8 +301,9 @@ fn published_samples_are_read() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn every_row_of_the_australian_list_is_accounted_for() {
-    let Some(files) = official(&["au/regulation8_consolidated-2024.xlsx"]) else { return };
+    let files = official(&["au/regulation8_consolidated-2024.xlsx"]);
     let (all, tally) = whole("au-xlsx", &files);
     let found: HashMap<&str, (&Designation, HashSet<String>)> =
         all.iter().map(|d| (d.record.id.as_str(), (d, words_of(d)))).collect();

@@ -26,8 +26,9 @@ const LISTS: &[(&str, &str, bool)] = &[
 ];
 
 #[test]
+#[ignore = "needs outside test data"]
 fn a_draft_quotes_every_record_of_its_subject() {
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let folder = need(Need::Data("data/lists"));
     let (folder, mut designations) = (PathBuf::from(folder), Vec::new());
     for (format, file, is_sample) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);

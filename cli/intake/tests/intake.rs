@@ -40,8 +40,9 @@ fn findings(report: &Report) -> String {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn the_conformance_bags_of_the_library_of_congress_get_their_verdicts() {
-    let Some(suite) = need(Need::Data("data/deliveries/bagit")) else { return };
+    let suite = need(Need::Data("data/deliveries/bagit"));
     let below = |path: std::path::PathBuf| path.read_dir().into_iter().flatten().map(|entry| entry.unwrap().path());
     let bags: Vec<_> = below(suite.into()).flat_map(below).flat_map(below).collect();
     assert_eq!(bags.len(), 32);
@@ -72,8 +73,9 @@ fn a_delivery_has_one_hash_however_it_is_described() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_manifest_is_the_sorted_output_of_sha256sum_and_bagit_accepts_the_bag() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     for last in ["plain", "100%25 a%20b"] {
         let home = delivery(&["a/z", "a.b", "B", "é شهادة", last]);
         pack(&home, "in", "bag").unwrap();
@@ -150,8 +152,9 @@ fn a_bag_replaces_nothing_and_is_not_put_into_the_original() {
 }
 
 #[test]
+#[ignore = "needs root, to mount"]
 fn a_full_disk_leaves_no_half_bag() {
-    let Some(_) = need(Need::Mount) else { return };
+    need(Need::Mount);
     let home = delivery(&["a", "b"]);
     // Each of the six files takes a page.
     for pages in 1..=6 {

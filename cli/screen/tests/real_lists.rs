@@ -23,8 +23,9 @@ fn files(folder: &str, lists: &[&str]) -> Vec<ListFile> {
 
 /// `COMITY_WRITE_GENERATED=1` writes them.
 #[test]
+#[ignore = "slow; needs outside test data"]
 fn the_built_in_counts_of_words_are_those_of_five_lists() {
-    let Some(folder) = need(Need::Slow).and_then(|_| need(Need::Data("data/lists"))) else { return };
+    let folder = need(Need::Data("data/lists"));
     let lists = [
         "us-csl:us-csl/consolidated-2022-05-16.csv.gz",
         "uk-ofsi-csv:uk/ofsi-sanctionsconlist-2018-04-13.csv",
@@ -50,9 +51,10 @@ fn the_built_in_counts_of_words_are_those_of_five_lists() {
 }
 
 #[test]
+#[ignore = "slow; needs outside test data"]
 fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
-    let Some(cases) = need(Need::Slow).and_then(|_| need(Need::Data("data/screening/cases.csv"))) else { return };
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let cases = need(Need::Data("data/screening/cases.csv"));
+    let folder = need(Need::Data("data/lists"));
     let screening = |lists| {
         let lists = map_in_parallel(&files(&folder, lists), |file| List::official(file, Timestamp::MAX)).unwrap();
         Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX)

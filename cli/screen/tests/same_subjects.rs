@@ -19,8 +19,8 @@ const LISTS: &[(&str, &str)] = &[
     ("un-xml", "un/consolidated-2026-02-27.xml"),
 ];
 
-fn profiles() -> Option<Vec<Profile>> {
-    let folder = PathBuf::from(need(Need::Data("data/lists"))?);
+fn profiles() -> Vec<Profile> {
+    let folder = PathBuf::from(need(Need::Data("data/lists")));
     let mut profiles = Vec::new();
     for (format, file) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);
@@ -30,7 +30,7 @@ fn profiles() -> Option<Vec<Profile>> {
         };
         read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
     }
-    Some(profiles)
+    profiles
 }
 
 fn lists(group: &Group) -> BTreeSet<&str> {
@@ -38,8 +38,9 @@ fn lists(group: &Group) -> BTreeSet<&str> {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn confirming_likely_matches_groups_the_records_of_all_states() {
-    let Some(profiles) = profiles() else { return };
+    let profiles = profiles();
     let groups = Groups::new(profiles.clone(), &[]);
     eprintln!("{} records, {} subjects", profiles.len(), groups.all().len());
     // The US records of Armanazi, al-Hassan, the SSRC and the Metallic Manufacturing Factory.
@@ -71,8 +72,9 @@ fn confirming_likely_matches_groups_the_records_of_all_states() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn cross_references_group_records_of_different_lists() {
-    let Some(profiles) = profiles() else { return };
+    let profiles = profiles();
     let groups = Groups::new(profiles, &[]);
     let joined = groups.all().iter().filter(|group| group.records().count() > 1);
     let joined: Vec<&Group> = joined.collect();

@@ -1,5 +1,4 @@
 use comity_core::subject::Subject;
-use comity_testkit::{Need, need};
 
 use super::*;
 
@@ -168,8 +167,8 @@ fn empty_unreadable_and_endless_files_are_refused() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn sizes_are_bounded() {
-    let Some(_) = need(Need::Slow) else { return };
     let name = "x".repeat(10 << 20);
     let error = refused(&draft(&format!("names: [{{full: {name}, kind: primary}}]")));
     assert_eq!(error, "draft.yaml: subject.names[0].full: 10485760 characters: at most 500");

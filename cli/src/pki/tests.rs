@@ -370,8 +370,9 @@ async fn a_revoked_persons_expired_role_is_not_renewed() {
 }
 
 #[tokio::test]
+#[ignore = "needs openssl"]
 async fn keys_of_roots_and_requests_are_judged_by_their_kind() {
-    let Some(openssl) = comity_testkit::need(comity_testkit::Need::Program("openssl")) else { return };
+    let openssl = comity_testkit::need(comity_testkit::Need::Program("openssl"));
     for (key, refusal) in [
         ("ec -pkeyopt ec_paramgen_curve:P-521 -sha512", None),
         ("ed25519", None),

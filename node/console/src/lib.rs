@@ -21,7 +21,8 @@
 //! 7. For a table that can be saved, `show` first returns `table.saved(visit, "name")` if that is something, and shows `table.save(visit)`.
 //! 8. `waiting` of the subject returns tasks for the start page.
 //!
-//! `cargo test -p comity-tests --test interfaces console::` visits every page of the table as every role, and checks it in a browser.
+//! `cargo test --workspace console:: -- --include-ignored` visits every page of the table as every role, and checks it
+//! in a browser.
 
 mod act;
 mod admission;

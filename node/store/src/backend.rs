@@ -128,7 +128,6 @@ impl Backend {
 
 #[cfg(test)]
 mod tests {
-    use comity_testkit::{Need, need};
     use sqlx::postgres::{PgConnectOptions, PgSslMode};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
@@ -146,8 +145,8 @@ mod tests {
     }
 
     #[tokio::test]
+    #[ignore = "slow"]
     async fn a_server_without_a_free_connection_is_not_silent_on_postgres() {
-        let Some(_) = need(Need::Slow) else { return };
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let options = PgConnectOptions::new_without_pgpass().host("127.0.0.1").ssl_mode(PgSslMode::Disable);
         let server = Reachability::new(options.port(listener.local_addr().unwrap().port()));

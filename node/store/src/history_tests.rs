@@ -78,8 +78,9 @@ async fn transactions_that_changed_nothing_are_no_loss() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL"]
 async fn a_loss_is_noticed_by_a_read_and_by_a_start_and_the_newer_store_ends_it_on_postgres() {
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     test.tamper(COPY).await;
     test.store.notes().set("a fact", "acknowledged".to_owned()).await.unwrap();

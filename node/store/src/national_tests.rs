@@ -193,8 +193,9 @@ async fn a_node_that_lost_its_lease_cannot_write() {
 }
 
 #[tokio::test]
+#[ignore = "needs PostgreSQL"]
 async fn a_server_that_is_in_use_is_waited_for_on_postgres() {
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     test.store.records().create(draft(1)).await.unwrap();
     // After an orderly close, the next node gets the store at once.
@@ -222,9 +223,9 @@ async fn a_rotation_says_so_while_a_reader_keeps_the_old_keys_on_sqlite() {
 }
 
 #[tokio::test]
+#[ignore = "slow; needs PostgreSQL"]
 async fn a_node_that_died_in_a_transaction_does_not_block_the_next_one_on_postgres() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     test.store.close().await;
     // Its connection stays open, as when its machine vanishes.
@@ -236,9 +237,9 @@ async fn a_node_that_died_in_a_transaction_does_not_block_the_next_one_on_postgr
 }
 
 #[tokio::test]
+#[ignore = "slow; needs PostgreSQL"]
 async fn a_statement_that_the_server_works_on_has_no_time_limit_on_postgres() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     let mut connection = test.store.inner.database.read().await.unwrap();
     // Longer than a silent server is waited for.
@@ -246,9 +247,9 @@ async fn a_statement_that_the_server_works_on_has_no_time_limit_on_postgres() {
 }
 
 #[tokio::test]
+#[ignore = "slow; needs PostgreSQL"]
 async fn a_statement_that_keeps_the_writer_is_reported_until_it_ends_on_postgres() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let test = TestStore::at_server(Some(url)).await;
     let (database, log) = (&test.store.inner.database, test.store.access_log());
     let mut writer = database.writer().await.unwrap();

@@ -113,8 +113,9 @@ impl Drop for SmallDisk {
 }
 
 #[tokio::test]
+#[ignore = "needs root, to mount"]
 async fn without_room_for_the_copy_nothing_is_migrated_on_sqlite() {
-    let Some(_) = need(Need::Mount) else { return };
+    need(Need::Mount);
     let folder = tempfile::tempdir().unwrap();
     let mount = |options: &str| {
         assert!(

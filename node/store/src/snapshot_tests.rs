@@ -104,8 +104,8 @@ async fn each_zeroed_page_of_a_table_is_found_on_sqlite() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn opening_waits_for_a_snapshot_on_sqlite() {
-    let Some(_) = comity_testkit::need(comity_testkit::Need::Slow) else { return };
     let test = TestStore::with_drafts(1).await;
     let snapshot = take(&test, FEDERATION, comity_testkit::PATIENCE).await.unwrap();
     test.store.records().create(draft(2)).await.unwrap();

@@ -242,15 +242,13 @@ pub(crate) fn revision(n: u8, title: &str) -> Revision {
 
 /// Runs the tests that are about both databases again with PostgreSQL.
 #[test]
+#[ignore = "slow; needs PostgreSQL"]
 fn the_same_suite_on_postgres() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Postgres).is_none() {
-        return;
-    }
+    need(Need::Postgres);
     let suite = std::process::Command::new(std::env::current_exe().unwrap())
         .env("COMITY_TEST_STORE", "postgres")
         // Each store has its own connections, and a server allows a hundred.
-        .args(["--test-threads=4", "--skip", "_on_sqlite", "--skip", "_on_postgres"])
+        .args(["--test-threads=4", "--include-ignored", "--skip", "_on_sqlite", "--skip", "_on_postgres"])
         .output()
         .unwrap();
     let said = String::from_utf8_lossy(&suite.stdout);

@@ -1,7 +1,6 @@
 use comity_core::access::log_origin;
 use comity_core::checkpoint::Checkpoint;
 use comity_core::merkle::{MerkleLog, leaf_hash};
-use comity_testkit::{Need, need};
 use ed25519_dalek::SigningKey;
 
 use super::*;
@@ -84,8 +83,8 @@ async fn a_head_that_contradicts_another_witness_is_deleted() {
 }
 
 #[tokio::test]
+#[ignore = "slow"]
 async fn of_concurrent_contradictory_heads_one_history_is_accepted() {
-    let Some(_) = need(Need::Slow) else { return };
     let test = TestStore::new().await;
     let logs = std::sync::Arc::new([log(200), log(20)]);
     let mut offers = tokio::task::JoinSet::new();

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 /// The folder that `COMITY_TEST_DATA` names. A relative path begins at the top of the checkout, because Cargo runs
 /// each crate's tests in another folder.
-pub(crate) fn folder() -> Option<PathBuf> {
+fn folder() -> Option<PathBuf> {
     let named = std::env::var_os("COMITY_TEST_DATA").filter(|named| !named.is_empty())?;
     Some(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(named))
 }

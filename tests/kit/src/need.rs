@@ -1,6 +1,5 @@
-//! Programs, files and privileges that a test needs, and what happens without them.
+//! Programs, files and privileges that an ignored test needs.
 
-use std::io::Write as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::process::{Command, Stdio};
 use std::sync::LazyLock;
@@ -28,84 +27,40 @@ pub enum Need<'a> {
     Root,
     /// The test may mount a tmpfs. The text is empty.
     Mount,
-    /// A run with the slow tests, for a test of more than about ten seconds. The text is empty.
-    Slow,
-    /// The thorough run, for a test that is too slow for the gate. The text is empty.
-    Thorough,
 }
 
-/// The path or URL of what a test needs. If it is missing, this prints that the test is skipped and returns `None`.
+/// The path or URL of what a test needs. The test must have `#[ignore = "needs …"]`.
 ///
 /// # Panics
 ///
-/// If it is missing and required. Data is required if `COMITY_TEST_DATA` is set, and only then. Everything else is
-/// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed. Slow tests
-/// and the thorough run are never required.
-#[must_use]
+/// If it is missing, with advice on how to get it. Also in a run of the quick tests, even on a machine that has it,
+/// because those must pass everywhere.
 #[track_caller]
-pub fn need(what: Need<'_>) -> Option<String> {
-    Machine::this().need(what)
-}
-
-/// What decides whether something is required.
-struct Machine {
-    requires_tools: bool,
-    is_root: bool,
-}
-
-impl Machine {
-    fn this() -> Self {
-        Self {
-            requires_tools: is_on("COMITY_REQUIRE_TOOLS"),
-            is_root: std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0),
-        }
-    }
-
-    #[track_caller]
-    fn need(&self, what: Need<'_>) -> Option<String> {
-        let found = self.find(what);
-        if found.is_none() {
-            let thread = std::thread::current();
-            let caller = std::panic::Location::caller();
-            let test = thread.name().map_or_else(|| caller.to_string(), str::to_owned);
-            let missing = what.describe();
-            assert!(!self.requires(what), "{test} needs {missing}");
-            // The test harness captures `eprintln!`, and shows it only for tests that fail.
-            let _ = std::io::stderr().write_all(format!("\nSKIPPED {test}: needs {missing}\n").as_bytes());
-        }
-        found
-    }
-
-    fn find(&self, what: Need<'_>) -> Option<String> {
-        match what {
-            Need::Program(name) => std::env::split_paths(&std::env::var_os("PATH")?)
-                .map(|folder| folder.join(name))
-                .find(|path| path.metadata().is_ok_and(|file| file.is_file() && file.mode() & 0o111 != 0))
-                .map(|path| path.display().to_string()),
-            Need::Data(name) => data::test_data(name).ok().map(|path| path.display().to_string()),
-            Need::Postgres => variable("COMITY_TEST_POSTGRES"),
-            Need::PgBouncer => variable("COMITY_TEST_PGBOUNCER"),
-            Need::Python => variable("COMITY_TEST_PYTHON"),
-            Need::FollowTheMoney => variable("COMITY_TEST_FOLLOWTHEMONEY"),
-            Need::Axe => variable("COMITY_TEST_AXE"),
-            Need::Slow => (is_on("COMITY_SLOW") || is_on("COMITY_THOROUGH")).then(String::new),
-            Need::Thorough => is_on("COMITY_THOROUGH").then(String::new),
-            Need::Root => self.is_root.then(String::new),
-            Need::Mount => (self.is_root && *CAN_MOUNT).then(String::new),
-        }
-    }
-
-    fn requires(&self, what: Need<'_>) -> bool {
-        match what {
-            Need::Data(_) => data::folder().is_some(),
-            Need::Root | Need::Mount => self.requires_tools && self.is_root,
-            Need::Slow | Need::Thorough => false,
-            _ => self.requires_tools,
-        }
-    }
+pub fn need(what: Need<'_>) -> String {
+    let are_ignored_run = std::env::args().any(|argument| argument == "--ignored" || argument == "--include-ignored");
+    assert!(are_ignored_run, "a quick test may not need {what:?}: give it #[ignore = \"needs …\"]");
+    let Some(found) = what.find() else { panic!("this test needs {}", what.describe()) };
+    found
 }
 
 impl Need<'_> {
+    fn find(self) -> Option<String> {
+        match self {
+            Self::Program(name) => std::env::split_paths(&std::env::var_os("PATH")?)
+                .map(|folder| folder.join(name))
+                .find(|path| path.metadata().is_ok_and(|file| file.is_file() && file.mode() & 0o111 != 0))
+                .map(|path| path.display().to_string()),
+            Self::Data(name) => data::test_data(name).ok().map(|path| path.display().to_string()),
+            Self::Postgres => variable("COMITY_TEST_POSTGRES"),
+            Self::PgBouncer => variable("COMITY_TEST_PGBOUNCER"),
+            Self::Python => variable("COMITY_TEST_PYTHON"),
+            Self::FollowTheMoney => variable("COMITY_TEST_FOLLOWTHEMONEY"),
+            Self::Axe => variable("COMITY_TEST_AXE"),
+            Self::Root => is_root().then(String::new),
+            Self::Mount => (is_root() && can_mount()).then(String::new),
+        }
+    }
+
     /// What it is, and how to get it.
     fn describe(self) -> String {
         let text = match self {
@@ -124,8 +79,6 @@ impl Need<'_> {
                 "FollowTheMoney (pip install followthemoney, and set COMITY_TEST_FOLLOWTHEMONEY to that python)"
             }
             Self::Axe => "axe-core (npm install axe-core, and set COMITY_TEST_AXE to its axe.min.js)",
-            Self::Slow => "a run with the slow tests (set COMITY_SLOW=1)",
-            Self::Thorough => "the thorough run (set COMITY_THOROUGH=1)",
             Self::Root => "to be root (run the tests as root)",
             Self::Mount => "to mount a tmpfs (run the tests as root, in a container with CAP_SYS_ADMIN)",
         };
@@ -156,23 +109,26 @@ fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
 }
 
-fn is_on(name: &str) -> bool {
-    variable(name).is_some_and(|value| value == "1")
+fn is_root() -> bool {
+    std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0)
 }
 
 /// In many containers even root may not mount, so this tries it once.
-static CAN_MOUNT: LazyLock<bool> = LazyLock::new(|| {
-    let folder = std::env::temp_dir().join(format!("comity-mount-{}", std::process::id()));
-    let succeeds = |program: &str, arguments: &[&str]| {
-        let status = Command::new(program).args(arguments).arg(&folder).stderr(Stdio::null()).status();
-        status.is_ok_and(|status| status.success())
-    };
-    let can_mount = std::fs::create_dir_all(&folder).is_ok()
-        && succeeds("mount", &["-t", "tmpfs", "-o", "size=4k", "tmpfs"])
-        && succeeds("umount", &["-l"]);
-    let _ = std::fs::remove_dir(&folder);
-    can_mount
-});
+fn can_mount() -> bool {
+    static CAN_MOUNT: LazyLock<bool> = LazyLock::new(|| {
+        let folder = std::env::temp_dir().join(format!("comity-mount-{}", std::process::id()));
+        let succeeds = |program: &str, arguments: &[&str]| {
+            let status = Command::new(program).args(arguments).arg(&folder).stderr(Stdio::null()).status();
+            status.is_ok_and(|status| status.success())
+        };
+        let can_mount = std::fs::create_dir_all(&folder).is_ok()
+            && succeeds("mount", &["-t", "tmpfs", "-o", "size=4k", "tmpfs"])
+            && succeeds("umount", &["-l"]);
+        let _ = std::fs::remove_dir(&folder);
+        can_mount
+    });
+    *CAN_MOUNT
+}
 
 #[cfg(test)]
 mod tests {
@@ -180,91 +136,58 @@ mod tests {
 
     /// Set in the child process in which a test runs itself again.
     const CHILD: &str = "COMITY_TESTKIT_CHILD";
+    const AS_IGNORED: &[&str] = &["--include-ignored"];
 
-    /// Runs the current test again without programs, and returns whether it passed and what it printed.
-    fn run_again(variables: &[(&str, &str)]) -> (bool, String) {
+    /// Runs the current test again with only these variables. If it fails, the error is what it printed.
+    fn run_again(options: &[&str], variables: &[(&str, &str)]) -> Result<(), String> {
         let output = Command::new(std::env::current_exe().unwrap())
             .args(["--exact", std::thread::current().name().unwrap()])
+            .args(options)
             .env_clear()
-            .envs([(CHILD, "1"), ("PATH", "/nonexistent")])
-            .envs(variables.iter().copied())
+            .envs([(CHILD, "1")].iter().chain(variables).copied())
             .output()
             .unwrap();
-        (output.status.success(), String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+        let printed = String::from_utf8(output.stdout).unwrap();
+        if printed.contains("1 passed") { Ok(()) } else { Err(printed) }
+    }
+
+    #[track_caller]
+    fn assert_fails(result: Result<(), String>, words: &str) {
+        let printed = result.unwrap_err();
+        assert!(printed.contains(words), "{printed}");
     }
 
     #[test]
-    fn a_missing_program_is_a_visible_skip_or_a_failure() {
+    fn a_program_is_found_only_on_the_path_and_only_for_an_ignored_test() {
         if variable(CHILD).is_some() {
-            return assert_eq!(need(Need::Program("xz")), None);
+            return assert_eq!(need(Need::Program("sh")), "/bin/sh");
         }
-        let test = "need::tests::a_missing_program_is_a_visible_skip_or_a_failure";
-        let missing = "needs the program xz (apt-get install xz-utils)";
-        let (passed, printed) = run_again(&[]);
-        let skipped: Vec<&str> = printed.lines().filter(|line| line.contains("SKIPPED")).collect();
-        assert!(passed && skipped == [format!("SKIPPED {test}: {missing}")], "{printed}");
-
-        let (passed, printed) = run_again(&[("COMITY_REQUIRE_TOOLS", "1")]);
-        assert!(!passed && printed.contains(&format!("{test} {missing}")) && !printed.contains("SKIPPED"), "{printed}");
+        let path = [("PATH", "/nonexistent:/bin")];
+        assert_eq!(run_again(AS_IGNORED, &path), Ok(()));
+        assert_fails(run_again(&[], &path), "a quick test may not need Program(\"sh\")");
+        assert_fails(run_again(AS_IGNORED, &[("PATH", "/nonexistent")]), "needs the program sh (apt-get install sh)");
     }
 
     #[test]
     fn a_variable_is_returned_unless_it_is_empty() {
         if variable(CHILD).is_some() {
-            return assert_eq!(need(Need::Postgres).as_deref(), Some("postgres://test"));
+            return assert_eq!(need(Need::Postgres), "postgres://test");
         }
-        let (passed, printed) = run_again(&[("COMITY_TEST_POSTGRES", "postgres://test")]);
-        assert!(passed && printed.contains("1 passed") && !printed.contains("SKIPPED"), "{printed}");
-        let (passed, printed) = run_again(&[("COMITY_TEST_POSTGRES", ""), ("COMITY_REQUIRE_TOOLS", "1")]);
-        assert!(!passed && printed.contains("set COMITY_TEST_POSTGRES"), "{printed}");
+        assert_eq!(run_again(AS_IGNORED, &[("COMITY_TEST_POSTGRES", "postgres://test")]), Ok(()));
+        assert_fails(run_again(AS_IGNORED, &[("COMITY_TEST_POSTGRES", "")]), "set COMITY_TEST_POSTGRES");
     }
 
     #[test]
-    fn a_slow_test_runs_only_if_slow_or_thorough_tests_are_asked_for() {
+    fn data_is_found_in_the_named_folder_alone() {
         if variable(CHILD).is_some() {
-            return drop(need(Need::Slow));
+            return assert!(need(Need::Data("kit/src")).ends_with("/kit/src"));
         }
-        for (name, value, runs) in [
-            ("COMITY_SLOW", "1", true),
-            ("COMITY_THOROUGH", "1", true),
-            ("COMITY_SLOW", "0", false),
-            ("COMITY_REQUIRE_TOOLS", "1", false),
-        ] {
-            let (passed, printed) = run_again(&[(name, value)]);
-            let is_skipped = printed.lines().any(|line| line.starts_with("SKIPPED") && line.contains("COMITY_SLOW=1"));
-            assert!(passed && is_skipped != runs, "{name}={value}: {printed}");
-        }
-    }
-
-    #[test]
-    fn a_program_on_the_path_is_found() {
-        assert!(need(Need::Program("sh")).unwrap().ends_with("/sh"));
-    }
-
-    #[test]
-    fn data_is_required_exactly_if_its_folder_is_named() {
-        if variable(CHILD).is_some() {
-            return drop(need(Need::Data("kit/src")));
-        }
-        let (passed, printed) = run_again(&[("COMITY_REQUIRE_TOOLS", "1")]);
-        assert!(passed && printed.contains("needs kit/src in the folder that COMITY_TEST_DATA names"), "{printed}");
         for folder in ["tests", concat!(env!("CARGO_MANIFEST_DIR"), "/..")] {
-            let (passed, printed) = run_again(&[("COMITY_TEST_DATA", folder)]);
-            assert!(passed && !printed.contains("SKIPPED"), "{folder}: {printed}");
+            assert_eq!(run_again(AS_IGNORED, &[("COMITY_TEST_DATA", folder)]), Ok(()), "{folder}");
         }
-        for folder in ["docs", "/nonexistent"] {
-            let (passed, printed) = run_again(&[("COMITY_TEST_DATA", folder)]);
-            assert!(!passed && printed.contains("needs kit/src"), "{folder}: {printed}");
-        }
-    }
-
-    #[test]
-    fn privileges_are_required_only_of_root() {
-        let machine = |requires_tools, is_root| Machine { requires_tools, is_root };
-        for privilege in [Need::Root, Need::Mount] {
-            assert_eq!(machine(true, false).find(privilege), None);
-            assert!(machine(true, true).requires(privilege));
-            assert!(!machine(true, false).requires(privilege) && !machine(false, true).requires(privilege));
+        for folder in ["", "docs", "/nonexistent"] {
+            let result = run_again(AS_IGNORED, &[("COMITY_TEST_DATA", folder)]);
+            assert_fails(result, "needs kit/src in the folder that COMITY_TEST_DATA names");
         }
     }
 }

@@ -12,7 +12,6 @@ use std::ops::Range;
 use comity_core::fault::Fault;
 use comity_core::testing::tries;
 use comity_simulation::{Failure, Plan, Report, run, run_seeds};
-use comity_testkit::{Need, need};
 
 fn seeds(usual: u32) -> Range<u64> {
     1..1 + u64::from(tries(usual))
@@ -31,15 +30,15 @@ fn print_failure(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Fail
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariants_hold_with_four_members() {
-    let Some(_) = need(Need::Slow) else { return };
     let failed = run_seeds(seeds(50), |seed| Plan::new(seed, 4), false, print_failure(4, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn invariants_hold_with_seven_members() {
-    let Some(_) = need(Need::Slow) else { return };
     let failed = run_seeds(seeds(6), |seed| Plan::new(seed, 7), false, print_failure(7, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
@@ -47,8 +46,8 @@ fn invariants_hold_with_seven_members() {
 /// Members are cut off, attest late and come back, and sometimes all are down. Each ballot follows the rules version of
 /// its tabling.
 #[test]
+#[ignore = "slow"]
 fn members_go_from_one_version_to_the_next() {
-    let Some(_) = need(Need::Slow) else { return };
     let plan = |seed| Plan::new(seed, 4).across_versions();
     let failed = run_seeds(seeds(4), plan, false, print_failure(4, " --versions"));
     assert!(failed.is_empty(), "{failed:?}");
@@ -56,8 +55,8 @@ fn members_go_from_one_version_to_the_next() {
 
 /// The only faults are cut links, for more than a minute.
 #[test]
+#[ignore = "slow"]
 fn a_connected_majority_keeps_deciding() {
-    let Some(_) = need(Need::Slow) else { return };
     let plan = |seed| Plan::new(seed, 5).with_lasting_cuts();
     let failed = run_seeds(seeds(8), plan, false, print_failure(5, " --cuts"));
     assert!(failed.is_empty(), "{failed:?}");
@@ -69,8 +68,8 @@ fn a_connected_majority_keeps_deciding() {
 
 /// A seed gives the same trace, whether its runs are sequential or parallel.
 #[test]
+#[ignore = "slow"]
 fn a_seed_repeats_itself() {
-    let Some(_) = need(Need::Slow) else { return };
     let once = |seed| run(&Plan::new(seed, 4)).unwrap();
     let traces = [2, 4].map(|seed| {
         let first = once(seed);
@@ -94,8 +93,8 @@ fn members_decide_at_real_distances_while_a_third_comes_and_goes() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn deliberate_faults_are_found() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut hold_without_fault = Vec::new();
     for fault in Fault::ALL.iter().filter(|fault| **fault != Fault::CommitWithoutQuorum) {
         // Lost writes are found soonest with three members, where two are a majority.
@@ -133,8 +132,8 @@ fn deliberate_faults_are_found() {
 
 /// openraft itself detects this fault, and can end the whole process.
 #[test]
+#[ignore = "slow"]
 fn a_commit_without_a_quorum_is_found() {
-    let Some(_) = need(Need::Slow) else { return };
     let seeds = tries(10).to_string();
     let simulate = |more: &[&str]| {
         let mut simulate = std::process::Command::new(env!("CARGO_BIN_EXE_simulate"));

@@ -7,7 +7,7 @@ use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{Admin, Operator};
 use comity_core::list::SEGMENT_COMMANDS;
 use comity_demo::federation::{NodeProgram, Plan};
-use comity_testkit::{Need, need, wait_until, wait_up_to};
+use comity_testkit::{wait_until, wait_up_to};
 use comity_tests::commands::{Authors, commit};
 use comity_tests::federation::plan;
 use comity_tests::history::{History, copy_list};
@@ -64,10 +64,10 @@ fn has_all_entries(status: &Value) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn after_the_raise_a_newcomer_starts_from_a_cosigned_state_and_gets_all_commands() {
     /// Room in the second segment for the attestations and the ballot of the raise.
     const ROOM: u64 = 40;
-    let Some(_) = need(Need::Slow) else { return };
     let state_at = 2 * SEGMENT_COMMANDS;
     let setup = aged(state_at - ROOM, PATIENCE).await;
     let all_ready = |answer: &Value| answer["members"].as_array().unwrap().iter().all(|it| it["supports_rules"] == 3);
@@ -108,10 +108,10 @@ async fn after_the_raise_a_newcomer_starts_from_a_cosigned_state_and_gets_all_co
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "thorough"]
 async fn under_rules_two_a_member_joins_a_federation_whose_history_is_past_one_gib() {
     /// Each step replays or verifies the whole history.
     const STEP_PATIENCE: Duration = Duration::from_secs(3_600);
-    let Some(_) = need(Need::Thorough) else { return };
     let setup = aged(2_200_000, STEP_PATIENCE).await;
     setup.agreed("FR").await;
     let (invitation, answer) = invite(&setup).await;

@@ -63,10 +63,9 @@ async fn start_with_dns_names(setup: &mut Setup) -> Host {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs grpcurl"]
 async fn the_documented_call_with_grpcurl_lists_the_entries() {
-    if need(Need::Program("grpcurl")).is_none() {
-        return;
-    }
+    need(Need::Program("grpcurl"));
     let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
     let dir = setup.federation.folder.display().to_string();
     let issue =
@@ -88,9 +87,9 @@ async fn the_documented_call_with_grpcurl_lists_the_entries() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs Python"]
 async fn the_documented_example_runs_unchanged() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
     let dir = setup.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];

@@ -9,7 +9,6 @@ use comity_core::Role;
 use comity_core::access::{AccessLeaf, AccessRecord, Touched};
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
-use comity_testkit::{Need, need};
 use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 
@@ -33,8 +32,8 @@ where
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_edit_a_removal_and_a_rewrite_are_found() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.draft("FR", &[]).await;
     let old = setup.federation.folder.join("old.checkpoint").display().to_string();
@@ -154,8 +153,8 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_log_of_large_records_is_read_and_proved() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let fr = "FR".parse().unwrap();
     let store = comity_tests::stores::open(&setup.federation, fr).await.unwrap();

@@ -6,7 +6,6 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{self, Auditor, Operator};
-use comity_testkit::{Need, need};
 
 /// Ask for cosignatures each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
@@ -52,8 +51,8 @@ fn verify<'a>(bundle: &'a str, genesis: &'a str) -> Vec<&'a str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn bundles_are_verified_and_reconciled_without_any_node() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = start().await;
     let (from_fr, from_de) = exchanged(&setup).await;
     let [fr, de, de_for_fr, one, old, late, genesis] =

@@ -6,15 +6,15 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\narchive_after_days = 0\n";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn old_leaves_are_archived_in_verifiable_files() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
     setup.federation.start(PATIENCE).await.unwrap();
     let draft = setup.draft("FR", &[]).await;

@@ -10,7 +10,6 @@ use comity_core::{MemberId, Role};
 use comity_proto::v1;
 use comity_proto::v1::audit_service_client::AuditServiceClient;
 use comity_proto::v1::record_service_client::RecordServiceClient;
-use comity_testkit::{Need, need};
 use comity_tests::federation::{certificate, dial};
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
@@ -244,8 +243,8 @@ async fn following_the_log_shows_each_new_record_once_across_a_restart() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn paging_leaves_nothing_out_while_others_write() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], VOTES).await;
     let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     let writers = tokio::spawn(async move {

@@ -13,7 +13,7 @@ use comity_core::merkle::{MerkleLog, leaf_hash};
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 use comity_proto::v1::witness_service_client::WitnessServiceClient;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::federation::{certificate, dial_lazily};
 use ed25519_dalek::SigningKey;
 use serde_json::Value;
@@ -193,8 +193,8 @@ struct Cosigned {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn no_older_head_is_cosigned_after_a_newer_one_despite_kills() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = witnesses("").await;
     let log = Arc::new(Log::new(&setup));
     let channel = channel_to(&setup, DE);

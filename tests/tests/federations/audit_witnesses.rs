@@ -10,7 +10,7 @@ use crate::support::{Joined, PATIENCE, Setup};
 use comity_app::LOG_CONFIRMED;
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::Value;
 use tonic::transport::Endpoint;
 use tonic_health::pb::HealthCheckRequest;
@@ -197,8 +197,8 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = start().await;
     let proposal = setup.draft("FR", &["DE"]).await;
     let asked = setup.ok("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;

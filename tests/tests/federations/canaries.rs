@@ -11,7 +11,6 @@ use comity_core::{MemberId, Role};
 use comity_demo::federation::{Federation, NodeProgram};
 use comity_proto::v1;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
-use comity_testkit::{Need, need};
 use comity_tests::canary::Canary;
 use comity_tests::federation::{certificate, dial, plan};
 use serde_json::{Value, json};
@@ -254,8 +253,8 @@ async fn nowhere(setup: &Setup, secret: &Canary, proposal: &str, when: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn what_is_secret_turns_up_nowhere() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = start().await;
     let (secret, known) = (Canary::fresh().unwrap(), Canary::fresh().unwrap());
     policies(&setup, &[("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("CA", "FR")], &known).await;

@@ -91,10 +91,9 @@ async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs root"]
 async fn a_node_answers_no_other_user_of_its_machine() {
-    if need(Need::Root).is_none() {
-        return;
-    }
+    need(Need::Root);
     let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
     let host = setup.federation.host("FR").unwrap().clone();
     // The other user may run the program and read the configuration.

@@ -6,7 +6,7 @@ use crate::support::clock::Clock;
 use crate::support::{Setup, program};
 use comity_core::list::ListState;
 use comity_core::{Role, Timestamp};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::commands::attest_support;
 use serde_json::Value;
 use tonic::transport::Endpoint;
@@ -34,10 +34,10 @@ async fn warning(setup: &Setup, member: &str, reason: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs faketime"]
 async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
-    let Some(_) = need(Need::Slow) else { return };
     let tomorrow = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24);
-    let Some(clock) = Clock::at(tomorrow) else { return };
+    let clock = Clock::at(tomorrow);
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     for member in ["FR", "DE"] {
         assert_eq!(is_healthy(&setup, member, "").await, Some(true), "{member}");

@@ -4,7 +4,6 @@ use std::fs;
 
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
-use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 
 use crate::set_filters::{import, list_file, texts};
@@ -142,8 +141,8 @@ async fn a_corrected_match_names_the_draft_and_the_entry_that_mix_two_people() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn sets_are_tabled_and_withdrawn_through_a_leader_that_takes_few_calls() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "unanimity");
     for host in &setup.federation.hosts {
         let config = fs::read_to_string(host.config()).unwrap();

@@ -191,11 +191,16 @@ fn faults_in_the_files_of_a_node_that_never_ran_are_named() {
         .unwrap();
     fr.issue(&stranger, 0, 30);
     fr.finds("failed certificate", "authority");
+}
+
+#[test]
+#[ignore = "needs faketime"]
+fn an_expired_certificate_and_an_expiring_authority_are_named() {
+    let setup = Setup::laid_out(&["FR", "DE"], "unanimity");
+    let fr = Doctor::of(&setup, "FR");
     fr.issue(&fr.0, 0, 30);
     for days in [40, 720] {
-        let Some(clock) = Clock::at(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24 * days)) else {
-            return;
-        };
+        let clock = Clock::at(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24 * days));
         find_in(
             &fr.command(&["doctor", "--json"]).envs(clock.variables()).output().unwrap(),
             "failed certificate",
@@ -209,8 +214,9 @@ fn faults_in_the_files_of_a_node_that_never_ran_are_named() {
 }
 
 #[test]
+#[ignore = "needs root, to mount"]
 fn root_sees_what_the_nodes_user_cannot_use_and_a_full_disk() {
-    let Some(_) = need(Need::Root) else { return };
+    need(Need::Root);
     let setup = Setup::laid_out(&["FR", "DE"], "unanimity");
     let fr = Doctor::of(&setup, "FR");
     fs::create_dir(fr.0.join("data")).unwrap();
@@ -234,7 +240,7 @@ fn root_sees_what_the_nodes_user_cannot_use_and_a_full_disk() {
     std::os::unix::fs::lchown(&key, Some(64_123), None).unwrap();
     assert!(fr.finds("failed permissions", "signing-node.key")["fix"].as_str().unwrap().starts_with("namei "));
 
-    let Some(_) = need(Need::Mount) else { return };
+    need(Need::Mount);
     let data = fr.0.join("data");
     assert!(
         Command::new("mount").args(["-t", "tmpfs", "-o", "size=64k", "tmpfs"]).arg(&data).status().unwrap().success()
@@ -245,7 +251,16 @@ fn root_sees_what_the_nodes_user_cannot_use_and_a_full_disk() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn faults_of_partners_clock_and_databases_are_named() {
+#[ignore = "needs faketime"]
+async fn a_wrong_clock_is_named() {
+    let setup = Setup::start(&["FR", "DE", "CA"], "unanimity").await;
+    let clock = Clock::at(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(1));
+    let ahead = || Doctor::of(&setup, "FR").command(&["doctor", "--json"]).envs(clock.variables()).output().unwrap();
+    wait_until("the wrong clock", async || find_in(&ahead(), "failed clock", "DE -3")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn faults_of_partners_and_databases_are_named() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "unanimity").await;
     let (fr, de) = (Doctor::of(&setup, "FR"), Doctor::of(&setup, "DE"));
     let healthy = wait_until("a quorum", async || {
@@ -255,10 +270,6 @@ async fn faults_of_partners_clock_and_databases_are_named() {
     })
     .await;
     find_in(&healthy, "ok partner DE", "0.3.0 or newer").unwrap();
-    if let Some(clock) = Clock::at(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(1)) {
-        let ahead = || fr.command(&["doctor", "--json"]).envs(clock.variables()).output().unwrap();
-        wait_until("the wrong clock", async || find_in(&ahead(), "failed clock", "DE -3")).await;
-    }
     fs::write(de.0.join("node-node-1.key"), "not a key").unwrap();
     wait_until("the node's own warning", async || de.find("warning node FILE_REFUSED", "")).await;
 

@@ -104,8 +104,8 @@ async fn records(setup: &Setup, entry: &str) -> ([String; 4], Vec<String>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs Python"]
 async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let (options, secret) = records(&setup, &entry).await;
@@ -141,9 +141,8 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
     assert!(text("exhibits.csv").contains("\"'=SUM(1)"));
     assert_eq!([text("material/001.wav"), text("material/002/day/1.jpg")], ["tape\n", "1\n"]);
     shell(&dir, "sha256sum -c manifest-sha256.txt tagmanifest-sha256.txt");
-    if let Some(python) = need(Need::Python) {
-        shell(&dir, &format!("'{python}' -c 'import bagit; bagit.Bag(\".\").validate()'"));
-    }
+    let python = need(Need::Python);
+    shell(&dir, &format!("'{python}' -c 'import bagit; bagit.Bag(\".\").validate()'"));
     let seen = &setup.ok("FR", Auditor, &["audit", "who-saw", tape]).await["dossiers"][0];
     assert_eq!([&seen["authority"], &seen["view"]], [AUTHORITY, "read_sources"]);
 
@@ -182,8 +181,8 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_dossier_is_not_proven_by_a_list_in_which_its_member_is_suspended() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let [dir, genesis, list] = ["dossier", "genesis.json", "list"].map(|name| path(&setup, name));

@@ -22,7 +22,7 @@ use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Ask;
 use comity_proto::v1::exchange_response::Message as Answer;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::federation::{certificate, dial, dial_narrowly};
 use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::staff::Staff;
@@ -407,8 +407,8 @@ fn signed_again(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Par
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() {
-    let Some(_) = need(Need::Slow) else { return };
     let (setup, ids) = start("[exchange]\nreceipt_timeout_ms = 2000\n", 2 * RECORDS).await;
     let de = Partner::of(&setup.federation, "DE").await;
     // The partner reads but sends no receipts: it gets a limited number of pages, and then the stream ends.

@@ -10,7 +10,6 @@ use comity_core::{MemberId, RecordId, Tier, canonical};
 use comity_node::config::Config;
 use comity_node::{Opened, open};
 use comity_store::access_log::{AccessFilter, Order};
-use comity_testkit::{Need, need};
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::initial_data::InitialData;
 
@@ -103,8 +102,8 @@ impl Setup {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn many_records_are_retracted_once_each() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::stocked(READS, &[Tier::Restricted]).await;
     let all = setup.ids[0].clone();
     assert_eq!(setup.pull().await, (all.clone(), BTreeSet::new()));
@@ -116,8 +115,8 @@ async fn many_records_are_retracted_once_each() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn many_refused_records_are_recorded_once_and_leave_the_queue() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::stocked(PUBLIC, &[Tier::Restricted]).await;
     assert_eq!(setup.pull().await, (BTreeSet::new(), BTreeSet::new()));
     let mut refused = setup.refused().await;
@@ -130,8 +129,8 @@ async fn many_refused_records_are_recorded_once_and_leave_the_queue() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn allowed_records_between_refused_ones_arrive_without_another_event() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::stocked(PUBLIC, &[Tier::Public, Tier::Restricted]).await;
     let (public, restricted) = (setup.ids[0].clone(), setup.ids[1].clone());
     assert_eq!(setup.pull().await, (public.clone(), BTreeSet::new()));

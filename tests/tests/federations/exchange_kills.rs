@@ -21,7 +21,7 @@ use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
 use comity_store::outbox::{Numbered, ReleasedChange};
 use comity_store::records::{RecordState, StoredRecord};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::freeze::Frozen;
 use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::seed::{Seed, SeededRandom};
@@ -83,8 +83,8 @@ struct Progress {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
-    let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
     let seed = Seed::take();
     let mut random = seed.random("exchange kills");

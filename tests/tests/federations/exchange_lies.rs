@@ -14,7 +14,7 @@ use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 use comity_proto::v1::exchange_response::Message as Answer;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::liar::{Heard, Liar};
 use comity_tests::seed::SeededRandom;
 use comity_tests::staff::Staff;
@@ -263,8 +263,8 @@ async fn until_received(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn nothing_of_an_invalid_page_is_stored() {
-    let Some(_) = need(Need::Slow) else { return };
     let (setup, mut liar) = start().await;
     let (staff, mut fake_sender) =
         (Staff::of(&setup.federation, member("DE")).unwrap(), FakeSender::of(&setup.federation));
@@ -325,8 +325,8 @@ async fn until_problem(staff: &Staff, word: &str) -> v1::PeerStatus {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn only_the_originator_can_recall_a_record() {
-    let Some(_) = need(Need::Slow) else { return };
     let (setup, mut liar) = start().await;
     let (ca, de) =
         (Staff::of(&setup.federation, member("CA")).unwrap(), Staff::of(&setup.federation, member("DE")).unwrap());

@@ -36,8 +36,9 @@ const LISTS: [OfficialList; 4] = [
 ];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "thorough; needs outside test data"]
 async fn five_members_list_three_hundred_real_subjects_in_a_few_commands() {
-    let Some(folder) = need(Need::Thorough).and_then(|_| need(Need::Data("data/lists"))) else { return };
+    let folder = need(Need::Data("data/lists"));
     let setup = Setup::start(&MEMBERS, "unanimity").await;
     let ministries = MEMBERS.map(|member| Ministry { setup: &setup, member, commands: Cell::new(0) });
     let proposer = &ministries[0];

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use comity_core::Role::{Auditor, Operator, Policy};
 use comity_demo::federation::Plan;
-use comity_testkit::{Need, need};
 use comity_tests::agreement;
 use comity_tests::federation::{FORTY, plan};
 
@@ -16,8 +15,8 @@ const STOP: Duration = Duration::from_secs(20);
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource);"#;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "thorough"]
 async fn forty_nodes_decide_and_exchange_while_a_third_is_away() {
-    let Some(_) = need(Need::Thorough) else { return };
     let mut setup = Setup::start_plan(&Plan { settings: String::new(), ..plan(&FORTY, "quorum(2/3)").unwrap() }).await;
     let (present, away) = FORTY.split_at(PRESENT);
     setup.listed("FR", present, "Listed while all run").await;

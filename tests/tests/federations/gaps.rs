@@ -203,9 +203,9 @@ fn record_of(format: &str, files: &str, words: &[&str]) -> String {
 /// The coalition's present list is said to have the research centre, and to lack the factory, al-Hassan, Armanazi, and
 /// the measures of Australia and Canada. The factory is only on the list of the United States.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs outside test data"]
 async fn the_official_lists_show_what_the_present_list_misses() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let folder = need(Need::Data("data/lists"));
     let at = |file: &str| format!("{folder}/{file}");
     let us = ["ofac-csv", &at("us-ofac-sdn-2021-07")];
     let gb = ["uk-ofsi-csv", &at("uk/ofsi-sanctionsconlist-2018-04-13.csv")];

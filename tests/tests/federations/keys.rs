@@ -7,7 +7,6 @@ use crate::support::{Joined, PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Auditor, Operator};
 use comity_core::list::Choice;
-use comity_testkit::{Need, need};
 use comity_tests::commands::{Authors, commit};
 use comity_tests::federation::free_ports;
 use comity_tests::seed::SeededRandom;
@@ -72,8 +71,8 @@ async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
     let entry = setup.listed("DE", &["DE", "FR"], "DOE, Ada").await;
     // The others have cosigned its access log, so a loss must be declared when its machine is lost.

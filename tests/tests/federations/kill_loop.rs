@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_core::testing::tries;
 use comity_demo::federation::Federation;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::agreement;
 use comity_tests::load::Load;
 use comity_tests::seed::{Seed, SeededRandom};
@@ -20,8 +20,8 @@ const CLIENTS: usize = 6;
 const PAUSE: Duration = Duration::from_millis(50);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
-    let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take();
     let mut random = seed.random("kills");

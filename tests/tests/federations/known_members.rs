@@ -9,7 +9,7 @@ use crate::support::renewal::renew;
 use crate::support::{PATIENCE, Setup, flat, program};
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{Admin, Auditor};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::Value;
 
 const STOP: Duration = Duration::from_secs(20);
@@ -21,8 +21,8 @@ async fn until_status(setup: &Setup, member: &str, wanted: impl Fn(&Value) -> bo
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_and_addresses() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out_with(
         &["FR", "DE", "CA"],
         "quorum(2/3)",
@@ -71,8 +71,8 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup =
         Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncheckpoint_interval_s = 1\n");
     setup.federation.start(PATIENCE).await.unwrap();

@@ -37,11 +37,9 @@ async fn held(data: &Path) -> (i64, i64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs strace"]
 async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Program("strace")).is_none() {
-        return;
-    }
+    need(Need::Program("strace"));
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("DE", &["DE", "CA"], "DOE, Ada").await;
     setup.agreed("FR").await;

@@ -44,9 +44,9 @@ fn measures(format: &str, file: PathBuf) -> Vec<(Designation, Measure)> {
 }
 
 #[test]
+#[ignore = "slow; needs outside test data"]
 fn the_real_lists_give_only_citations_as_legal_acts() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let folder = need(Need::Data("data/lists"));
     let at = |file: &str| PathBuf::from(format!("{folder}/{file}"));
     // How the acts that a list cites begin.
     let australian: &[&str] = &["Autonomous Sanctions ", "Charter of the United Nations "];

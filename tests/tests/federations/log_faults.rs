@@ -153,10 +153,9 @@ async fn a_log_whose_file_is_gone_answers_nothing_until_it_is_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs strace"]
 async fn a_log_whose_disk_fails_answers_nothing_until_it_works_again() {
-    if need(Need::Program("strace")).is_none() {
-        return;
-    }
+    need(Need::Program("strace"));
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.draft("FR", &[]).await;
     let log = store_of(&setup).with_extension("db-wal");
@@ -183,10 +182,9 @@ async fn a_log_whose_disk_fails_answers_nothing_until_it_works_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs root, to mount"]
 async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
-    if need(Need::Mount).is_none() {
-        return;
-    }
+    need(Need::Mount);
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let disk = SmallDisk::mount(setup.federation.folder.join("small"));
     let data = setup.federation.hosts[FR].folder.join("data");
@@ -249,7 +247,7 @@ fn mode(path: &Path, mode: u32) {
 }
 
 /// A way to start nodes so that file permissions apply to them, even if the test runs as the superuser.
-fn bound_by_permissions() -> Option<NodeProgram> {
+fn bound_by_permissions() -> NodeProgram {
     let program = program().display().to_string();
     let is_bound = |prefix: &[&str], file: &Path| {
         let mut command = Command::new(prefix.first().copied().unwrap_or("cat"));
@@ -262,20 +260,22 @@ fn bound_by_permissions() -> Option<NodeProgram> {
     std::fs::write(&file, "x").unwrap();
     mode(&file, 0o000);
     if is_bound(&[], &file) {
-        return Some(NodeProgram { program: program.into(), arguments: vec![NODE_PROCESS.to_owned()] });
+        return NodeProgram { program: program.into(), arguments: vec![NODE_PROCESS.to_owned()] };
     }
     const LESS: [&str; 3] =
         ["setpriv", "--bounding-set=-dac_override,-dac_read_search", "--inh-caps=-dac_override,-dac_read_search"];
-    need(Need::Program(LESS[0]))?;
     let arguments = [LESS[1], LESS[2], &program, NODE_PROCESS].map(str::to_owned).to_vec();
     let runs = Command::new(LESS[0]).args([LESS[1], LESS[2], "true"]).status().is_ok_and(|status| status.success());
-    assert!(runs && is_bound(&LESS, &file), "setpriv cannot make file permissions apply to root");
-    Some(NodeProgram { program: LESS[0].into(), arguments })
+    assert!(
+        runs && is_bound(&LESS, &file),
+        "setpriv, of util-linux, is missing or cannot make file permissions apply to root"
+    );
+    NodeProgram { program: LESS[0].into(), arguments }
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_without_file_permissions_answers_nothing_until_they_are_back() {
-    let Some(program) = bound_by_permissions() else { return };
+    let program = bound_by_permissions();
     let mut setup = Setup::run_by(&plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap(), program);
     // Use a separate folder, so that no other file becomes inaccessible.
     let (data, own) = (setup.federation.hosts[FR].folder.join("data"), setup.file_at("own"));
@@ -346,10 +346,9 @@ async fn until_answered(setup: &Setup) {
 /// An action is carried out outside the store whose disk fails. Its answer is withheld, but its access record is not
 /// lost.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs strace"]
 async fn an_action_whose_answer_was_withheld_is_recorded_later() {
-    if need(Need::Program("strace")).is_none() {
-        return;
-    }
+    need(Need::Program("strace"));
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5,presence=2/3)")];
     let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &silence).await;
     let process = setup.federation.process_id(FR).unwrap();

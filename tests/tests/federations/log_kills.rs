@@ -15,7 +15,7 @@ use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_proto::v1;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::seed::Seed;
 use comity_tests::staff::Staff;
@@ -40,8 +40,8 @@ const PAUSE: Duration = Duration::from_millis(20);
 type Answered = Arc<BTreeMap<RecordId, AtomicU64>>;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() {
-    let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take();
     let mut random = seed.random("log kills");

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Stdio;
 
 use comity_core::Role::{Admin, Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::{Value, json};
 use tonic::transport::Endpoint;
 use tonic_health::pb::HealthCheckRequest;
@@ -61,8 +61,8 @@ async fn assert_statuses_warn(setup: &Setup) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_annulled_name_leaves_the_site_and_a_lost_member_comes_back() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA", "AU", "JP"], "quorum(1/2)").await;
     let path = |name: &str| setup.file_at(name).display().to_string();
     let [genesis, site, watched, export, invite, anew] =

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use crate::support::{Joined, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::federation::dial;
 use serde_json::Value;
 use tonic::Request;
@@ -52,8 +52,8 @@ fn member<'a>(members: &'a Value, code: &str) -> &'a Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
 

@@ -43,8 +43,9 @@ fn metric_names(text: &str) -> BTreeSet<&str> {
 }
 
 #[test]
+#[ignore = "needs promtool"]
 fn promtool_accepts_the_alert_rules_and_their_tests() {
-    let Some(promtool) = need(Need::Program("promtool")) else { return };
+    let promtool = need(Need::Program("promtool"));
     for arguments in [["check", "rules", "alerts.yml"], ["test", "rules", "alerts_test.yml"]] {
         let output = Command::new(&promtool).args(arguments).current_dir(in_checkout("deploy")).output().unwrap();
         assert!(
@@ -57,6 +58,7 @@ fn promtool_accepts_the_alert_rules_and_their_tests() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs prometheus"]
 async fn prometheus_scrapes_a_node_and_learns_only_what_the_manual_lists() {
     let mut setup = Setup::laid_out(&["FR", "DE"], "unanimity");
     let (ports, host) = (free_ports(2).unwrap(), setup.federation.host("FR").unwrap().clone());
@@ -92,7 +94,7 @@ async fn prometheus_scrapes_a_node_and_learns_only_what_the_manual_lists() {
         log.rsplit_once('\n').unwrap().0.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert!(lines.iter().any(|line| line["message"] == "serving" && line["member"] == "FR"), "{log}");
 
-    let Some(prometheus) = need(Need::Program("prometheus")) else { return };
+    let prometheus = need(Need::Program("prometheus"));
     let settings = format!(
         "global: {{scrape_interval: 500ms, evaluation_interval: 500ms}}\nrule_files: ['{}']\n\
          scrape_configs: [{{job_name: comity, static_configs: [{{targets: ['127.0.0.1:{port}']}}]}}]\n",

@@ -12,7 +12,7 @@ use comity_core::Role::{self, Admin, Operator};
 use comity_core::Timestamp;
 use comity_identity::pki::{ReceivedRequest, days};
 use comity_identity::{Authority, key_file};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use rcgen::ExtendedKeyUsagePurpose::{ClientAuth, ServerAuth};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, SanType};
 use serde_json::Value;
@@ -53,8 +53,8 @@ fn refused_by_config_check(setup: &Setup, words: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_chain_is_loaded_only_while_partners_would_accept_it() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
     let fr = folder(&setup, "FR");
     let ((issuer, intermediate), key) = (intermediate(&fr, days(5)), KeyPair::generate().unwrap());
@@ -107,8 +107,8 @@ async fn proxy(listener: TcpListener, allowed: String, connections: Arc<AtomicUs
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_node_behind_a_proxy_renews_its_expired_certificate_and_switches_its_signing_keys() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(2/3)");
     let (fr, config) = (folder(&setup, "FR"), setup.federation.host("FR").unwrap().config());
     let (listener, connections) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Arc::new(AtomicUsize::new(0)));

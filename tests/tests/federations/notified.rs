@@ -8,7 +8,7 @@ use std::process::{Command, Output};
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{Admin, Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::Value;
 
 use crate::support::{PATIENCE, Setup, program};
@@ -60,8 +60,8 @@ fn node_command(setup: &Setup, member: &str, words: &[&str], more: &[&str]) -> O
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn people_are_notified_once_and_without_details() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE"], "unanimity");
     let people = [("approver", "desk-2", "fr"), ("approver", "desk-1", "en"), ("operator", "desk-1", "en")];
     let tell = notify(&setup, "FR", "command = [\"tell\"]", &people).join("tell");

@@ -3,7 +3,7 @@
 use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role::{self, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::Value;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
@@ -30,8 +30,8 @@ async fn held(setup: &Setup, member: &str, id: &str) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn only_the_originator_releases_a_record_onward_and_the_release_expires() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     policies(&setup, &[("FR", "DE"), ("DE", "FR")]).await;
     let proposal = setup.draft("FR", &["DE"]).await;
@@ -84,8 +84,8 @@ async fn only_the_originator_releases_a_record_onward_and_the_release_expires() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_share_ends_by_itself() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     policies(&setup, &[("FR", "DE")]).await;
     let proposal = setup.draft("FR", &["DE"]).await;
@@ -119,8 +119,8 @@ async fn a_recall_reaches_whoever_lost_the_record_already() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_recall_reaches_everybody_who_ever_received_it() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA", "AU", "GB"], "quorum(1/2)").await;
     policies(&setup, &[("FR", "DE"), ("FR", "CA"), ("FR", "AU")]).await;
     let proposal = setup.draft("FR", &["DE", "CA", "AU"]).await;

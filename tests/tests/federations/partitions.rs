@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_core::testing::tries;
 use comity_demo::net::{Chance, Net};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::agreement;
 use comity_tests::commands::Authors;
 use comity_tests::connection::{Answer, NodeConnection, leader};
@@ -29,14 +29,15 @@ const PAUSE: Duration = Duration::from_millis(50);
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn nothing_acknowledged_is_lost_when_nodes_are_cut_off_or_paused() {
-    let Some(_) = need(Need::Slow) else { return };
     let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     campaign(&setup, &net, CLIENTS, &Seed::take()).await;
 }
 
 /// With long distances, several messages are under way to each follower, and can be lost, late or sent again.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn nothing_acknowledged_is_lost_over_long_distances() {
     let seed = Seed::take();
     let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
@@ -85,6 +86,7 @@ async fn campaign(setup: &Setup, net: &Net, clients: usize, seed: &Seed) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
     let seed = Seed::take();
     let mut random = seed.random("lonely");

@@ -5,7 +5,6 @@ use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
 use comity_core::list::Choice;
 use comity_core::rule::BallotKind;
-use comity_testkit::{Need, need};
 use comity_tests::commands::{Authors, commit};
 use comity_tests::drafts::draft_many;
 use comity_tests::seed::SeededRandom;
@@ -65,8 +64,8 @@ impl Signer {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn decisions_need_two_signatures_and_acknowledgements_one() {
-    let Some(_) = need(Need::Slow) else { return };
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5)")];
     let setup = Setup::start_by(&MEMBERS, "quorum(2/3)", &silence).await;
     let (desk_1, desk_2) = (

@@ -19,9 +19,9 @@ use tonic_health::pb::health_client::HealthClient;
 const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs PostgreSQL"]
 async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(url) = need(Need::Postgres) else { return };
+    let url = need(Need::Postgres);
     let options: PgConnectOptions = url.parse().unwrap();
     let name = format!("federation_{}", std::process::id());
     let mut shell = options.connect().await.unwrap();
@@ -73,11 +73,9 @@ async fn is_healthy(setup: &Setup, member: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs initdb"]
 async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Program("initdb")).is_none() {
-        return;
-    }
+    need(Need::Program("initdb"));
     let server = Server::new().unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let host = setup.host_of("FR");
@@ -123,10 +121,10 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs initdb, pgbouncer"]
 async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
-    if need(Need::Program("initdb")).is_none() || need(Need::Program("pgbouncer")).is_none() {
-        return;
-    }
+    need(Need::Program("initdb"));
+    need(Need::Program("pgbouncer"));
     let server = Server::new().unwrap();
     server.start().unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
@@ -154,9 +152,9 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
 
 /// The pooler gives the clients of one database their own sessions, but not those of the other databases.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs PgBouncer"]
 async fn a_node_keeps_its_records_through_a_pooler_with_sessions_and_refuses_one_without() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(url) = need(Need::PgBouncer) else { return };
+    let url = need(Need::PgBouncer);
     let mut shell = url.parse::<PgConnectOptions>().unwrap().connect().await.unwrap();
     sqlx::raw_sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public").execute(&mut shell).await.unwrap();
     shell.close().await.unwrap();

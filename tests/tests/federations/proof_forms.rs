@@ -15,8 +15,9 @@ use crate::support::Setup;
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/verify_list.py");
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs Python"]
 async fn a_proof_in_another_form_is_refused_by_both_verifiers() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
     setup.listed("FR", &["FR"], "DOE, Ada").await;
     setup.agreed("FR").await;

@@ -5,15 +5,15 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::connection::leader;
 use serde_json::Value;
 
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "AU"];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_minority_reads_what_it_knew_and_writes_nothing() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&MEMBERS, "quorum(3/4)").await;
     let entry = setup.listed("FR", &["FR", "DE", "CA"], "DOE, Ada").await;
     let adopted = setup.ok("FR", Operator, &["ballot", "list"]).await["ballots"][0]["proposal"].clone();

@@ -14,9 +14,9 @@ use comity_testkit::{Need, need};
 const UIDS: [u64; 6] = [21623, 16235, 9352, 22253, 20069, 28264];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs outside test data"]
 async fn six_real_subjects_are_complete_on_every_members_list() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(folder_text) = need(Need::Data("data/lists/us-ofac-sdn-2021-07")) else { return };
+    let folder_text = need(Need::Data("data/lists/us-ofac-sdn-2021-07"));
     let folder = Path::new(&folder_text);
     let official = subjects(folder);
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -3,7 +3,7 @@
 use crate::support::{Joined, PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Auditor, Operator, Policy};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use serde_json::Value;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
@@ -54,8 +54,8 @@ async fn seen(setup: &Setup, party: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_recipient_receives_what_members_release_and_gives_it_back() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = start().await;
     policies(&setup, &[("FR", "OPCW"), ("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("DE", "OPCW"), ("OPCW", "FR")]).await;
     let proposal = shared(&setup, "FR", &["OPCW"]).await;

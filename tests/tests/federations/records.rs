@@ -4,7 +4,6 @@
 use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_testkit::{Need, need};
 use serde_json::Value;
 
 /// Allows reading everything that France shares, up to secret, without its sources.
@@ -21,8 +20,8 @@ fn view<'a>(record: &'a Value, name: &str) -> Option<&'a Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     policy(&setup, "FR", "DE", READS).await;
     let (shown, hidden) = (setup.draft("FR", &["DE"]).await, setup.draft("FR", &["DE"]).await);

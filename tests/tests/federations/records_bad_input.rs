@@ -7,7 +7,6 @@ use comity_core::{MemberId, RecordId, RecordKind, Role, Tier};
 use comity_proto::v1;
 use comity_proto::v1::recall_service_client::RecallServiceClient;
 use comity_proto::v1::release_service_client::ReleaseServiceClient;
-use comity_testkit::{Need, need};
 use comity_tests::federation::{certificate, dial};
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
@@ -127,8 +126,8 @@ async fn an_invalid_record_is_refused_with_its_field_and_not_stored() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn thousands_of_small_records_are_listed_in_bounded_pages_each_once() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     let document = words().to_string();

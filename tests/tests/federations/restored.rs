@@ -12,7 +12,7 @@ use crate::support::{Joined, PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_proto::v1;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
 use serde_json::Value;
@@ -166,8 +166,8 @@ async fn approved(joined: &Joined, arguments: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_recalled() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     let kept = shared(&staff, 3).await;
     let draft = drafted(&staff, 1).await;
@@ -228,8 +228,8 @@ async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_r
 
 /// Two histories of one exchange give the same numbers to different records.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn whichever_sides_store_is_put_back_a_partner_holds_what_is_allowed() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     let first = shared(&staff, 3).await;
     until_held(&setup, &names(&[&first])).await;

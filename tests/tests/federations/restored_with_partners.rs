@@ -15,7 +15,6 @@ use comity_core::view::Change;
 use comity_core::{RecordId, Role, Tier};
 use comity_proto::v1::RecordKind;
 use comity_proto::v1::exchange_request::Message as Ask;
-use comity_testkit::{Need, need};
 use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::staff::Staff;
 use serde_json::Value;
@@ -48,8 +47,8 @@ async fn until_withheld(setup: &Setup, expected: &Ids) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_partner_whose_store_is_gone_too_is_not_given_what_was_withdrawn() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     clear_for(&setup, "TIGER").await;
     let mut text: Value = serde_json::from_str(&incident(Tier::Restricted, &[member("DE")], "For few.")).unwrap();
@@ -83,8 +82,8 @@ async fn a_partner_whose_store_is_gone_too_is_not_given_what_was_withdrawn() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_record_queued_in_the_copy_is_not_sent_after_it_was_withdrawn() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     let first = shared(&staff, 1).await;
     until_held(&setup, &names(&[&first])).await;
@@ -135,8 +134,8 @@ async fn read_updates(partner: &Partner, stream: &mut Stream) -> BTreeMap<Record
 
 /// The test acts as a DE node of the first released version, which reports neither its last number nor what it holds.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     let kept = shared(&staff, 2).await;
     until_held(&setup, &names(&[&kept])).await;
@@ -166,9 +165,9 @@ async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn
 
 /// The partner needs several messages to report what it holds.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_partner_proves_all_its_copies_even_if_there_are_many() {
     const RECORDS: usize = 1_100;
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
     let parties = vec![member("DE")];
     let initial_data = InitialData {

@@ -9,15 +9,15 @@ use comity_proto::v1::exchange_request::Message;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use comity_proto::v1::list_service_client::ListServiceClient;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::federation::{certificate, dial, dial_lazily};
 use serde_json::{Value, json};
 
 use crate::support::{PATIENCE, Setup};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn stolen_certificates_are_refused_by_every_node() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start_with_recipients(&["FR", "DE", "CA"], &["OPCW"], "quorum(2/3)").await;
     let keys = setup.federation.folder.display().to_string();
     let [fr, de, ca] = ["FR", "DE", "CA"].map(|member| setup.federation.host(member).unwrap().clone());

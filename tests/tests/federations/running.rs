@@ -15,6 +15,7 @@ use comity_identity::{Authority, ConnectorLimits, Credentials, Expectation, Memb
 use comity_testkit::{Need, need, wait_until};
 use comity_tests::failing_disk::Injected;
 use comity_tests::federation::{certificate, trust_of};
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tonic::transport::Endpoint;
 use tonic_health::pb::HealthCheckRequest;
@@ -105,7 +106,7 @@ async fn until_health(setup: &Setup, member: &str, part: &str, wanted: bool) {
 
 fn send_sighup(setup: &Setup, member: &str) {
     let process = setup.federation.process_id(setup.host_of(member)).unwrap();
-    assert!(Command::new("kill").args(["-HUP", &process.to_string()]).status().unwrap().success());
+    kill_process(Pid::from_raw(process.try_into().unwrap()).unwrap(), Signal::HUP).unwrap();
 }
 
 /// Asks a member's node on its own machine.
@@ -122,8 +123,8 @@ fn local_status_text(setup: &Setup, member: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let (fr, process) = (folder(&setup, "FR"), setup.federation.process_id(0));
     assert_eq!(shown(&setup, "FR").await, hash_of(&fr));
@@ -175,8 +176,8 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_node_whose_certificate_has_expired_answers_only_locally_until_it_is_renewed() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
     for host in &setup.federation.hosts {
@@ -218,10 +219,9 @@ async fn a_node_whose_certificate_has_expired_answers_only_locally_until_it_is_r
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs strace"]
 async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
-    if need(Need::Program("strace")).is_none() {
-        return;
-    }
+    need(Need::Program("strace"));
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     setup.draft("FR", &[]).await;
     assert!(local_status_text(&setup, "FR").contains("can be written"));
@@ -264,8 +264,8 @@ async fn a_policy_that_was_changed_by_hand_is_reported_and_the_approved_one_stay
 
 /// A recipient has no log. It learns whom to trust from the members' nodes, and from a list that it is given.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_recipient_loads_a_newer_roster_while_it_runs() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let older = setup.export("FR", "older.json", &["--commands"]).await;

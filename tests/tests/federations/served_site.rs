@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use crate::support::{Setup, program};
 use comity_core::Role::Operator;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
 
@@ -129,8 +129,8 @@ impl StallingProxy {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("FR", &VOTERS, "DOE, Ada").await;
     setup.agreed("CA").await;

@@ -8,7 +8,7 @@ use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator, Policy};
 use comity_core::testing::is_thorough;
 use comity_demo::net::Net;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::drafts::draft_many;
 use comity_tests::reader::Reader;
 use comity_tests::staff::Staff;
@@ -79,8 +79,8 @@ async fn an_item_that_cannot_be_done_any_more_stops_no_other() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn after_a_kill_in_the_middle_of_a_set_the_rest_is_done_once() {
-    let Some(_) = need(Need::Slow) else { return };
     let count = if is_thorough() { 400 } else { 200 };
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/2)");
     let net = Net::lay(&setup.federation).await.unwrap();

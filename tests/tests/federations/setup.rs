@@ -8,7 +8,7 @@ use std::process::{Child, Command, Stdio};
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::Admin;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::federation::free_ports;
 use serde_json::Value;
 
@@ -280,8 +280,8 @@ async fn root_revokes_the_nodes_certificate_without_a_context() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_restore_with_an_old_keys_folder_gives_no_key_to_a_revoked_person() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let (folder, lost) = (setup.federation.folder.clone(), setup.federation.host("FR").unwrap().folder.clone());
     fs::create_dir_all(folder.join("safe/fr")).unwrap();

@@ -7,7 +7,6 @@ use comity_core::Timestamp;
 use comity_core::list::ListState;
 use comity_core::rule::{BallotKind, Rules};
 use comity_demo::federation::Plan;
-use comity_testkit::{Need, need};
 use comity_tests::commands::live;
 use comity_tests::federation::plan_by;
 use serde_json::Value;
@@ -213,8 +212,8 @@ async fn the_proposer_withdraws_and_votes_are_corrected() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_member_that_is_cut_off_after_it_took_notice_does_not_consent() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start_plan(&planned("no_objection(period=1,notice=1,presence=3/4,off=2000-12-25)")).await;
     let ballot = tabled(&setup).await;
     for member in ["DE", "CA", "AU"] {

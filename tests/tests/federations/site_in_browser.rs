@@ -64,9 +64,9 @@ const ENDS_ON_THE_LEFT: &str = r#"(() => {
 })()"#;
 
 #[test]
+#[ignore = "slow; needs chromium, axe-core"]
 fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(axe) = need(Need::Axe).filter(|_| Browser::is_there()) else { return };
+    let axe = need(Need::Axe);
     let axe = fs::read_to_string(axe).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let mut coalition = large_list();
@@ -139,9 +139,9 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
 }
 
 #[test]
+#[ignore = "slow; needs chromium, axe-core"]
 fn forty_states_and_a_hub_are_accessible_and_a_search_can_be_filed() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(axe) = need(Need::Axe).filter(|_| Browser::is_there()) else { return };
+    let axe = need(Need::Axe);
     let (axe, folder) = (fs::read_to_string(axe).unwrap(), tempfile::tempdir().unwrap());
     // Whoever wants to look at the sites names a folder that stays.
     let folder = std::env::var_os("COMITY_TEST_PICTURES").map_or_else(|| folder.path().to_owned(), Into::into);

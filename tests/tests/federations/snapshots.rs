@@ -30,9 +30,9 @@ fn numbers(files: &str) -> BTreeSet<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs outside test data"]
 async fn ofacs_changes_from_2019_to_2021_are_reported() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(folder) = need(Need::Data("data/lists")) else { return };
+    let folder = need(Need::Data("data/lists"));
     let [before, after] = ["us-ofac-sdn-2019-01", "us-ofac-sdn-2021-07"].map(|list| format!("{folder}/{list}"));
     let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     for list in [&before, &after] {

@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::support::{Setup, flat, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Admin, Approver, Auditor, Operator, Policy};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
@@ -50,8 +50,8 @@ async fn refused(setup: &Setup, member: &str, role: Role, arguments: &[&str]) ->
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_suggested_next_command_works_after_each_refusal() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let own = setup.draft("FR", &["DE"]).await;
     let ballot = setup.table("FR", &own).await;

@@ -5,15 +5,15 @@ use std::process::Stdio;
 
 use crate::support::{PATIENCE, Setup};
 use comity_core::Role::Operator;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::connection::leader;
 use serde_json::Value;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_watch_shows_every_leaf_once_despite_restarts() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
     setup.listed("FR", &VOTERS, "DOE, Ada").await;
     let watch = ["list", "watch", "--agreed", "--limit", "6", "--reconnect-timeout-s", "60", "-o", "json"];

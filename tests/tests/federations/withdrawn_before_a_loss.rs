@@ -4,7 +4,6 @@
 use std::fs;
 
 use comity_core::{RecordId, Role, Tier};
-use comity_testkit::{Need, need};
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
 use serde_json::Value;
@@ -43,8 +42,8 @@ async fn back(setup: &mut Setup) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_retraction_shortly_before_the_loss_is_repeated_after_it() {
-    let Some(_) = need(Need::Slow) else { return };
     let (mut setup, staff) = start().await;
     let all = shared(&staff, 4).await;
     until_held(&setup, &names(&[&all])).await;

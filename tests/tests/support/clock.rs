@@ -13,22 +13,22 @@ use jiff::Timestamp;
 pub struct Clock(Vec<(&'static str, String)>);
 
 impl Clock {
-    /// A clock that shows this time now. `None` if `faketime` is not installed.
-    pub fn at(then: Timestamp) -> Option<Self> {
-        let faketime = need(Need::Program("faketime"))?;
+    /// A clock that shows this time now.
+    pub fn at(then: Timestamp) -> Self {
+        let faketime = need(Need::Program("faketime"));
         // It prints the path of its library for programs with threads.
         let asked = Command::new(faketime).args(["-m", "-f", "+0", "printenv", "LD_PRELOAD"]).output().unwrap();
         assert!(asked.status.success(), "faketime: {}", String::from_utf8_lossy(&asked.stderr));
         let library = String::from_utf8(asked.stdout).unwrap();
         let offset = then.as_second() - Timestamp::now().as_second();
-        Some(Self(vec![
+        Self(vec![
             ("LD_PRELOAD", library.trim().to_owned()),
             // The same offset for every process, so that their clocks agree.
             ("FAKETIME", format!("{offset:+}")),
             // Timers use the monotonic clock, which need not change.
             ("FAKETIME_DONT_FAKE_MONOTONIC", "1".to_owned()),
             ("NO_FAKE_STAT", "1".to_owned()),
-        ]))
+        ])
     }
 
     /// Today's node with this clock. `env` replaces itself by the node, so there is only one process to end.

@@ -286,14 +286,15 @@ fn a_file_truncated_between_rows_is_refused() {
 }
 
 /// A folder with a published list. These are not in the repository.
-fn published(list: &str) -> Option<PathBuf> {
-    need(Need::Data(&format!("data/lists/{list}"))).map(PathBuf::from)
+fn published(list: &str) -> PathBuf {
+    need(Need::Data(&format!("data/lists/{list}"))).into()
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn loses_no_statement_of_the_published_lists() {
     for list in ["us-ofac-sdn-2019-01", "us-ofac-sdn-2021-07"] {
-        let Some(dir) = published(list) else { continue };
+        let dir = published(list);
         let (files, progress) = ([dir], Progress::default());
         let hints = Hints::default();
         let source = Format(&SPEC).source(&files, ofac::SDN.parse().unwrap(), &hints, &progress);
@@ -319,8 +320,9 @@ fn loses_no_statement_of_the_published_lists() {
 }
 
 #[test]
+#[ignore = "needs outside test data"]
 fn reads_the_published_subjects() {
-    let Some(dir) = published("us-ofac-sdn-2021-07") else { return };
+    let dir = published("us-ofac-sdn-2021-07");
     let read = |uid| csv_subject(&dir, uid);
 
     let factory = read(21_623);

@@ -121,8 +121,8 @@ fn the_imo_number_of_a_ship_is_read() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn invalid_lists_are_refused_with_the_line() {
-    let Some(_) = comity_testkit::need(comity_testkit::Need::Slow) else { return };
     refuses_what_is_no_xml_list(FORMAT, &list(PERSON), PERSON);
     for (record, expected) in [
         ("<Designation><Names/></Designation>", "line 4: no UniqueID"),

@@ -2,7 +2,6 @@
 
 use comity_core::list::Ground;
 use comity_core::testing::{Say, member};
-use comity_testkit::{Need, need};
 
 use crate::support::{Coalition, contents, person, text};
 
@@ -72,8 +71,8 @@ fn pages_of_countries_and_states_stay_when_empty() {
 
 /// Long lists are divided by letters. A page stays when its last name is changed or delisted.
 #[test]
+#[ignore = "slow"]
 fn letter_pages_stay_when_empty() {
-    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();

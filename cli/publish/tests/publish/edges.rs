@@ -21,6 +21,7 @@ fn linked(name: &str, kind: &str, links: Value) -> Value {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn an_edge_follows_its_end_from_a_stub_to_an_entry_and_off_the_list() {
     let (home, mut coalition) = (tempfile::tempdir().unwrap(), Coalition::new());
     let dir = home.path().join("list");
@@ -68,8 +69,9 @@ fn an_edge_follows_its_end_from_a_stub_to_an_entry_and_off_the_list() {
 }
 
 #[test]
+#[ignore = "needs FollowTheMoney, Python"]
 fn every_relation_between_all_kinds_of_subjects_fits_its_schema() {
-    let Some(python) = need(Need::FollowTheMoney) else { return };
+    let python = need(Need::FollowTheMoney);
     let (home, mut coalition) = (tempfile::tempdir().unwrap(), Coalition::new());
     let kinds = ["person", "organization", "public_body", "vessel", "aircraft"];
     let entries = kinds.map(|kind| coalition.list(&linked(kind, kind, json!([]))).to_string());

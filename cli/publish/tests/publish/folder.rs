@@ -5,7 +5,6 @@ use std::fs;
 use comity_core::list::Ground;
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{PublishError, publish};
-use comity_testkit::{Need, need};
 
 use crate::support::{Coalition, FILES_ALONE, contents, full, person, replayed};
 
@@ -156,8 +155,8 @@ fn members_commands_are_not_published() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn any_changed_byte_is_detected() {
-    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();

@@ -9,8 +9,9 @@ use crate::forged::with_forged_documents;
 use crate::support::{Coalition, person};
 
 #[test]
+#[ignore = "needs FollowTheMoney"]
 fn followthemoney_reads_every_entity_unchanged() {
-    let Some(python) = need(Need::FollowTheMoney) else { return };
+    let python = need(Need::FollowTheMoney);
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();

@@ -62,8 +62,9 @@ impl Drop for SmallDisk<'_> {
 }
 
 #[test]
+#[ignore = "needs root, to mount"]
 fn the_old_site_stays_complete_when_the_disk_is_full() {
-    let Some(_) = need(Need::Mount) else { return };
+    need(Need::Mount);
     let home = tempfile::tempdir().unwrap();
     let disk = SmallDisk::mount(home.path(), "size=4m");
     let dir = home.path().join("list");

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::sync::LazyLock;
 
 use calamine::{Data, Reader as _, Xlsx};
 use comity_testkit::{Need, need};
@@ -111,6 +110,19 @@ proptest! {
         csv_says(&dir, &entries);
         xlsx_says(&dir, &entries);
         xml_says(&dir, &entries);
+    }
+
+    #[test]
+    #[ignore = "needs xmllint"]
+    fn xml_with_hostile_texts_follows_its_schema(parts in prop::collection::vec(part(), 1..4)) {
+        let home = tempfile::tempdir().unwrap();
+        let dir = home.path().join("list");
+        let mut coalition = Coalition::new();
+        parts.iter().for_each(|part| drop(coalition.list(part)));
+        coalition.publish(&dir);
+        let mut xmllint = Command::new(need(Need::Program("xmllint")));
+        let output = xmllint.args(["--noout", "--schema", "list.xsd", "list.xml"]).current_dir(dir).output().unwrap();
+        prop_assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     }
 }
 
@@ -224,11 +236,4 @@ fn xml_says(dir: &Path, entries: &BTreeMap<&str, &Value>) {
         texts(part, "/subject/names", "full").into_iter().map(as_xml).chain([reasons]).collect::<Vec<_>>()
     });
     assert_eq!(found, expected.collect::<Vec<_>>());
-
-    // Asked once, not for each case.
-    static XMLLINT: LazyLock<Option<String>> = LazyLock::new(|| need(Need::Program("xmllint")));
-    let Some(xmllint) = &*XMLLINT else { return };
-    let files = [dir.join("list.xsd"), dir.join("list.xml")];
-    let output = Command::new(xmllint).args(["--noout", "--schema"]).args(files).output().unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

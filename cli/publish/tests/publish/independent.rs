@@ -28,7 +28,7 @@ pub(crate) fn verify(python: &str, dir: &Path, genesis: &Path) -> (bool, String)
 }
 
 pub(crate) fn assert_accepted(coalition: &Coalition, dir: &Path) {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let genesis = dir.with_file_name("genesis.json");
     fs::write(&genesis, &coalition.history.federation.bytes).unwrap();
     let (is_accepted, said) = verify(&python, dir, &genesis);
@@ -94,9 +94,9 @@ fn everything(kind: &str) -> Value {
 }
 
 #[test]
+#[ignore = "slow; needs Python"]
 fn the_independent_verifier_accepts_only_unchanged_folders() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let mut coalition = Coalition::new();
@@ -149,8 +149,9 @@ fn the_independent_verifier_accepts_only_unchanged_folders() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_verifier_accepts_abstentions_forged_documents_and_ends_of_measures() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let mut coalition = hard_cases();
@@ -193,8 +194,9 @@ pub(crate) fn hard_cases() -> Coalition {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_independent_verifier_accepts_the_folders_of_released_versions() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     for release in fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released")).unwrap() {
         let release = release.unwrap().path();
         let (taken, said) = verify(&python, &release.join("published"), &release.join("published-genesis.json"));
@@ -219,8 +221,9 @@ fn rotate(history: &mut History, who: MemberId, next: &MemberKeys, is_decision: 
 /// Members join, leave, and change their keys and rules. Some entries are decided by silence, and the target of a merge
 /// is annulled.
 #[test]
+#[ignore = "needs Python"]
 fn the_verifier_follows_changes_of_members_keys_and_rules() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let [fr, de, ca, au, nz] = ["FR", "DE", "CA", "AU", "NZ"].map(member);
@@ -304,8 +307,9 @@ fn replace_node(history: &mut History, who: MemberId, next: &MemberKeys) {
 
 /// An export shows only one of the three votes for a delisting. It is accepted only if one vote was enough.
 #[test]
+#[ignore = "needs Python"]
 fn one_consent_annuls_a_mistake_only_if_that_member_proposed_all_merged_entries() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let [fr, de, ca, au] = ["FR", "DE", "CA", "AU"].map(member);
     let home = tempfile::tempdir().unwrap();
     for (merged_by, proves) in [(fr, true), (de, false)] {
@@ -336,8 +340,9 @@ fn one_consent_annuls_a_mistake_only_if_that_member_proposed_all_merged_entries(
 
 /// Tests version 2 of the rules: delistings that are decided early or without absent members, and a listing by silence.
 #[test]
+#[ignore = "needs Python"]
 fn the_verifier_supports_version_2_of_the_rules() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let [fr, de, ca, au] = ["FR", "DE", "CA", "AU"].map(member);
@@ -383,8 +388,9 @@ fn the_verifier_supports_version_2_of_the_rules() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let mut coalition = Coalition::new();

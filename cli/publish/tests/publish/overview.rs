@@ -4,7 +4,6 @@ use calamine::{Reader as _, Xlsx, open_workbook};
 use comity_core::list::{Ground, Motion};
 use comity_core::testing::member;
 use comity_publish::{FollowedFolder, How, Pages};
-use comity_testkit::{Need, need};
 
 use crate::support::{Coalition, contents, person, text};
 
@@ -51,8 +50,8 @@ fn each_state_counts_once_for_each_listed_entry_on_which_its_measure_is_in_force
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_renewed_table_links_to_its_new_page() {
-    let Some(_) = need(Need::Slow) else { return };
     let (home, mut coalition) = (tempfile::tempdir().unwrap(), Coalition::new());
     let dir = home.path().join("list");
     let mut folder = FollowedFolder::new(&dir, None);

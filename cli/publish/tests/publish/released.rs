@@ -16,9 +16,9 @@ use crate::support::large::everything;
 use crate::support::person;
 
 #[test]
+#[ignore = "slow; needs xz, outside test data, Python"]
 fn data_files_that_released_programs_write_are_proven() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(xz) = need(Need::Program("xz")) else { return };
+    let xz = need(Need::Program("xz"));
     let mut coalition = hard_cases();
     let list_by_votes = Motion::ChangeRule { kind: BallotKind::List, rule: "quorum(2/3)".parse().unwrap() };
     coalition.history.decide(member("FR"), list_by_votes);
@@ -36,7 +36,7 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
     for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7)] {
-        let Some(packed) = need(Need::Data(&format!("released/{release}/bin/comity.xz"))) else { return };
+        let packed = need(Need::Data(&format!("released/{release}/bin/comity.xz")));
         let home = tempfile::tempdir().unwrap();
         let home = home.path();
         // Another process writes the program: a file that this one has open for writing could not be run.
@@ -52,9 +52,8 @@ fn data_files_that_released_programs_write_are_proven() {
         assert!(output.status.success(), "{release}: {}", String::from_utf8_lossy(&output.stderr));
         let verified = verify(&home.join("list"), &coalition.history.federation.genesis, &Known::FOUNDERS).unwrap();
         assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition, site.is_some()), "{release}");
-        if let Some(python) = need(Need::Python) {
-            let (taken, said) = independent::verify(&python, &home.join("list"), &home.join("genesis.json"));
-            assert!(taken, "{release}: {said}");
-        }
+        let python = need(Need::Python);
+        let (taken, said) = independent::verify(&python, &home.join("list"), &home.join("genesis.json"));
+        assert!(taken, "{release}: {said}");
     }
 }

@@ -235,6 +235,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
+    #[ignore = "needs Python"]
     fn applying_the_deltas_gives_the_list(steps in prop::collection::vec(step(), 1..40)) {
         let home = tempfile::tempdir().unwrap();
         let dir = home.path().join("list");

@@ -51,9 +51,10 @@ fn a_folder_that_is_held_open_gets_each_renewal() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn new_files_get_the_owner_group_and_permissions_of_the_old_ones() {
     const ACL: &str = "system.posix_acl_access";
-    let Some(_) = need(Need::Root) else { return };
+    need(Need::Root);
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -82,8 +83,9 @@ fn new_files_get_the_owner_group_and_permissions_of_the_old_ones() {
 }
 
 #[test]
+#[ignore = "needs root, to mount"]
 fn a_mount_point_is_refused() {
-    let Some(_) = need(Need::Mount) else { return };
+    need(Need::Mount);
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     fs::create_dir(&dir).unwrap();

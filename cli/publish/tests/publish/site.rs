@@ -46,8 +46,8 @@ fn target(page: &str, link: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
-    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
     let coalition = large_list();
@@ -138,6 +138,7 @@ fn an_entry_page_begins_with_who_it_is_and_names_the_states() {
 }
 
 #[test]
+#[ignore = "needs jq"]
 fn the_commands_on_the_pages_find_an_entry_and_a_removal() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
@@ -154,7 +155,7 @@ fn the_commands_on_the_pages_find_an_entry_and_a_removal() {
     };
     let entry = run("en/check.html", "sed -n", home.path());
     assert!(entry.contains("What Ada did.") && !entry.contains("Eve"), "{entry}");
-    let Some(_) = need(Need::Program("jq")) else { return };
+    need(Need::Program("jq"));
     let changes = run("en/data.html", "proof.json", &dir);
     assert_eq!(changes.split_once('\t').unwrap().1, format!("{bob}\tdelisted\n"));
 }
@@ -205,8 +206,8 @@ fn workbooks_have_translated_texts_real_dates_and_the_right_direction() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_small_change_rewrites_few_pages() {
-    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -244,9 +245,9 @@ fn a_small_change_rewrites_few_pages() {
 
 /// Unchanged files are reused from the previous folder. Every page still equals the one made from scratch.
 #[test]
+#[ignore = "slow"]
 fn incremental_and_full_publication_give_the_same_site() {
     const DAY_SECONDS: i64 = 24 * 3600;
-    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();

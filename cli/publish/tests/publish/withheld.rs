@@ -64,8 +64,9 @@ fn the_name_leaves_a_folder_whose_position_stays() {
 }
 
 #[test]
+#[ignore = "needs Python"]
 fn the_independent_verifier_accepts_withheld_entries_only_with_their_annulment() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let (agreed, now, [mistaken, merged]) = lists();

@@ -113,8 +113,9 @@ print(sorted(it.caption for it in merged.properties['sanctions']), client.match(
 ";
 
 #[tokio::test]
+#[ignore = "needs Python"]
 async fn yentes_own_client_matches_and_fetches() {
-    let Some(python) = need(Need::Python) else { return };
+    let python = need(Need::Python);
     serving(&published(), async |address, _| {
         let ran = tokio::process::Command::new(python).args(["-c", YENTE_CLIENT, address]).output().await.unwrap();
         let printed = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();

@@ -1,7 +1,6 @@
 use comity_core::Timestamp;
 use comity_core::list::ListState;
 use comity_core::testing::{Federation, member};
-use comity_testkit::{Need, need};
 use openraft::StorageError;
 use openraft::storage::RaftLogStorageExt as _;
 use openraft::testing::log::{StoreBuilder, Suite};
@@ -66,8 +65,8 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, tempfile::TempDir> for Bui
 
 /// All tests of openraft for log stores. They only use entries without commands.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn passes_the_storage_tests_of_openraft() {
-    let Some(_) = need(Need::Slow) else { return };
     Box::pin(Suite::<TypeConfig, LogStore, StateMachine, Builder, tempfile::TempDir>::test_all(Builder)).await.unwrap();
 }
 

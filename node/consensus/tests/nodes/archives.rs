@@ -8,7 +8,7 @@ use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::merkle::{leaf_hash, root_of};
 use comity_core::testing::member;
 use comity_system::now;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use sqlx::{ConnectOptions as _, Connection as _};
 
 use crate::support::{Node, World, same_everywhere, start_all};
@@ -26,8 +26,8 @@ async fn append(folder: &Path, envelopes: &[Vec<u8>]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn old_segments_are_archived_and_a_deleted_archive_is_fetched_again() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut world = World::new(2);
     world.tuning = Tuning { snapshot_every_entries: 20, keep_entries: 2, ..Tuning::default() };
     let nodes = start_all(&world).await;

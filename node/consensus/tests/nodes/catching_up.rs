@@ -11,7 +11,7 @@ use comity_core::list::{Choice, ListState, PublicText, Submission};
 use comity_core::roster::node_id;
 use comity_core::testing::{History, member};
 use comity_proto::v1;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use tonic_types::StatusExt as _;
 
 /// A federation that purges its log early.
@@ -110,8 +110,8 @@ async fn the_text_of_a_rejected_ballot_is_not_kept_even_if_a_peer_sends_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_missing_text_is_requested_until_a_peer_sends_it() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut offered = Offered::new(2).await;
     let (tabling, _) = offered.world.federation.table(member("CA"), 500);
     offered.history.apply(&tabling).unwrap();

@@ -15,7 +15,7 @@ use comity_core::roster::node_id;
 use comity_core::testing::{Federation, member, members, proposal_id, public_text};
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use tonic::Code;
 use tonic_types::StatusExt as _;
 
@@ -78,8 +78,8 @@ async fn each_of_three_nodes_accepts_commands() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_killed_leader_loses_nothing_that_was_acknowledged() {
-    let Some(_) = need(Need::Slow) else { return };
     let world = World::new(3);
     let mut nodes = start_all(&world).await;
     let mut ballots = Vec::new();
@@ -168,8 +168,8 @@ async fn a_log_belongs_to_one_member_of_one_federation_and_one_process() {
 
 /// A recipient's node has no log and no vote, and receives no commands. But it and the other nodes can reach each other.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_recipients_node_observes() {
-    let Some(_) = need(Need::Slow) else { return };
     let ca = member("CA");
     let world = World::edited(3, |document| {
         document.members.iter_mut().find(|row| row.member == member("CA")).unwrap().voting = false;

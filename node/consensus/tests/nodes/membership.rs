@@ -11,7 +11,7 @@ use comity_core::list::{Choice, Command, ListState, Motion, Refusal, ReplaceNode
 use comity_core::roster::node_id;
 use comity_core::testing::{MemberKeys, command_id, member};
 use comity_proto::v1;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use tonic_types::StatusExt as _;
 
 /// The list that a new member receives from a node.
@@ -134,8 +134,8 @@ async fn an_absent_new_member_blocks_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_unreachable_member_is_expelled_and_its_votes_still_verify() {
-    let Some(_) = need(Need::Slow) else { return };
     let world = World::new(4);
     let mut nodes = start_all(&world).await;
     let (tabling, ballot) = world.federation.table(member("FR"), 1);

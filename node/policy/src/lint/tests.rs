@@ -4,7 +4,6 @@ use comity_core::marking::{Caveat, Handling};
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
 use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
-use comity_testkit::{Need, need};
 use proptest::prelude::*;
 
 use crate::by_action::ByAction;
@@ -245,8 +244,8 @@ fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool>
 }
 
 #[test]
+#[ignore = "slow"]
 fn notes_are_true_and_none_is_missing() {
-    let Some(_) = need(Need::Slow) else { return };
     compare_notes_with_answers();
 }
 

@@ -10,7 +10,6 @@ use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::{self, Frontier};
 use comity_core::testing::tries;
-use comity_testkit::{Need, need};
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, Row as _, SqliteConnection};
@@ -365,8 +364,8 @@ impl Shell {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_change_at_a_thousand_random_places_is_found_or_harmless_on_sqlite() {
-    let Some(_) = need(Need::Slow) else { return };
     let original = Original::new().await;
     let seed = comity_testkit::seed();
     let (mut random, mut harmless) = (SeededRandom(seed), 0);
@@ -393,8 +392,8 @@ async fn a_change_at_a_thousand_random_places_is_found_or_harmless_on_sqlite() {
 
 /// Changes bytes of the file, as a failing disk or an editor would.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_changed_byte_of_the_file_is_found_or_harmless_on_sqlite() {
-    let Some(_) = need(Need::Slow) else { return };
     let original = Original::new().await;
     let seed = comity_testkit::seed();
     let (mut random, mut found, mut harmless) = (SeededRandom(seed), 0, 0);

@@ -11,7 +11,6 @@ mod plan;
 mod play;
 mod suspension;
 
-use comity_testkit::{Need, need};
 use oracle::Marking;
 use plan::{Case, End, Rule, Step};
 use proptest::prelude::any;
@@ -23,8 +22,8 @@ use proptest::test_runner::{Config, TestRunner};
 const CASES: u32 = 20;
 
 #[test]
+#[ignore = "slow"]
 fn a_partner_holds_after_each_exchange_exactly_what_it_may_see() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut config = Config { failure_persistence: None, ..Config::default() };
     if std::env::var_os("PROPTEST_CASES").is_none() {
         config.cases = comity_core::testing::tries(CASES);

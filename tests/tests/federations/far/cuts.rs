@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
 use comity_demo::net::Net;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::connection::leader;
 use futures::future::join_all;
 
@@ -79,8 +79,8 @@ const CUTS: [Cut; 6] = [
 ];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_reaches_a_connected_majority_reads_and_decides_within_a_minute() {
-    let Some(_) = need(Need::Slow) else { return };
+#[ignore = "slow"]
+async fn whoever_reaches_a_connected_majority_reads_and_decides() {
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     // Make the requests before any cut, so that only the approvals are left.
     let mut waiting = Vec::new();

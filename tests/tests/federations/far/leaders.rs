@@ -3,7 +3,6 @@
 use std::time::{Duration, Instant};
 
 use comity_core::Role::Admin;
-use comity_testkit::{Need, need};
 use comity_tests::commands::{Authors, commit};
 use comity_tests::connection::leader;
 use comity_tests::seed::{Seed, SeededRandom};
@@ -20,23 +19,23 @@ const FARTHEST: Duration = Duration::from_millis(400);
 const QUIET: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_killed_leader_is_replaced() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&MEMBERS, "quorum(3/5)").await;
     replaced(&mut setup, "on one machine").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_killed_leader_is_replaced_over_long_distances() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     replaced(&mut far.setup, "over long lines").await;
 }
 
 /// With real distances and connections that break, no node treats a running leader as lost.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_running_leader_is_not_replaced() {
-    let Some(_) = need(Need::Slow) else { return };
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     far.net.set_round_trips(FARTHEST);
     far.break_connections(&Seed::take());

@@ -2,13 +2,11 @@
 
 use std::process::{Command, Stdio};
 
-use comity_testkit::{Need, need};
-
 use crate::support::{flat, program};
 
 #[test]
+#[ignore = "slow"]
 fn the_demo_runs_over_long_distances() {
-    let Some(_) = need(Need::Slow) else { return };
     let output =
         Command::new(program()).args(["demo", "--once", "--simulate-latency"]).stdin(Stdio::null()).output().unwrap();
     let told = String::from_utf8_lossy(&output.stderr);

@@ -4,7 +4,6 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use comity_core::Role::{Admin, Operator, Policy};
-use comity_testkit::{Need, need};
 use comity_tests::seed::Seed;
 use futures::future::join_all;
 use serde_json::Value;
@@ -30,6 +29,7 @@ impl Clock {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn seven_members_do_everything_over_long_connections_that_break() {
     let seed = Seed::take();
     let mut clock = Clock(Instant::now());

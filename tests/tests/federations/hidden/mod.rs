@@ -12,7 +12,7 @@ use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::{RecordId, Timestamp};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use stores::{Ids, fill_store};
 use wire::{Exchange, Peer, Reply};
 
@@ -142,8 +142,8 @@ async fn recalls(de: &Peer, other: RecordId) -> Vec<Reply> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn what_is_hidden_changes_nothing_that_a_partner_hears() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let without_hidden = collect_replies(&mut setup, false).await;
     for gone in ["data", "policies", "store.key"] {

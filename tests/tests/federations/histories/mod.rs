@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use crate::support::{PATIENCE, Setup, distance_percent};
 use comity_demo::net::Net;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::commands::Authors;
 use comity_tests::connection::{Answer, NodeConnection};
 use comity_tests::freeze::Frozen;
@@ -35,14 +35,14 @@ const READERS: usize = 2;
 const LOOKS: usize = 4;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn answers_about_ballots_are_linearizable() {
-    let Some(_) = need(Need::Slow) else { return };
     assert_linearizable(BALLOTS, 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn answers_in_ottawa_paris_and_tokyo_are_linearizable() {
-    let Some(_) = need(Need::Slow) else { return };
     assert_linearizable(FAR_BALLOTS, distance_percent()).await;
 }
 

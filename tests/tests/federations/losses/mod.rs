@@ -13,7 +13,6 @@ use std::time::Duration;
 
 use crate::support::PATIENCE;
 use coalition::{Coalition, MEMBERS};
-use comity_testkit::{Need, need};
 use comity_tests::seed::{Seed, SeededRandom};
 
 /// The kinds of loss. Each happens once in a round.
@@ -56,8 +55,8 @@ fn drawn_order(random: &mut SeededRandom) -> Vec<Loss> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn whatever_is_lost_partners_hold_what_is_allowed() {
-    let Some(_) = need(Need::Slow) else { return };
     let losses = std::env::var("COMITY_LOSSES").map_or(LOSSES, |n| n.parse().unwrap());
     let seed = Seed::take();
     let mut random = seed.random("losses");
@@ -118,8 +117,8 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
 
 /// A store is restored from the same copy twice. The others cosign its log each time.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut random = SeededRandom::new(1);
     let mut coalition = Coalition::start().await;
     coalition.work(0, &mut random).await;
@@ -136,8 +135,8 @@ async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
 
 /// A store was lost, and an earlier backup is found later. It has nothing of the history that the others saw last.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_log_is_cosigned_where_an_earlier_history_comes_back() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut random = SeededRandom::new(2);
     let mut coalition = Coalition::start().await;
     coalition.work(0, &mut random).await;

@@ -27,11 +27,9 @@ async fn open(url: &str, folder: &TempDir) -> Result<NationalStore, OpenError> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs initdb"]
 async fn after_a_failover_that_lost_commits_nothing_is_served_until_the_loss_is_declared() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Program("initdb")).is_none() {
-        return;
-    }
+    need(Need::Program("initdb"));
     let primary = started();
     let standby = primary.standby().unwrap();
     standby.start().unwrap();
@@ -88,11 +86,9 @@ async fn declare_loss(setup: &mut Setup, reason: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs initdb"]
 async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connection_went_silent() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Program("initdb")).is_none() {
-        return;
-    }
+    need(Need::Program("initdb"));
     let primary = started();
     let standby = primary.standby().unwrap();
     standby.start().unwrap();
@@ -122,11 +118,9 @@ async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connecti
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs initdb"]
 async fn only_the_authority_in_sslrootcert_is_trusted() {
-    let Some(_) = need(Need::Slow) else { return };
-    if need(Need::Program("initdb")).is_none() {
-        return;
-    }
+    need(Need::Program("initdb"));
     let folder = tempfile::tempdir().unwrap();
     let [(right, issuer), (other, _)] = ["right", "other"].map(|name| {
         let (mut params, key) = (CertificateParams::default(), KeyPair::generate().unwrap());

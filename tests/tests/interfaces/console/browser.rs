@@ -13,12 +13,9 @@ use crate::support::Setup;
 /// Names a folder into which pictures of the pages are written.
 pub const PICTURES: &str = "COMITY_TEST_PICTURES";
 
-/// The source of axe-core. `None` if this machine lacks it or a browser.
-pub fn axe() -> Option<String> {
-    if !Browser::is_there() {
-        return None;
-    }
-    Some(std::fs::read_to_string(need(Need::Axe)?).unwrap())
+/// The source of axe-core.
+pub fn axe() -> String {
+    std::fs::read_to_string(need(Need::Axe)).unwrap()
 }
 
 /// Checks a page's accessibility in each language, width and colour scheme.
@@ -92,9 +89,9 @@ pub fn path(browser: &mut Browser) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(axe) = axe() else { return };
+    let axe = axe();
     let setup = Setup::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
     let visitor = Visitor::at(&setup).await;
     let long = format!("{} بن عباس", "ABBAS-".repeat(20));

@@ -1,7 +1,7 @@
 //! One case from its draft to its annulment, as its originator, a partner and a third state see it and hear of it.
 
 use comity_core::Role::{Auditor, Operator, Policy};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
@@ -91,8 +91,8 @@ async fn evidence_and_incidents(setup: &Setup, visitor: &Visitor, entry: &str, p
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let mut visitor = Visitor::at(&setup).await;
     let policy = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
@@ -174,7 +174,8 @@ async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
     let public = visitor.get(&of_entry).text;
     assert!(public.contains("DOE, Ada") && !public.contains(TITLE) && !public.contains("/ballots/"), "{public}");
 
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let mut browser = Browser::start().unwrap();
         let other = Visitor::at(&setup).await;
         browser.open(&other.link).unwrap();

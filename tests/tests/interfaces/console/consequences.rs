@@ -3,7 +3,7 @@
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
 use comity_core::rule::BallotKind;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look, send, text};
@@ -84,8 +84,8 @@ async fn listed_after_a_second_reading(setup: &Setup, visitor: &Visitor) -> Stri
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn each_answer_does_what_its_page_said() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start_by(&["FR", "DE"], "unanimity", &[(BallotKind::Merge, "no_objection")]).await;
     let mut visitor = Visitor::at(&setup).await;
 
@@ -123,10 +123,7 @@ async fn each_answer_does_what_its_page_said() {
     let delist = ["list", "delist", &entry, "--ground", "mistaken_identity", "--statement", "Another man."];
     let delisting = setup.moved("FR", &delist).await;
     let stated = ["closes immediately: the motion is adopted", "permanently erased"];
-    match axe() {
-        Some(axe) => answer_in_a_browser(&setup, &visitor, &axe, &delisting, &stated).await,
-        None => answer(&setup, &visitor, &delisting, "yes", &stated).await,
-    }
+    answer_in_a_browser(&setup, &visitor, &axe(), &delisting, &stated).await;
     visitor.read_in("fr");
     let page = format!("/ballots/{delisting}");
     shown(&visitor, &page, "La proposition a été adoptée.").await;

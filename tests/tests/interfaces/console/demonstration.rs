@@ -4,7 +4,7 @@ use std::io::{BufRead as _, BufReader};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
-use comity_testkit::{Need, need, wait_until_blocking};
+use comity_testkit::wait_until_blocking;
 use comity_tests::browser::Browser;
 use rustix::process::{Pid, Signal, kill_process};
 
@@ -38,8 +38,8 @@ fn start() -> (Running, [String; 3]) {
 }
 
 #[test]
+#[ignore = "slow; needs chromium, axe-core"]
 fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
-    let Some(_) = need(Need::Slow) else { return };
     let (_running, [link, site, screen]) = start();
     let screened = Command::new(program()).args(screen.split(' ').skip(1)).output().unwrap();
     let found = String::from_utf8_lossy(&screened.stdout);
@@ -75,7 +75,7 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     // The policies are ones that the form can edit.
     assert!(visitor.get("/partners/FR/change").text.contains("name=\"up_to\""));
 
-    let Some(axe) = axe() else { return };
+    let axe = axe();
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
     browser.open(&format!("{site}en/names/index.html")).unwrap();

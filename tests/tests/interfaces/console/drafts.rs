@@ -1,7 +1,6 @@
 //! Writing on the pages of a task list, alone and with a colleague. Incidents, and the chain of custody of evidence.
 
 use comity_core::Role::{self, Approver, Operator};
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::json;
 
@@ -21,8 +20,8 @@ fn create(visitor: &Visitor, page: &str, fields: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn drafts_are_written_page_by_page_and_nobodys_text_is_lost() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     visitor.act_as("fr-operator-desk-1");
@@ -115,7 +114,8 @@ async fn drafts_are_written_page_by_page_and_nobodys_text_is_lost() {
     let early = visitor.send(&handover, "from=The+court&to=The+archive&at=4+May+2020&time=10:00");
     assert!(early.status == 422 && early.text.contains("earlier than the last handover"), "{}", early.text);
 
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let mut browser = Browser::start().unwrap();
         browser.open(&visitor.link).unwrap();
         browser.arrive_at("/people").unwrap();

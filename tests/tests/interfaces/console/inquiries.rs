@@ -2,7 +2,6 @@
 
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator, Policy};
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::{Value, json};
 
@@ -69,8 +68,8 @@ async fn received_from(setup: &Setup, member: &str) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn one_member_answers_and_a_decline_is_the_same_with_and_without_a_record() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = &Setup::start_with_recipients(&["FR", "DE", "CA"], &["OPCW"], "quorum(2/3)").await;
     let (visitor, entry) = (&Visitor::at(setup).await, &setup.listed("FR", &["FR", "DE"], "QASRELI, Bahur").await);
     let mut request = json!({
@@ -127,7 +126,8 @@ async fn france_answers(setup: &Setup, visitor: &Visitor, id: &str, entry: &str)
     let approval = format!("/approvals/{}", pending(setup, "FR").await);
     visitor.act_as(&setup.context("FR", Approver));
     assert!(shown(visitor, &approval, "What is wanted").await.contains("Tape"));
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let (mut browser, second) = (Browser::start().unwrap(), Visitor::at(setup).await);
         browser.open(&second.link).unwrap();
         browser.arrive_at("/people").unwrap();

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comity_core::Role::{Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 use serde_json::json;
 
@@ -33,8 +33,8 @@ fn files_with(path: &Path, text: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start(&MEMBERS, "quorum(1/2)").await;
     let visitor = Visitor::at(&setup).await;
     visitor.act_as("fr-operator-desk-1");
@@ -68,7 +68,8 @@ async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
     assert_shows(&visitor, &format!("/list/{wrong}"), "Uses as a front");
     let tree = setup.read("FR", Operator, &["list", "network", &wrong, "--steps", "2"]).await;
     assert!(tree.contains(&format!("\n  uses as a front: ISTEL ({front})\n    owns: Selda Star")), "{tree}");
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let (mut browser, other) = (Browser::start().unwrap(), Visitor::at(&setup).await);
         browser.open(&other.link).unwrap();
         browser.arrive_at("/people").unwrap();

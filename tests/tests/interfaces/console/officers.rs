@@ -1,7 +1,6 @@
 //! A policy officer narrows what a partner sees, and an auditor finds who read a record: in the browser, with scripts off.
 
 use comity_core::Role;
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
@@ -44,9 +43,9 @@ async fn approve(setup: &Setup) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(axe) = axe() else { return };
+    let axe = axe();
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     let long = format!("{} بن عباس", "ABBAS-".repeat(20));

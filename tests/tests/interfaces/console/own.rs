@@ -7,7 +7,6 @@ use comity_console::{Console, ConsoleSettings};
 use comity_core::Role;
 use comity_core::rule::BallotKind;
 use comity_demo::console::people;
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{PICTURES, text};
@@ -60,11 +59,8 @@ fn show(browser: &mut Browser, page: &str, words: &str, name: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium"]
 async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
-    let Some(_) = need(Need::Slow) else { return };
-    if !Browser::is_there() {
-        return;
-    }
     let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &[(BallotKind::List, "no_objection")]).await;
     let statement = "She bought precursors for the programme through companies abroad.";
     let theirs = case(&setup, "DE", ["TALVERI, Nadja", "نادية تلفيري"], &["FR"], statement).await;

@@ -1,7 +1,6 @@
 //! A policy officer unblocks a message, replaces a hand-written policy, and keeps a group of partners.
 
 use comity_core::Role::{Approver, Operator, Policy};
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
@@ -41,8 +40,8 @@ pub(super) fn request_with(visitor: &Visitor, page: &str, choices: &str) -> Stri
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_officer_unblocks_a_message_replaces_a_hand_written_policy_and_keeps_a_group() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     let ends = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(48);
@@ -174,7 +173,7 @@ async fn a_group_gets_one_policy(setup: &Setup, visitor: &Visitor, proposal: &st
 }
 
 fn check_accessibility(visitor: &Visitor, paths: &[&str]) {
-    let Some(axe) = axe() else { return };
+    let axe = axe();
     let mut browser = Browser::start().unwrap();
     browser.open(&visitor.link).unwrap();
     browser.arrive_at("/people").unwrap();

@@ -5,7 +5,7 @@ use comity_client::ContextsFile;
 use comity_console::Person;
 use comity_core::Role::{self, Admin, Approver, Operator};
 use comity_core::canonical::Hex32;
-use comity_testkit::{Need, need, wait_until_blocking};
+use comity_testkit::wait_until_blocking;
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
@@ -16,8 +16,8 @@ use crate::support::Setup;
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_request_that_its_author_withdrew_cannot_be_decided() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let mut visitor = Visitor::at(&setup).await;
     let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
@@ -75,8 +75,8 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let mut visitor = Visitor::at(&setup).await;
     let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
@@ -169,8 +169,8 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn a_partners_release_request_is_shown_on_the_start_page() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
@@ -200,7 +200,8 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
     let page = format!("/releases/{id}");
     let shown = visitor.get(&page).text;
     assert!(shown.contains("For its own listing.") && shown.contains(r#"value="lead" checked"#), "{shown}");
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let mut browser = Browser::start().unwrap();
         browser.open(&visitor.link).unwrap();
         browser.arrive_at("/people").unwrap();
@@ -224,8 +225,8 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
@@ -279,8 +280,8 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     let text = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
@@ -308,8 +309,8 @@ async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let visitor = Visitor::at(&setup).await;
@@ -369,8 +370,8 @@ async fn signer(setup: &Setup, role: Role, name: &str) -> Person {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_own_keys() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let people = vec![signer(&setup, Operator, "desk-1").await, signer(&setup, Approver, "desk-2").await];
@@ -447,9 +448,9 @@ fn compared(browser: &mut Browser, address: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
-    let Some(_) = need(Need::Slow) else { return };
-    let Some(axe) = axe() else { return };
+    let axe = axe();
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let (list, scope) = (setup.file("list.xml", OFFICIAL), setup.file("scope.toml", SCOPE));
     let visitor = Visitor::at(&setup).await;

@@ -1,7 +1,7 @@
 //! Onward release, retention, recall and withdrawal, each walked to its end as the originator and as a partner.
 
 use comity_core::Role::{Approver, Operator, Policy};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
@@ -144,8 +144,8 @@ async fn recall(setup: &Setup, visitor: &Visitor, record: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn records_are_released_onward_retained_recalled_and_withdrawn() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     permit_if(&setup, "FR", "DE", "resource.kind == \"proposal\" && resource.tier <= 4").await;
@@ -170,7 +170,8 @@ async fn records_are_released_onward_retained_recalled_and_withdrawn() {
     }
     assert!(!visitor.get("/").text.contains("Answer the request"));
 
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let mut browser = Browser::start().unwrap();
         let second = Visitor::at(&setup).await;
         browser.open(&second.link).unwrap();

@@ -1,7 +1,6 @@
 //! Each page as each role: the console refuses what the node refuses, and nothing else.
 
 use comity_core::Role;
-use comity_testkit::{Need, need};
 
 use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
@@ -31,8 +30,8 @@ fn example(path: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn each_page_refuses_the_same_roles_as_its_call() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (role, name) in ROLES {

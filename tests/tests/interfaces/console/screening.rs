@@ -1,7 +1,6 @@
 //! A ministry screens names while the lists change.
 
 use comity_core::Role::{Auditor, Operator};
-use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, assert_accessible, axe, look, text};
@@ -40,8 +39,8 @@ async fn adopt(setup: &Setup, motion: &[&str], voters: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_annulments() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = &Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = &Visitor::at(setup).await;
     visitor.act_as(&setup.context("FR", Operator));
@@ -76,7 +75,8 @@ async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_ann
     let link = &format!("/list/{entry}");
     assert_screened(visitor, "name=Bahur+Kasreli", &[link, "QDi.902", "is a spelling of"]);
     assert_eq!(found(setup, "Kasreli").await, 2);
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let (mut browser, second) = (Browser::start().unwrap(), Visitor::at(setup).await);
         browser.open(&second.link).unwrap();
         browser.arrive_at("/people").unwrap();

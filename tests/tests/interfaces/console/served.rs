@@ -69,8 +69,8 @@ async fn assert_refused(host: &Host, certificate: Option<&Path>, words: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_node_serves_its_own_people_by_their_certificates_and_tells_others_why_not() {
-    let Some(_) = need(Need::Slow) else { return };
     let (setup, fr) = served().await;
     let of = |member, role, name| certificate(&setup.federation, member, role, name);
     assert_refused(&fr, None, "You need a certificate").await;
@@ -174,8 +174,8 @@ async fn a_form_is_only_for_its_certificate(fr: &Host, desk: &ConsoleClient) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn fifty_people_work_at_once_and_a_session_ends_with_its_certificate() {
-    let Some(_) = need(Need::Slow) else { return };
     let (_setup, fr) = served().await;
     let leaving = desk_of(&fr, "leaving", Duration::from_secs(20));
     let mut open = leaving.connect().await.unwrap();
@@ -205,9 +205,10 @@ async fn browser_of(setup: &Setup, fr: &Host, role: Role, name: &str) -> Browser
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core, pk12util"]
 async fn two_people_draft_and_approve_in_browsers_with_p12_files() {
-    let Some(_) = need(Need::Slow) else { return };
-    let (Some(axe), Some(_)) = (axe(), need(Need::Program("pk12util"))) else { return };
+    need(Need::Program("pk12util"));
+    let axe = axe();
     let (setup, fr) = served().await;
     let host = ConsoleClient::new(&fr, None).unwrap().host;
     let browser = &mut browser_of(&setup, &fr, Operator, "desk-7").await;

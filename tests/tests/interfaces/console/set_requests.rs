@@ -2,7 +2,7 @@
 
 use comity_core::Role::Operator;
 use comity_core::rule::BallotKind;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
@@ -56,21 +56,18 @@ async fn arrived(setup: &Setup, member: &str, proposer: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn sets_are_tabled_voted_on_and_given_a_measure() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE"], "unanimity").await;
     let mut ids = Vec::new();
     for name in ["QASRELI, Bahur", "TALVERI, Nadja", "OSTREVAN, Milo", "VELDT, Ana", "KORRIN, Ivo"] {
         ids.push(setup.draft_of("FR", name, &format!("The case against {name}.")).await);
     }
     let visitor = Visitor::at(&setup).await;
-    let mut browser = axe().map(|axe| {
-        let mut browser = Browser::start().unwrap();
-        browser.set_scripts(false).unwrap();
-        browser.open(&visitor.link).unwrap();
-        browser.arrive_at("/people").unwrap();
-        (browser, axe)
-    });
+    let mut browser = Browser::start().unwrap();
+    browser.set_scripts(false).unwrap();
+    browser.open(&visitor.link).unwrap();
+    browser.arrive_at("/people").unwrap();
     visitor.act_as("fr-operator-desk-1");
     let none = visitor.send(TABLE, "go=ticked");
     assert!(none.status == 422 && none.text.contains("Tick at least one item."), "{}", none.text);
@@ -135,9 +132,9 @@ async fn sets_are_tabled_voted_on_and_given_a_measure() {
     accessible(&mut browser, &visitor, "fr-operator-desk-1", &[TABLE, MEASURES]);
 }
 
-/// Checks both steps of each page in a browser, if this machine has one.
-fn accessible(browser: &mut Option<(Browser, String)>, visitor: &Visitor, person: &str, paths: &[&str]) {
-    let Some((browser, axe)) = browser else { return };
+/// Checks both steps of each page in a browser.
+fn accessible(browser: &mut Browser, visitor: &Visitor, person: &str, paths: &[&str]) {
+    let axe = &axe();
     act_as(browser, visitor, person);
     for path in paths {
         look(browser, axe, &visitor.address, path, &path[1..].replace('/', "-"));
@@ -167,8 +164,8 @@ async fn several_ballots_are_acknowledged_without_approval() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_set_of_votes_has_a_limit_and_only_ballots_that_were_shown_and_are_still_open() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE"], "unanimity").await;
     let table = async |name| setup.table("FR", &setup.draft_of("FR", name, "The case.").await).await;
     table("QASRELI, Bahur").await;

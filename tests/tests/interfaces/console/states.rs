@@ -1,7 +1,7 @@
 //! A proposal that is rejected, revised and adopted, a delisting request, and the measures that an annulment leaves behind.
 
 use comity_core::Role::{Approver, Operator, Policy};
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
@@ -92,8 +92,8 @@ async fn a_blocked_refusal_says_so(setup: &Setup, visitor: &Visitor, entry: &str
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
 async fn proposals_requests_and_measures_have_a_true_status_and_a_next_step() {
-    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     visitor.act_as("fr-operator-desk-1");
@@ -137,7 +137,8 @@ async fn proposals_requests_and_measures_have_a_true_status_and_a_next_step() {
     let printed = setup.run("FR", Operator, &["list", "show", &entry]).await.err;
     assert!(printed.contains(&format!("comity measure end {entry} --id M-1")), "{printed}");
 
-    if let Some(axe) = axe() {
+    {
+        let axe = axe();
         let mut browser = Browser::start().unwrap();
         let other = Visitor::at(&setup).await;
         browser.open(&other.link).unwrap();

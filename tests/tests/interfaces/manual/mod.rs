@@ -16,7 +16,7 @@ use std::time::Instant;
 
 use comity_cli::NODE_PROCESS;
 use comity_demo::federation::{Federation, NodeProgram};
-use comity_testkit::{Need, PATIENCE, need, try_wait_until_blocking, wait_until_blocking};
+use comity_testkit::{PATIENCE, try_wait_until_blocking, wait_until_blocking};
 
 use compare::Examples;
 use mentions::Programs;
@@ -72,8 +72,8 @@ fn try_pages(pages: &[Page], kept: Option<&Path>) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_for_the_demonstration_show_the_real_output() {
-    let Some(_) = need(Need::Slow) else { return };
     let readme = Page::read(&checkout().join("README.md"));
     let room = tempfile::tempdir().unwrap();
     if let Err(why) = follow(&readme, room.path()) {
@@ -84,8 +84,8 @@ fn pages_for_the_demonstration_show_the_real_output() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn pages_with_their_own_nodes_show_the_real_output() {
-    let Some(_) = need(Need::Slow) else { return };
     let pages: Vec<Page> = pages().into_iter().filter(|page| !page.is_in_demonstration()).collect();
     try_pages(&pages, None);
 }
@@ -124,9 +124,7 @@ fn follow(page: &Page, room: &Path) -> Result<(), String> {
     let mut shell = Shell::open(room, &checkout());
     let mut examples = Examples::default();
     for typed in &page.typed {
-        if !shell::has_program_of(&typed.command) {
-            continue;
-        }
+        shell::need_program_of(&typed.command);
         run(&mut shell, typed, &mut examples)
             .map_err(|why| format!("{}:{}: {}\n{why}\n", page.name, typed.line, typed.command))?;
     }

@@ -12,12 +12,12 @@ use comity_testkit::{Need, need, try_wait_until_blocking};
 /// Names a Python that has the package cryptography. The shell runs it as `python3`.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
 
-/// Whether this machine has the program that a command begins with. Otherwise the command is skipped.
-pub fn has_program_of(command: &str) -> bool {
+/// Fails with advice if this machine lacks the program that a command begins with.
+pub fn need_program_of(command: &str) {
     match command.split_whitespace().next() {
-        Some("python3") => need(Need::Python).is_some(),
-        Some(program @ ("jq" | "xmllint")) => need(Need::Program(program)).is_some(),
-        _ => true,
+        Some("python3") => drop(need(Need::Python)),
+        Some(program @ ("jq" | "xmllint")) => drop(need(Need::Program(program))),
+        _ => {}
     }
 }
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use comity_api::table::{Listener, RPCS};
-use comity_testkit::{Need, need};
 use prost::encoding::{WireType, encode_key, encode_varint};
 use tonic::Code;
 
@@ -63,8 +62,8 @@ fn with_invalid_value(field: &Declared) -> Option<Vec<u8>> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_refusal_names_the_requests_own_fields_and_no_limit_is_negative() {
-    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let requests = requests();

@@ -15,7 +15,6 @@ use std::time::Duration;
 use comity_api::table::{Listener, RPCS};
 use comity_core::Role::{self, Admin, Approver, Auditor, Node, Operator, Policy};
 use comity_core::access::Outcome;
-use comity_testkit::{Need, need};
 use comity_tests::stores;
 use futures::StreamExt as _;
 use tokio::sync::Mutex;
@@ -110,8 +109,8 @@ fn find_leak(fixture: &Fixture, method: &str, about: &Answer, absent: &Answer) -
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn each_rpc_as_each_role_in_each_relation() {
-    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let mut fixture = Fixture::build().await;
     recorded::issue_node_certificates(&fixture.setup.federation);
@@ -187,8 +186,8 @@ async fn each_rpc_as_each_role_in_each_relation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
-    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let connect =
@@ -257,9 +256,9 @@ fn field_of(number: u8, bytes: &[u8]) -> Vec<u8> {
 /// Puts line breaks, terminal control codes and a megabyte into each field of each request and of its nested messages.
 /// Every call still gives one record that is small and safe to show.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn any_field_content_gives_one_bounded_access_record() {
     const FIELDS: u8 = 6;
-    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let hostile = "x\n1  2026-01-01  FR admin/ops-1\r\u{1b}[2J\u{9b}31m\u{202e}\u{0}";

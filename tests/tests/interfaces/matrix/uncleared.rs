@@ -10,7 +10,6 @@ use comity_core::Role::{self, Operator, Policy};
 use comity_core::access::Outcome;
 use comity_identity::Authority;
 use comity_proto::v1;
-use comity_testkit::{Need, need};
 use comity_tests::stores;
 use prost::Message as _;
 use serde_json::Value;
@@ -63,8 +62,8 @@ async fn add_related(fixture: &Fixture) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
-    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let mut fixture = Fixture::build().await;
     let hidden = add_related(&fixture).await;

@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use comity_core::{MemberId, Role, Tier};
 use comity_proto::v1;
-use comity_testkit::{Need, need};
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
 use serde_json::Value;
@@ -202,8 +201,8 @@ fn each_row_of_the_table_has_a_test() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn consensus_db() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut fr = Ministry::at_work().await;
     fr.lose_consensus_db().await;
     fr.come_back(CONSENSUS_DB).await;
@@ -263,8 +262,8 @@ async fn national_db_without_a_backup() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_data_folder_from_a_snapshot() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
     fs::remove_dir_all(fr.data()).unwrap();
@@ -286,8 +285,8 @@ async fn lose_the_folder(row: &str) -> Ministry {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_data_folder() {
-    let Some(_) = need(Need::Slow) else { return };
     let fr = lose_the_folder(FOLDER).await;
     fr.has(&fr.kept, &fr.newer).await;
 }
@@ -299,8 +298,8 @@ async fn the_data_folder_without_a_backup() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_machine() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut fr = Ministry::at_work().await;
     fr.lose_the_machine().await;
     fr.type_section("machine.md", "Restore the backup").await;
@@ -316,8 +315,8 @@ async fn the_machine() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_machine_without_a_backup() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut fr = Ministry::at_work().await;
     fr.lose_the_machine().await;
     fr.type_section("machine.md", "Without a backup").await;
@@ -326,8 +325,8 @@ async fn the_machine_without_a_backup() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_machine_and_the_recovery_key() {
-    let Some(_) = need(Need::Slow) else { return };
     let mut fr = Ministry::at_work().await;
     fr.lose_the_machine().await;
     fs::remove_dir_all(fr.shell.safe.join("fr")).unwrap();

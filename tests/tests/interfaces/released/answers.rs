@@ -14,9 +14,10 @@ pub fn questions(table: &str) -> Vec<[&str; 3]> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs faketime, zstd"]
 async fn todays_nodes_answer_the_same_or_more_with_released_data() {
     for release in releases() {
-        let Some(kept) = Kept::start(&release).await else { continue };
+        let kept = Kept::start(&release).await;
         let mut different = Vec::new();
         for [name, context, command] in questions(&release.read("questions.tsv")) {
             let then = serde_json::from_str(&release.read(&format!("expected/{name}.json"))).unwrap();

@@ -15,9 +15,10 @@ use crate::support::clock::Clock;
 use crate::support::program;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs faketime, zstd"]
 async fn a_released_backup_is_verified_and_restored() {
     for release in releases().into_iter().filter(|release| !release.is_before_third()) {
-        let Some(kept) = Kept::spawn_after(&release, lose_and_restore_the_store).await else { continue };
+        let kept = Kept::spawn_after(&release, lose_and_restore_the_store).await;
         let declare = "node restore --declare-loss --reason Lost. --yes";
         let asked = wait_until("the request", async || kept.ask("fr-admin-ops-1", declare)).await;
         kept.ask("fr-approver-desk-2", &format!("approve yes {}", asked["id"].as_str().unwrap())).unwrap();

@@ -1,7 +1,7 @@
 //! Two nodes of a released version and two of today form one federation, because members do not all upgrade in the same week. They decide,
 //! cosign and exchange records, whichever is the leader, and a member upgrades in place.
 
-use std::fs::{self, File, Permissions};
+use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Approver, Auditor, Operator};
+use comity_core::canonical::Hex32;
 use comity_demo::federation::NodeProgram;
 use comity_testkit::{Need, need, wait_until};
 use comity_tests::drafts::draft_many;
@@ -29,11 +30,10 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
     when { resource.tier <= 4 };"#;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
-    let Some(_) = need(Need::Slow) else { return };
     for release in releases() {
-        let folder = tempfile::tempdir().unwrap();
-        let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
+        let old = Programs::unpack(&release);
         let mut setup = old.federation(release.rules_version()).await;
 
         for (member, version) in [("FR", old.version().as_str()), ("CA", env!("CARGO_PKG_VERSION"))] {
@@ -90,25 +90,29 @@ pub(crate) struct Programs {
 }
 
 impl Programs {
-    /// `None` without the outside test data.
-    pub(crate) fn unpack(release: &Release, folder: &Path) -> Option<Self> {
-        let packed = PathBuf::from(need(Need::Data(&format!("released/{}/bin", release.name)))?);
-        need(Need::Program("xz"))?;
+    /// Unpacks each program once for all tests, into Cargo's folder for their files.
+    pub(crate) fn unpack(release: &Release) -> Self {
+        let packed = PathBuf::from(need(Need::Data(&format!("released/{}/bin", release.name))));
+        let xz = need(Need::Program("xz"));
         let unpacked = |name: &str| {
-            let path = folder.join(name);
-            let file = File::create(&path).unwrap();
             let packed = packed.join(name).with_extension("xz");
-            let status =
-                Command::new("xz").args(["--decompress", "--stdout"]).arg(&packed).stdout(file).status().unwrap();
-            assert!(status.success(), "{} cannot be unpacked", packed.display());
-            fs::set_permissions(&path, Permissions::from_mode(0o755)).unwrap();
-            path
+            let digest = Hex32(comity_core::sha256(&fs::read(&packed).unwrap()));
+            let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(digest.to_string());
+            if !folder.exists() {
+                // Another process writes the program: a file that this one has open for writing could not be run.
+                fs::create_dir_all(env!("CARGO_TARGET_TMPDIR")).unwrap();
+                let new = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
+                let copy = new.path().join(name).with_extension("xz");
+                fs::copy(&packed, &copy).unwrap();
+                let status = Command::new(&xz).arg("--decompress").arg(copy).status().unwrap();
+                assert!(status.success(), "{} cannot be unpacked", packed.display());
+                fs::set_permissions(new.path().join(name), Permissions::from_mode(0o755)).unwrap();
+                // Another test may have been faster.
+                assert!(fs::rename(new.path(), &folder).is_ok() || folder.exists(), "{}", folder.display());
+            }
+            folder.join(name)
         };
-        Some(Self {
-            comity: unpacked("comity"),
-            node: unpacked("comity-node"),
-            is_before_third: release.is_before_third(),
-        })
+        Self { comity: unpacked("comity"), node: unpacked("comity-node"), is_before_third: release.is_before_third() }
     }
 
     /// What the node reports, which is 0.1.0 for 0.2.0, too.

@@ -3,7 +3,6 @@
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator};
 use comity_proto::v1;
-use comity_testkit::{Need, need};
 use comity_tests::staff::Staff;
 use serde_json::{Value, json};
 
@@ -12,11 +11,10 @@ use crate::released::{Release, releases};
 use crate::support::Setup;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_upgrade() {
-    let Some(_) = need(Need::Slow) else { return };
     for release in releases().into_iter().filter(Release::is_before_third) {
-        let folder = tempfile::tempdir().unwrap();
-        let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
+        let old = Programs::unpack(&release);
         let mut setup = old.federation(release.rules_version()).await;
         let entry = setup.listed("FR", &["FR", "CA", "AU"], "QASRELI, Bahur").await;
         setup.agreed("CA").await;
@@ -65,10 +63,10 @@ async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_version_two() {
-    let Some(_) = need(Need::Slow) else { return };
-    let (release, folder) = (Release::named("b081b2f0"), tempfile::tempdir().unwrap());
-    let Some(old) = Programs::unpack(&release, folder.path()) else { return };
+    let release = Release::named("b081b2f0");
+    let old = Programs::unpack(&release);
     let mut setup = old.federation(release.rules_version()).await;
     let earlier = exchange(&setup, "CA", "FR").await;
     let file = setup.file("request.yaml", &setup.read("CA", Operator, &["inquiry", "add", "--example"]).await);
@@ -90,10 +88,10 @@ async fn a_request_for_assistance_waits_for_the_upgrade_of_a_node_that_reads_ver
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn requests_for_assistance_and_replies_pass_both_ways_with_a_node_that_reads_version_three() {
-    let Some(_) = need(Need::Slow) else { return };
-    let (release, folder) = (Release::named("22a40dc0"), tempfile::tempdir().unwrap());
-    let Some(old) = Programs::unpack(&release, folder.path()) else { return };
+    let release = Release::named("22a40dc0");
+    let old = Programs::unpack(&release);
     let setup = old.federation(release.rules_version()).await;
     let example = setup.read("CA", Operator, &["inquiry", "add", "--example"]).await;
     let file = setup.file("request.yaml", &example.replace("[FR, DE]", "[FR, CA]"));

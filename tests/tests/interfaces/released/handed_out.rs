@@ -17,11 +17,12 @@ const SCREENING: &str = "--key screening.key --customers customers.csv --folder 
 const TEN_YEARS: SignedDuration = SignedDuration::from_hours(10 * 365 * 24);
 
 #[test]
+#[ignore = "needs faketime, zstd"]
 fn released_dossiers_deliveries_bundles_receipts_and_dismissals_stay_valid() {
     for release in releases().into_iter().filter(|release| !release.is_before_fourth()) {
         for age in [SignedDuration::ZERO, TEN_YEARS] {
-            let Some((_folder, root)) = unpack(&release) else { return };
-            let Some(clock) = Clock::at(last_change(&root) + age) else { return };
+            let (_folder, root) = unpack(&release);
+            let clock = Clock::at(last_change(&root) + age);
             let names = fs::read_dir(root.join("receipts")).unwrap().map(|file| file.unwrap().file_name());
             let receipt = names.map(|name| name.into_string().unwrap()).find(|name| name.starts_with("receipt-"));
             for (name, code, arguments) in [

@@ -19,7 +19,7 @@ async fn keep_this_version() {
     write("interface.txt", todays_interface().into_iter().collect());
     write("commands.tsv", commands());
     write("examples.txt", examples());
-    let kept = Kept::start(&release).await.expect("faketime and zstd");
+    let kept = Kept::start(&release).await;
     fs::create_dir_all(release.folder.join("expected")).unwrap();
     for [name, context, command] in questions(&release.read("questions.tsv")) {
         let answer: Value = kept.ask(context, command).unwrap();

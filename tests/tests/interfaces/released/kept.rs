@@ -21,24 +21,24 @@ pub struct Kept {
 }
 
 impl Kept {
-    /// Starts its nodes. `None` if this machine lacks a program for it.
-    pub async fn start(release: &Release) -> Option<Self> {
-        let mut kept = Self::spawn_after(release, |_, _| {}).await?;
+    /// Starts its nodes.
+    pub async fn start(release: &Release) -> Self {
+        let mut kept = Self::spawn_after(release, |_, _| {}).await;
         kept.federation.start(PATIENCE).await.unwrap();
         kept.until_together().await;
-        Some(kept)
+        kept
     }
 
     /// Starts its nodes after a change to its folder, and does not wait until they serve.
-    pub async fn spawn_after(release: &Release, change: impl FnOnce(&Path, &Clock)) -> Option<Self> {
-        let (folder, root) = unpack(release)?;
-        let clock = Clock::at(last_change(&root))?;
+    pub async fn spawn_after(release: &Release, change: impl FnOnce(&Path, &Clock)) -> Self {
+        let (folder, root) = unpack(release);
+        let clock = Clock::at(last_change(&root));
         let program = clock.node(&program());
         let mut federation = Federation::open(&root, program).unwrap();
         let ports = take_ports(&federation.hosts).await;
         change(&root, &clock);
         (0..federation.hosts.len()).for_each(|host| federation.spawn(host).unwrap());
-        Some(Self { federation, clock, _ports: ports, _folder: folder })
+        Self { federation, clock, _ports: ports, _folder: folder }
     }
 
     /// The answer to a command as JSON, or its error.
@@ -71,15 +71,15 @@ impl Kept {
     }
 }
 
-/// A temporary folder, and in it the folder of the release's federation. `None` if this machine lacks `zstd`.
-pub fn unpack(release: &Release) -> Option<(tempfile::TempDir, PathBuf)> {
-    need(Need::Program("zstd"))?;
+/// A temporary folder, and in it the folder of the release's federation.
+pub fn unpack(release: &Release) -> (tempfile::TempDir, PathBuf) {
+    need(Need::Program("zstd"));
     let folder = tempfile::tempdir().unwrap();
     let archive = release.folder.join("federation.tar.zst");
     let unpacked = Command::new("tar").args(["-x", "--zstd", "-f"]).arg(archive).arg("-C").arg(folder.path()).status();
     assert!(unpacked.unwrap().success(), "the federation of {} cannot be unpacked", release.name);
     let root = folder.path().join("federation");
-    Some((folder, root))
+    (folder, root)
 }
 
 /// When a file in this folder was last written: the nodes stopped then.

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use comity_core::canonical::Hex32;
-use comity_testkit::{Need, need};
 use serde_json::Value;
 
 use crate::released::both_versions::Programs;
@@ -89,10 +88,10 @@ fn the_released_site_of_the_newest_edition_is_proven() {
 }
 
 #[test]
+#[ignore = "slow; needs xz, outside test data"]
 fn the_released_program_of_the_newest_edition_proves_todays_site() {
-    let Some(_) = need(Need::Slow) else { return };
     let machine = Machine::with(SIXTH);
-    let Some(old) = Programs::unpack(&Release::named(SEVENTH), machine.home.path()) else { return };
+    let old = Programs::unpack(&Release::named(SEVENTH));
     machine.publish("list --site");
     let (code, out, err) = machine.run(&old.comity, "verify list --require-pages");
     assert_eq!((code, out.lines().next()), (0, Some(PROVEN)), "{err}");
@@ -205,12 +204,12 @@ fn publishing_over_an_older_edition_keeps_no_unproven_page() {
 }
 
 #[test]
+#[ignore = "slow; needs xz, outside test data"]
 fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_folder() {
-    let Some(_) = need(Need::Slow) else { return };
     let newer = "verify it with a newer comity";
     for (release, refusal) in [(FIRST, "unknown field `edition`"), (FIFTH, newer), (SIXTH, newer)] {
         let machine = Machine::with(release);
-        let Some(old) = Programs::unpack(&Release::named(release), machine.home.path()) else { return };
+        let old = Programs::unpack(&Release::named(release));
         let assert_old = |arguments: &str, code: i32, words: &str| {
             let (found, out, err) = machine.run(&old.comity, arguments);
             assert!(found == code && flat(&(out + &err)).contains(words), "{release}: {arguments}: {found}: {err}");

@@ -9,7 +9,7 @@ use comity_cli::Exit;
 use comity_core::Role::Operator;
 use comity_core::Timestamp;
 use comity_core::list::ListState;
-use comity_testkit::{Need, need, wait_until};
+use comity_testkit::wait_until;
 use comity_tests::commands::attest_support;
 use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
@@ -26,11 +26,10 @@ const LEFT: [&str; 3] = ["FR", "CA", "AU"];
 const NEEDED: &str = "the members raised the rules version to 2";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue() {
-    let Some(_) = need(Need::Slow) else { return };
     for release in releases_with(|rules| rules == 1) {
-        let folder = tempfile::tempdir().unwrap();
-        let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
+        let old = Programs::unpack(&release);
         let mut setup = old.federation(1).await;
         let genesis = setup.federation.folder.join("genesis.json").display().to_string();
         decide(&setup, "CA", "Listed under version 1").await;
@@ -88,11 +87,10 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
 async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
-    let Some(_) = need(Need::Slow) else { return };
     for release in releases_with(|rules| rules >= 2) {
-        let folder = tempfile::tempdir().unwrap();
-        let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
+        let old = Programs::unpack(&release);
         let setup = old.federation(1).await;
         until_all_have_attested(&setup).await;
         carried(&setup, &RAISE, &LEFT).await;

@@ -1,7 +1,6 @@
 //! Changes the stored data about archived segments and incarnations at a thousand places.
 
 use comity_core::access::{ArchivedSegment, DeclaredLoss, SEGMENT_ARCHIVED};
-use comity_testkit::{Need, need};
 
 use super::*;
 
@@ -129,8 +128,8 @@ async fn change(shell: &mut Shell, random: &mut SeededRandom) -> Change {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "slow"]
 async fn a_change_to_what_was_archived_or_restored_is_found_at_a_thousand_places_on_sqlite() {
-    let Some(_) = need(Need::Slow) else { return };
     let original = archived_and_restored().await;
     assert_eq!(look(&original.closed_copy().0).await, Found::Nothing);
     let seed = comity_testkit::seed();
