@@ -244,7 +244,9 @@ impl Oracle {
     pub fn ends(&self) -> impl Iterator<Item = i64> {
         let policies = self.policies.values().flatten().filter_map(|written| written.until);
         let shares = self.records.iter().flat_map(|record| record.shares.values()).filter_map(|terms| terms.until);
-        policies.chain(shares)
+        // The copy of a suspended member's record keeps its end after the share is gone.
+        let copies = self.copies.values().flat_map(|held| held.values()).filter_map(|copy| copy.until);
+        policies.chain(shares).chain(copies)
     }
 }
 
