@@ -1,5 +1,4 @@
-//! The scope of `comity gaps scope show --example` on the published official lists. If the files are missing, the test is skipped
-//! with a message.
+//! The scope of `comity gaps scope show --example` on the published official lists.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test prints what it found")]
 

@@ -1,5 +1,4 @@
-//! Reads the published official lists, and compares the counts with an independent count of each file. If the files are
-//! missing, the tests are skipped with a message.
+//! Reads the published official lists, and compares the counts with an independent count of each file.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test prints what it counted")]
 

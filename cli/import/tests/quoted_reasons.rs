@@ -1,5 +1,4 @@
-//! The drafts for the subjects of the example scope quote every record of the published official lists. If the files are missing, the
-//! test is skipped with a message.
+//! The drafts for the subjects of the example scope quote every record of the published official lists.
 #![allow(clippy::unwrap_used, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test prints what it found")]
 

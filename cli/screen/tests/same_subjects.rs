@@ -1,5 +1,4 @@
-//! Finds subjects that several states sanction in the published official lists. If the files are missing, the tests are
-//! skipped with a message.
+//! Finds subjects that several states sanction in the published official lists.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test prints what it found")]
 

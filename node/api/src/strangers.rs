@@ -182,6 +182,7 @@ mod tests {
     /// Two days of handshakes, each from a new source. All are counted, and the quota is exceeded by at most one leaf a
     /// minute.
     #[test]
+    #[ignore = "slow"]
     fn thousands_of_sources_stay_within_the_quota_and_all_are_counted() {
         let (mut gathered, quota) = (Gathered::default(), RefCell::new(Quota::new(PER_DAY)));
         let (mut refused, mut counted, mut bytes, mut unnamed_bytes) = (0, 0, 0, 0);

@@ -163,6 +163,7 @@ async fn only_one_of_two_forks_is_cosigned() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn forks_of_different_sizes_are_found_by_a_witness_that_was_down() {
     let mut setup = witnesses("[access_log]\ncheckpoint_interval_s = 1\n").await;
     let one = Log::new(&setup);

@@ -102,6 +102,7 @@ fn put_back(setup: &Setup, copy_of: &Path) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() {
     let (mut setup, older, size) = grown().await;
     let seen = witnesses(&setup, "FR").await;

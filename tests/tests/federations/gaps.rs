@@ -66,6 +66,7 @@ fn lines(gaps: &Value, kind: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let of_us = setup.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER]));

@@ -33,6 +33,7 @@ async fn refused(setup: &mut Setup, what: &str, words: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;

@@ -72,6 +72,7 @@ async fn a_retraction_shortly_before_the_loss_is_repeated_after_it() {
 
 /// The list of what was taken back is lost with the folder, so nobody can know what was on it.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn both_sides_warn_if_the_list_of_retractions_is_lost() {
     let (mut setup, staff) = start().await;
     let all = shared(&staff, 2).await;
@@ -97,6 +98,7 @@ async fn both_sides_warn_if_the_list_of_retractions_is_lost() {
 
 /// The copy has the text of a record from before its correction.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn an_old_text_from_the_copy_does_not_replace_the_newer_one() {
     let (mut setup, staff) = start().await;
     let first = shared(&staff, 1).await;

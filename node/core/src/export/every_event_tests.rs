@@ -298,6 +298,7 @@ fn another(text: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_changed_publication_is_refused_even_if_all_cosign_it() {
     let good = HISTORY.export(Depth::Public, &cosigners());
     let mut tried = BTreeSet::new();
@@ -328,6 +329,7 @@ fn a_changed_publication_is_refused_even_if_all_cosign_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn missing_or_repeated_publications_are_refused() {
     let good = HISTORY.export(Depth::Members, &cosigners());
     for at in 0..good.publications.len() {

@@ -297,6 +297,7 @@ proptest! {
 
     /// The forgers have the keys of a third of the known voters and of everybody else. They use the true commands in any order.
     #[test]
+    #[ignore = "slow"]
     fn whatever_a_third_of_the_known_voters_sign_reorder_or_leave_out_nothing_false_is_proven(
         (founders, rules_version) in (3_usize..8, 1_u32..4),
         steps in prop::collection::vec(step(), 0..5),

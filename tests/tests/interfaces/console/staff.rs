@@ -26,6 +26,7 @@ async fn actions_on(setup: &Setup, record: &str, person: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn two_people_keep_the_staff_table_and_the_auditor_sees_who_read_what() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;

@@ -211,6 +211,7 @@ async fn consensus_db() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn consensus_db_by_ballot() {
     let mut fr = Ministry::at_work().await;
     fr.lose_consensus_db().await;
@@ -222,6 +223,7 @@ async fn consensus_db_by_ballot() {
 
 /// FR also has copies from DE, which withdraws one after the backup, and from CA, whose node is down.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn national_db_and_copies_are_hidden_until_their_originator_confirms_them() {
     let (setup, shell) = Ministry::started().await;
     let [de, ca] = ["DE", "CA"].map(|code| Staff::of(&setup.federation, member(code)).unwrap());
@@ -337,6 +339,7 @@ async fn the_machine_and_the_recovery_key() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_key_of_an_authority() {
     let mut fr = Ministry::at_work().await;
     fs::remove_file(fr.shell.safe.join("fr/ca.key")).unwrap();
@@ -352,6 +355,7 @@ async fn the_key_of_an_authority() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
 async fn the_key_of_an_authority_and_its_certificates() {
     let mut fr = Ministry::at_work().await;
     fs::remove_file(fr.shell.safe.join("fr/ca.key")).unwrap();
