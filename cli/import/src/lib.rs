@@ -60,7 +60,6 @@ use std::path::PathBuf;
 use comity_core::designation::Designation;
 use comity_core::subject::Slug;
 
-pub use self::countries::of_people as country;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};

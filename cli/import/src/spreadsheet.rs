@@ -14,7 +14,7 @@ use comity_core::proposal::Proposal;
 use comity_core::subject::SubjectKind;
 
 use self::cells::{Cells, ReadColumn};
-pub use self::cells::{country, known, subject_kind};
+pub use self::cells::{known, subject_kind};
 pub use self::correction::corrected;
 pub use self::field::{ColumnField, Field};
 pub use self::map::{Column, ColumnMap};

@@ -9,13 +9,16 @@ mod unicode;
 
 use std::borrow::Cow;
 
+pub(crate) use comity_core::subject::typed_number::whole_number;
+use comity_core::subject::typed_number::{exact_number, is_digits};
+pub use comity_core::subject::typed_number::{number_as_issued, plain_digits};
 use comity_core::unicode::{Form, form_of};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
 pub(crate) use self::code_page::Recognition;
 pub use self::code_page::{CodePage, UnknownCodePage};
 pub(crate) use self::entities::without_entities;
-pub use self::unicode::{clean, code, is_invisible, plain_digits, restored, title, without_invisible, word};
+pub use self::unicode::{clean, code, is_invisible, restored, title, without_invisible, word};
 pub(crate) use self::unicode::{hyphened, make_clean, received};
 
 /// The encoding of a file cannot be detected.
@@ -71,12 +74,6 @@ pub(crate) fn is_utf_8(encoding: &'static Encoding) -> bool {
     encoding == UTF_8
 }
 
-/// Removes the decimals that a spreadsheet added to a whole number: `910001.0`.
-pub(crate) fn whole_number(text: &str) -> &str {
-    let whole = text.strip_suffix(".0").or_else(|| text.strip_suffix(",0"));
-    whole.filter(|whole| !whole.is_empty() && whole.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(text)
-}
-
 /// Removes a spreadsheet's formatting from a record's number: `910,001`, `910.001`, `9.10001E+05`. Use it only for ids
 /// that consist of digits. Any other text is returned unchanged.
 pub(crate) fn record_number(text: &str) -> Cow<'_, str> {
@@ -88,30 +85,6 @@ pub(crate) fn record_number(text: &str) -> Cow<'_, str> {
         return Cow::Owned(text.chars().filter(char::is_ascii_digit).collect());
     }
     exact_number(text).map_or(Cow::Borrowed(text), Cow::Owned)
-}
-
-/// Restores the number of a document or registration: expands `9.10001E+05` if no digit is lost, removes the decimals
-/// of `478882.0`, and converts digits to 0 to 9.
-pub fn number_as_issued(text: &str) -> Cow<'_, str> {
-    if let Some(number) = exact_number(text) {
-        return Cow::Owned(number);
-    }
-    match plain_digits(text) {
-        Cow::Borrowed(text) => Cow::Borrowed(whole_number(text)),
-        Cow::Owned(text) => Cow::Owned(whole_number(&text).to_owned()),
-    }
-}
-
-/// The whole number for `9.10001E+05`, `7.70E+01` or `9.10001E5`. `None` if digits are lost.
-fn exact_number(text: &str) -> Option<String> {
-    let (number, exponent) = text.split_once(['E', 'e'])?;
-    let (first, rest) = number.split_once(['.', ',']).unwrap_or((number, ""));
-    // Without a sign, `1E5` may be an id of letters and digits.
-    let exponent = exponent.strip_prefix('+').or((!rest.is_empty()).then_some(exponent))?;
-    let (digits, decimals) = rest.split_at_checked(exponent.parse().ok()?)?;
-    let is_exact =
-        first.len() == 1 && is_digits(first) && is_digits(digits) && decimals.bytes().all(|byte| byte == b'0');
-    is_exact.then(|| format!("{first}{digits}"))
 }
 
 /// Removes the quoting that stops a spreadsheet from reading a text as a number: `="000478882"`, `'000478882`. An
@@ -127,10 +100,6 @@ pub(crate) fn unguarded(text: Cow<'_, str>) -> Cow<'_, str> {
         Some(bare) => Cow::Owned(bare),
         None => text,
     }
-}
-
-fn is_digits(text: &str) -> bool {
-    text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use comity_core::edtf::DateRange;
+use comity_core::subject::CountryCode;
 use comity_import::spreadsheet::{self, Column, ColumnMap, SpreadsheetError, known};
 use comity_import::text::number_as_issued;
 use comity_import::{
@@ -108,7 +109,7 @@ impl CustomerFile {
             aliases: self.values(row, Field::Aliases, &mut unread, |text| Some(text.to_owned())),
             kind: kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first)),
             birth_dates: self.values(row, Field::BirthDate, &mut unread, |text| self.dates(text)).concat(),
-            countries: self.values(row, Field::Country, &mut unread, spreadsheet::country),
+            countries: self.values(row, Field::Country, &mut unread, CountryCode::of_text),
             identifiers: self.values(row, Field::Identifier, &mut unread, identifier),
         };
         // Several columns or lines can be parts of one name, several names, or a name and an address.
@@ -185,7 +186,7 @@ fn may_be_name(text: &str) -> bool {
     count(char::is_alphabetic) > count(char::is_numeric)
         && !(text.contains('@') && text.contains('.'))
         && spreadsheet::subject_kind(text).is_err()
-        && spreadsheet::country(text).is_none()
+        && CountryCode::of_text(text).is_none()
 }
 
 #[cfg(test)]

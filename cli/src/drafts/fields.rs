@@ -184,8 +184,7 @@ fn word(text: &str) -> String {
 }
 
 fn country(text: &str) -> Option<String> {
-    let named = || comity_import::country(text).or_else(|| CountryCode::of_nationality(text));
-    text.to_uppercase().parse().ok().or_else(named).map(|code| code.as_str().to_owned())
+    CountryCode::of_text(text).map(|code| code.as_str().to_owned())
 }
 
 fn date(text: &str, exported: &str, read_date: ReadDate<'_>) -> Option<String> {

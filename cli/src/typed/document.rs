@@ -214,7 +214,7 @@ fn normalized_value<'a>(field: &str, value: &'a str) -> Cow<'a, str> {
         single.to_uppercase()
     } else if COUNTRIES.contains(&field) {
         let code = single.to_uppercase();
-        match comity_import::country(&single).or_else(|| CountryCode::of_nationality(&single)) {
+        match CountryCode::of_text(&single) {
             Some(country) if code.parse::<CountryCode>().is_err() => country.to_string(),
             _ if code.len() == 2 => code,
             _ => return single,

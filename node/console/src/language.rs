@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use comity_core::subject::Address;
+use comity_core::subject::{Address, CountryCode};
 use comity_core::{Role, SpiffeId};
 use jiff::Timestamp;
 use jiff::civil::Date;
@@ -34,30 +34,6 @@ static NAMES: LazyLock<HashMap<&str, [&str; 2]>> = LazyLock::new(|| {
     };
     include_str!("../../core/data/names.tsv").lines().filter_map(row).collect()
 });
-
-/// The names of states in official texts, besides their usual names.
-const OTHER_NAMES: [(&str, &[&str]); 12] = [
-    ("AE", &["UAE", "EAU"]),
-    ("CD", &["DRC", "DR Congo", "RDC", "Congo-Kinshasa"]),
-    ("CG", &["Congo-Brazzaville"]),
-    ("CI", &["Ivory Coast"]),
-    ("GB", &["UK", "U.K.", "Great Britain", "Grande-Bretagne"]),
-    (
-        "IR",
-        &[
-            "Islamic Republic of Iran",
-            "Iran (Islamic Republic of)",
-            "République islamique d’Iran",
-            "Iran (République islamique d’)",
-        ],
-    ),
-    ("KP", &["DPRK", "Democratic People’s Republic of Korea", "RPDC", "République populaire démocratique de Corée"]),
-    ("KR", &["Republic of Korea", "République de Corée"]),
-    ("RU", &["Russian Federation", "Fédération de Russie"]),
-    ("SY", &["Syrian Arab Republic", "République arabe syrienne"]),
-    ("TR", &["Turkey"]),
-    ("US", &["USA", "U.S.A.", "United States of America", "États-Unis d’Amérique"]),
-];
 
 const MONTHS: [[&str; 2]; 12] = [
     ["January", "janvier"],
@@ -125,12 +101,10 @@ impl Language {
 
     /// The code of a state or body, from its code or its name in any language.
     pub(crate) fn region_code(text: &str) -> Option<&'static str> {
-        let text = plain(text);
-        let is_it = |name: &str| plain(name) == text;
-        let usual = NAMES.iter().find(|(code, names)| is_it(code) || names.iter().any(|name| is_it(name)));
-        let other =
-            || OTHER_NAMES.iter().find(|(_, names)| names.iter().any(|name| is_it(name))).map(|(code, _)| *code);
-        usual.map(|(code, _)| *code).or_else(other)
+        let typed = plain(text);
+        let is_it = |name: &str| plain(name) == typed;
+        let body = || NAMES.iter().find(|(code, names)| is_it(code) || names.iter().any(|name| is_it(name)));
+        CountryCode::of_text(text).map(CountryCode::as_str).or_else(|| body().map(|(code, _)| *code))
     }
 
     /// The names of the states that have this word in their name: two for "Congo".

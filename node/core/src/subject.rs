@@ -2,11 +2,14 @@
 //! FollowTheMoney if it has them.
 
 pub(crate) mod country;
+pub mod country_names;
 mod nationality;
 mod shared_numbers;
 mod slug;
 mod source_record;
 mod text;
+mod typed_country;
+pub mod typed_number;
 
 use std::fmt;
 use std::str::FromStr;

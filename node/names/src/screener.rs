@@ -13,7 +13,7 @@ use crate::letters::{Script, tokens};
 use crate::listed::{NameIndex, Place};
 use crate::minor_words;
 use crate::name::{Class, Name, WORDS_MAX};
-use crate::number::comparable;
+use crate::number;
 use crate::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
 
 /// The lowest score of a hit, unless the user chooses another.
@@ -116,7 +116,7 @@ impl Screener {
 
     /// Whether an identifier is long enough to be compared, and neither rounded nor typed only to fill a field.
     pub fn compares_identifier(identifier: &str) -> bool {
-        comparable(identifier).is_some()
+        !number::readings(identifier).is_empty()
     }
 
     /// Finds the subjects with this score or more, and those with one of the customer's identifiers.
@@ -129,10 +129,7 @@ impl NameIndex {
     /// The first half of [`Screener::screen`].
     pub fn leads(&self, customer: &Customer, min_score: u8) -> Leads {
         let mut found = BTreeMap::<usize, Evidence>::new();
-        // A long word is a number of its own: `Passport AB483920, X1234987`.
-        let words =
-            customer.identifiers.iter().flat_map(|text| text.split([' ', ',', ':'])).filter(|word| word.len() > 6);
-        let numbers = customer.identifiers.iter().map(String::as_str).chain(words).filter_map(comparable);
+        let numbers = customer.identifiers.iter().flat_map(|text| number::readings(text));
         for (subject, position) in numbers.flat_map(|number| self.with_number(&number)) {
             position.into_iter().for_each(|position| found.entry(subject).or_default().identifiers.push(position));
         }

@@ -8,7 +8,6 @@ use comity_core::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounde
 use super::field::{ColumnField as _, Field};
 use super::map::Column;
 use super::problem::CellProblem;
-use crate::countries;
 use crate::dates::{DayOrder, Evidence};
 use crate::element::stated;
 use crate::grid::{Grid, GridRow, looks_like_date};
@@ -191,8 +190,8 @@ impl<'a> Cells<'a> {
 
     pub(super) fn countries(&mut self, field: Field) -> Vec<CountryCode> {
         self.values(field, &[",", "/", " and ", " et "], |text, _| {
-            country(text)
-                .ok_or_else(|| "is not a known country: expected its English name, or a code such as SY".to_owned())
+            CountryCode::of_text(text)
+                .ok_or_else(|| "is not a known country: expected its English or French name, or a code such as SY".to_owned())
         })
     }
 
@@ -253,11 +252,6 @@ pub fn subject_kind(text: &str) -> Result<SubjectKind, &'static str> {
         "public body" | "government body" | "organisme public" => SubjectKind::PublicBody,
         _ => return Err("expected person, organization, vessel, aircraft or public_body"),
     })
-}
-
-/// Reads a country as people write it: `sy`, `Syria`, `Syrian`.
-pub fn country(text: &str) -> Option<CountryCode> {
-    countries::by_code(&text.to_uppercase()).or_else(|| countries::of_people(text))
 }
 
 /// `None` for what people write into a cell that has no value.

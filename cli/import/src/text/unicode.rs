@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 
+use comity_core::subject::typed_number::plain_digits;
 use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};
 use unicode_script::{Script, UnicodeScript as _};
 
@@ -132,18 +133,6 @@ fn ordinary(c: char) -> char {
         '０'..='９' | 'Ａ'..='Ｚ' | 'ａ'..='ｚ' => char::from_u32(u32::from(c) - WIDE).unwrap_or(c),
         _ => c,
     }
-}
-
-/// A number, a date or an id with the digits 0 to 9 in place of those of Arabic, Persian, Indian or Chinese keyboards.
-pub fn plain_digits(text: &str) -> Cow<'_, str> {
-    /// The digit zero in each script that people type. The digits 1 to 9 follow it.
-    const ZEROS: [char; 5] = ['\u{660}', '\u{6F0}', '\u{966}', '\u{9E6}', '\u{FF10}'];
-    let digit = |c: char| {
-        let value =
-            ZEROS.iter().filter_map(|zero| u32::from(c).checked_sub(u32::from(*zero))).find(|value| *value < 10);
-        value.and_then(|value| char::from_digit(value, 10)).unwrap_or(c)
-    };
-    if text.is_ascii() { Cow::Borrowed(text) } else { text.chars().map(digit).collect::<String>().into() }
 }
 
 /// Normalises a typed or pasted id, code or keyword: trims it, and converts digits to 0 to 9 and dashes to hyphens.

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::ftm;
+use comity_core::subject::CountryCode;
 use comity_import::{spreadsheet, typed_date};
 use comity_names::Customer;
 use serde::{Deserialize, Serialize};
@@ -144,7 +145,7 @@ impl Example {
         let customer = Customer {
             kind,
             birth_dates: usable(&self.texts(["birthDate"]), CustomerField::BirthDate, &mut unread, date),
-            countries: usable(&self.texts(COUNTRIES), CustomerField::Country, &mut unread, spreadsheet::country),
+            countries: usable(&self.texts(COUNTRIES), CustomerField::Country, &mut unread, CountryCode::of_text),
             identifiers: usable(&self.texts(numbers), CustomerField::Identifier, &mut unread, identifier),
             ..Customer::default()
         };

@@ -1,7 +1,7 @@
 //! The request and the result of a screening.
 
 use comity_app::{Screened, ScreenedHit};
-use comity_core::subject::Subject;
+use comity_core::subject::{CountryCode, Subject};
 use comity_core::{FieldProblem, canonical};
 use comity_names::{Customer, NotChecked, Screener, Verdict};
 use comity_proto::v1;
@@ -29,12 +29,13 @@ pub(crate) fn customer(request: v1::ScreenNameRequest) -> Result<(Customer, Vec<
             return Err(status::field(field, FieldProblem::TooLong { max: Subject::TEXT_MAX_CHARS }));
         }
     }
+    let country = |text: &String| CountryCode::of_text(text).map_or_else(|| parse("countries", text), Ok);
     let mut customer = Customer {
         name,
         aliases: Vec::new(),
         kind: parse_optional("kind", &kind)?,
         birth_dates: Vec::from_iter(parse_optional("birth_date", &birth_date)?),
-        countries: countries.iter().map(|country| parse("countries", country)).collect::<Result<_, _>>()?,
+        countries: countries.iter().map(country).collect::<Result<_, _>>()?,
         identifiers,
     };
     let unread = [

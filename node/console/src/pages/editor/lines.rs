@@ -83,13 +83,8 @@ impl Line for CountryCode {
     }
 
     fn read(language: Language, line: &str) -> Result<Self, String> {
-        country(line).ok_or_else(|| no_country(language, line))
+        CountryCode::of_text(line).ok_or_else(|| no_country(language, line))
     }
-}
-
-/// The country with a name, a code or a nationality.
-fn country(text: &str) -> Option<CountryCode> {
-    Language::region_code(text).and_then(|code| code.parse().ok()).or_else(|| CountryCode::of_nationality(text))
 }
 
 /// Says why a text names no country, with those that may be meant.
@@ -194,7 +189,7 @@ impl Line for Identifier {
             Err(_) => ("other_id".parse().map_err(|_| wrong)?, Some(label.trim().to_owned())),
         };
         let (value, country) = match rest.rsplit_once(',') {
-            Some((value, last)) if country(last.trim()).is_some() => (value, country(last.trim())),
+            Some((value, last)) if CountryCode::of_text(last.trim()).is_some() => (value, CountryCode::of_text(last.trim())),
             // INVARIANT: a country that is not understood never becomes a part of the number, which would then match nobody.
             Some((_, last)) if !last.contains(|c: char| c.is_numeric()) => {
                 return Err(no_country(language, last.trim()));
@@ -217,7 +212,7 @@ impl Line for Address {
     fn read(language: Language, line: &str) -> Result<Self, String> {
         let mut parts: Vec<&str> = line.split(',').map(str::trim).filter(|part| !part.is_empty()).collect();
         let last = *parts.last().ok_or(Words::of(language).address)?;
-        let country = country(last);
+        let country = CountryCode::of_text(last);
         if country.is_some() {
             parts.pop();
         } else if language.regions_with(last).len() > 1 {
