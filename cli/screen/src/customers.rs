@@ -111,6 +111,7 @@ impl CustomerFile {
             birth_dates: self.values(row, Field::BirthDate, &mut unread, |text| self.dates(text)).concat(),
             countries: self.values(row, Field::Country, &mut unread, CountryCode::of_text),
             identifiers: self.values(row, Field::Identifier, &mut unread, identifier),
+            ..Customer::default()
         };
         // Several columns or lines can be parts of one name, several names, or a name and an address.
         let lines = self.cells(row, Field::Name).flat_map(str::lines).map(str::to_owned);

@@ -43,7 +43,7 @@ impl ReceiptKey {
 
     /// The id and everything that was compared. The number of the row is left out, because files get sorted.
     pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
-        let Customer { name, aliases, kind, birth_dates, countries, identifiers } = &answer.customer;
+        let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = &answer.customer;
         let id = answer.has_id.then_some(&answer.id);
         self.hash("customer", &(id, name, aliases, kind, birth_dates, countries, identifiers, &answer.unread))
     }

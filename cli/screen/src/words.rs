@@ -44,7 +44,9 @@ impl Unchecked {
             Self::Name(NotChecked::TooLong) => {
                 return format!("too many words, or more than {} characters: give only the name", Name::MAX_CHARS);
             }
-            Self::Name(NotChecked::UnknownLetters) => "letters that cannot be compared: give the Latin spelling",
+            Self::Name(NotChecked::UnknownLetters) => {
+                "letters that are garbled or cannot be compared: give the Latin spelling"
+            }
             Self::Name(NotChecked::OnlyCommonWords) => "only words that many companies have: give the whole name",
             Self::Name(NotChecked::OneWord) => "one word is too little for a person: give the whole name, or the kind",
         };
@@ -98,6 +100,7 @@ fn spaced(code: &Slug) -> String {
 
 fn reason(reason: &Reason) -> String {
     match reason {
+        Reason::PartOfName { customer } => format!("the part “{customer}”"),
         Reason::SameName => "same name".to_owned(),
         Reason::OtherSpelling { customer, listed } => format!("“{customer}” is a spelling of “{listed}”"),
         Reason::SimilarWord { customer, listed } => format!("“{customer}” is similar to “{listed}”"),
@@ -112,6 +115,9 @@ fn reason(reason: &Reason) -> String {
         Reason::BirthDateFits { listed } => format!("date of birth fits {}", listed.in_words()),
         Reason::NearBirthDate { listed } => format!("date of birth is close to {}", listed.in_words()),
         Reason::OtherBirthDate { listed } => format!("listed with another date of birth: {}", listed.in_words()),
+        Reason::SharedBirthDate { listed } => {
+            format!("listed as born {}, and the customer's date may be another party's", listed.in_words())
+        }
         Reason::SameCountry { country } => format!("same country {country}"),
         Reason::OtherCountry { listed } => {
             format!(

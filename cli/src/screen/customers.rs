@@ -96,7 +96,7 @@ impl CustomerOptions {
         let is_unread = !identifiers.iter().all(|identifier| Screener::compares_identifier(identifier));
         let unread = Vec::from_iter(is_unread.then_some(CustomerField::Identifier));
         let (name, birth_dates) = (self.name.clone().unwrap_or_default(), Vec::from_iter(birth_date));
-        let customer = Customer { name, aliases: Vec::new(), kind, birth_dates, countries, identifiers };
+        let customer = Customer { name, kind, birth_dates, countries, identifiers, ..Customer::default() };
         let id = id.as_deref().and_then(spreadsheet::known).map(str::to_owned);
         Ok(Customers::One(CustomerRow { id, customer, unread, ..CustomerRow::default() }))
     }

@@ -4,13 +4,17 @@
 //!
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`). The `index` chooses the few names that are worth comparing, and
-//! the `screener` adds dates of birth, countries and identifiers. A `search` and the `pairs` of records that may be one subject use the
+//! the `evidence` adds dates of birth, countries and identifiers. A `search` and the `pairs` of records that may be one subject use the
 //! same index.
 
 mod arabic;
 mod birth;
 mod comparison;
+mod customer;
 mod distance;
+mod evidence;
+mod garbled;
+mod holders;
 mod index;
 mod letters;
 pub mod list_age;
@@ -29,9 +33,10 @@ mod verdict;
 mod word;
 mod word_counts;
 
+pub use self::customer::Customer;
 pub use self::listed::NameIndex;
 pub use self::pairs::candidates;
-pub use self::screener::{Customer, DEFAULT_MIN_SCORE, Leads, Screener, add_merged};
+pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, add_merged};
 pub use self::search::{Found, NameSearch};
 pub use self::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;

@@ -3,64 +3,25 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use comity_core::Timestamp;
-use comity_core::edtf::DateRange;
-use comity_core::subject::{self, CountryCode, Identifier, NameQuality, Subject, SubjectKind};
+use comity_core::subject::{self, Subject};
 
-use crate::birth::{self, Agreement};
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
+use crate::customer::Customer;
+use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY};
+use crate::garbled::is_garbled;
+use crate::holders::{self, Asked};
 use crate::letters::{Script, tokens};
 use crate::listed::{NameIndex, Place};
-use crate::minor_words;
 use crate::name::{Class, Name, WORDS_MAX};
-use crate::number;
-use crate::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
+use crate::verdict::{Finding, Hit, NotChecked, Reason};
+use crate::{minor_words, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
-/// The lowest score of a name that the day of birth makes certain.
-const CERTAIN_MIN_SCORE: u8 = 90;
 /// The score of an equal name with other spaces.
 const OTHER_SPACES_SCORE: u8 = 97;
-/// The score of an equal identifier under another name.
-const IDENTIFIER_SCORE: u8 = 95;
-
-// What is added to the score of the name.
-const SAME_BIRTH_DAY: i8 = 10;
-const OTHER_BIRTH_DATE: i8 = -12;
-const OTHER_COUNTRY: i8 = -6;
-const OTHER_KIND: i8 = -10;
-
 /// An organisation's name needs a word of this rarity, or three words.
 const DISTINCTIVE_BITS: f32 = 6.0;
-
-/// Whom to look for. Only the name is needed.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "a name that says everything needs no comment")]
-pub struct Customer {
-    pub name: String,
-    pub aliases: Vec<String>,
-    /// Without it, subjects of all kinds are compared.
-    pub kind: Option<SubjectKind>,
-    /// Several, if the date is ambiguous. Then it makes no hit certain.
-    pub birth_dates: Vec<DateRange>,
-    pub countries: Vec<CountryCode>,
-    pub identifiers: Vec<String>,
-}
-
-impl Customer {
-    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person. Returns whether
-    /// there were any.
-    pub fn remove_false_dates(&mut self, now: Timestamp) -> bool {
-        let is_false = |date: &mut DateRange| {
-            let (first, last) = date.span();
-            first.0 < 1905
-                || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
-                || date.from.is_after(now)
-        };
-        self.birth_dates.extract_if(.., is_false).count() > 0
-    }
-}
 
 /// An entry is also screened by the names, dates and identifiers of one that was merged into it.
 pub fn add_merged(subject: &mut Subject, merged: &Subject) {
@@ -81,21 +42,6 @@ pub struct Leads {
     found: BTreeMap<usize, Evidence>,
     min_score: u8,
     not_checked: Option<NotChecked>,
-}
-
-/// What a customer has in common with one subject.
-#[derive(Default)]
-struct Evidence {
-    names: Vec<NameMatch>,
-    /// Positions among the subject's.
-    identifiers: Vec<usize>,
-}
-
-struct NameMatch {
-    /// The position among the subject's names.
-    position: usize,
-    score: u8,
-    reasons: Vec<Reason>,
 }
 
 impl Screener {
@@ -134,29 +80,24 @@ impl NameIndex {
             position.into_iter().for_each(|position| found.entry(subject).or_default().identifiers.push(position));
         }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
-        let class = customer.kind.map(Class::of);
-        let not_checked = self.find_name(&customer.name, class, least, &mut found);
-        for alias in &customer.aliases {
-            self.find_name(alias, class, least, &mut found);
+        let whole = Asked::own(&customer.name, customer.kind.map(Class::of));
+        let not_checked = self.find_name(&whole, least, &mut found);
+        for other in holders::other_names(customer) {
+            self.find_name(&other, least, &mut found);
         }
-        for (part, class) in parts(&customer.name, class) {
-            self.find_name(&part, class, least, &mut found);
-        }
+        let has_garbled_part = customer.parts.iter().any(|part| is_garbled(part));
+        let not_checked = not_checked.or(has_garbled_part.then_some(NotChecked::UnknownLetters));
         Leads { found, min_score, not_checked }
     }
 
-    fn find_name(
-        &self,
-        text: &str,
-        class: Option<Class>,
-        least: u8,
-        found: &mut BTreeMap<usize, Evidence>,
-    ) -> Option<NotChecked> {
+    fn find_name(&self, name: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
+        let (text, class) = (&*name.text, name.class);
         if text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
         let mut add = |(subject, position): Place, score, reasons| {
-            found.entry(subject).or_default().names.push(NameMatch { position, score, reasons });
+            let found_name = NameMatch { position, score, reasons, has_kind: name.has_kind };
+            found.entry(subject).or_default().add(name.is_holder.then_some(text), found_name);
         };
         let tokens = tokens(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
@@ -166,8 +107,7 @@ impl NameIndex {
         if tokens.len() > WORDS_MAX {
             return Some(NotChecked::TooLong);
         }
-        let has_lost_letters = text.contains(['\u{fffd}', '?']);
-        let is_unknown = has_lost_letters || tokens.iter().any(|token| token.script == Script::Other);
+        let is_unknown = is_garbled(text) || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
         for names in self.classes().filter(|names| class.is_none_or(|class| class == names.index.class)) {
@@ -207,124 +147,12 @@ impl Leads {
         customer: &Customer,
         subject_at: impl Fn(usize) -> Option<&'a (Subject, bool)>,
     ) -> Finding {
-        let hit = |(at, evidence)| Self::hit(customer, at, subject_at(at)?, evidence, self.min_score);
-        let mut hits: Vec<Hit> = self.found.into_iter().filter_map(hit).collect();
+        let hits =
+            |(at, evidence): (usize, Evidence)| Some(evidence.hits(customer, at, subject_at(at)?, self.min_score));
+        let mut hits: Vec<Hit> = self.found.into_iter().filter_map(hits).flatten().collect();
         hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
         Finding { hits, not_checked: self.not_checked }
     }
-
-    fn hit(
-        customer: &Customer,
-        at: usize,
-        (subject, is_former): &(Subject, bool),
-        evidence: Evidence,
-        min_score: u8,
-    ) -> Option<Hit> {
-        let identifiers: Vec<&Identifier> =
-            evidence.identifiers.iter().filter_map(|at| subject.identifiers.get(*at)).collect();
-        // A company is founded, registered and renamed on different days.
-        let birth =
-            birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
-        let agreement = birth.map(|(agreement, _)| agreement);
-        let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !identifiers.is_empty());
-        if agreement == Some(Agreement::FarApart) && !has_identifier {
-            return None;
-        }
-        let is_weak =
-            |name: &NameMatch| subject.names.get(name.position).is_some_and(|it| it.quality == NameQuality::Weak);
-        // INVARIANT: a weak alias alone is never a hit.
-        let names = evidence.names.into_iter().filter(|name| !is_weak(name) || has_day || has_identifier);
-        let strong_score = |name: &NameMatch| if is_weak(name) { 0 } else { name.score };
-        let best = names.max_by_key(|name| {
-            (strong_score(name) >= DEFAULT_MIN_SCORE, name.score, !is_weak(name), Reverse(name.position))
-        });
-        let best_strong = best.as_ref().map_or(0, strong_score);
-        let (name, mut score, mut reasons) = match best {
-            Some(mut best) => {
-                best.reasons.extend(is_weak(&best).then_some(Reason::WeakAlias));
-                (subject.names.get(best.position).map(|name| name.full.clone()), best.score, best.reasons)
-            }
-            None if has_identifier => (None, 0, vec![Reason::OtherName]),
-            None => return None,
-        };
-        for (reason, points) in other_data(customer, subject, birth) {
-            // Only an equal name has 100.
-            score = score.saturating_add_signed(points).min(score.max(99));
-            reasons.push(reason);
-        }
-        for identifier in &identifiers {
-            let (kind, listed) = (identifier.kind.clone(), identifier.value.clone());
-            reasons.push(match identifier.is_forged() {
-                true => Reason::ForgedIdentifier { kind, listed },
-                false => Reason::SameIdentifier { kind, listed },
-            });
-            score = score.max(IDENTIFIER_SCORE);
-        }
-        reasons.dedup();
-        // INVARIANT: a name alone is never certain. The true holder of a forged document has its name and its day of birth.
-        // Twins have one day of birth, and often similar names.
-        let is_doubtful = |reason: &Reason| {
-            matches!(reason, Reason::SimilarWord { .. } | Reason::ShortenedWord { .. } | Reason::OtherKind { .. })
-        };
-        let is_confirmed = match has_identifier {
-            true => best_strong >= DEFAULT_MIN_SCORE && !identifiers.iter().any(|it| it.is_forged()),
-            false => {
-                best_strong >= CERTAIN_MIN_SCORE
-                    && has_day
-                    && customer.birth_dates.len() == 1
-                    && !reasons.iter().any(is_doubtful)
-            }
-        };
-        let is_certain = is_confirmed && !is_former && agreement < Some(Agreement::Different);
-        let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
-        (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
-    }
-}
-
-/// Other names that may be in a customer's: the holders of a joint account, or a sole trader.
-fn parts(name: &str, class: Option<Class>) -> Vec<(String, Option<Class>)> {
-    const PARTS_MAX: usize = 8;
-    let is_conjunction =
-        |word: &&str| ["&", "+", "and", "or", "und", "et", "и", "c/o"].contains(&word.to_lowercase().as_str());
-    let words: Vec<&str> = name.split_whitespace().collect();
-    let people = words.split(is_conjunction).filter(|part| (2..words.len()).contains(&part.len()));
-    let people = people.map(|part| (part.join(" "), Some(Class::Person)));
-    let lines =
-        name.split([';', '/', '|']).filter(|part| part.len() < name.len() && part.split_whitespace().count() > 1);
-    let may_be_trader = class == Some(Class::Organization) && words.len() <= 4;
-    let trader = may_be_trader.then(|| (name.to_owned(), Some(Class::Person)));
-    trader.into_iter().chain(lines.map(|part| (part.to_owned(), class))).chain(people).take(PARTS_MAX).collect()
-}
-
-/// What kind, date of birth and country say, and what each adds to the score.
-fn other_data(
-    customer: &Customer,
-    subject: &Subject,
-    birth: Option<(Agreement, DateRange)>,
-) -> impl Iterator<Item = (Reason, i8)> {
-    let is_other_kind = customer.kind.is_some_and(|kind| Class::of(kind) != Class::of(subject.kind));
-    let kind = is_other_kind.then_some((Reason::OtherKind { listed: subject.kind }, OTHER_KIND));
-    let date = birth.map(|(agreement, listed)| match agreement {
-        Agreement::SameDay => (Reason::SameBirthDay, SAME_BIRTH_DAY),
-        Agreement::Fits => (Reason::BirthDateFits { listed }, 0),
-        Agreement::Near => (Reason::NearBirthDate { listed }, 0),
-        Agreement::Different | Agreement::FarApart => (Reason::OtherBirthDate { listed }, OTHER_BIRTH_DATE),
-    });
-    let mut listed = subject.nationalities.clone();
-    listed.extend(subject.addresses.iter().filter_map(|address| address.country));
-    listed.extend(subject.identifiers.iter().filter_map(|identifier| identifier.country));
-    listed.sort_unstable();
-    listed.dedup();
-    let country = match customer.countries.iter().find(|country| listed.contains(country)) {
-        Some(country) => Some((Reason::SameCountry { country: *country }, 0)),
-        None if listed.is_empty() || customer.countries.is_empty() => None,
-        // People move, and have second passports.
-        None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Near) => {
-            Some((Reason::OtherCountry { listed }, 0))
-        }
-        None => Some((Reason::OtherCountry { listed }, OTHER_COUNTRY)),
-    };
-    [kind, date, country].into_iter().flatten()
 }
 
 /// Whether it is more than initials and numbers. Ships and aircraft can be named by a code.

@@ -44,6 +44,16 @@ pub struct Hit {
     pub reasons: Vec<Reason>,
 }
 
+impl Hit {
+    /// The part of the customer's name that is like the listed one, if it is not the whole name.
+    pub fn holder(&self) -> Option<&str> {
+        match self.reasons.first() {
+            Some(Reason::PartOfName { customer }) => Some(customer),
+            _ => None,
+        }
+    }
+}
+
 /// Why a name cannot be compared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -63,22 +73,61 @@ pub enum NotChecked {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "code", rename_all = "snake_case")]
 pub enum Reason {
+    /// One holder of a joint account, or one line of several. It is the first reason.
+    PartOfName {
+        customer: String,
+    },
     SameName,
-    OtherSpelling { customer: String, listed: String },
-    SimilarWord { customer: String, listed: String },
-    ShortenedWord { customer: String, listed: String },
+    OtherSpelling {
+        customer: String,
+        listed: String,
+    },
+    SimilarWord {
+        customer: String,
+        listed: String,
+    },
+    ShortenedWord {
+        customer: String,
+        listed: String,
+    },
     OtherOrder,
-    MissingWords { listed: String },
-    ExtraWords { customer: String },
+    MissingWords {
+        listed: String,
+    },
+    ExtraWords {
+        customer: String,
+    },
     OtherName,
     WeakAlias,
-    OtherKind { listed: SubjectKind },
+    OtherKind {
+        listed: SubjectKind,
+    },
     SameBirthDay,
-    BirthDateFits { listed: DateRange },
-    NearBirthDate { listed: DateRange },
-    OtherBirthDate { listed: DateRange },
-    SameCountry { country: CountryCode },
-    OtherCountry { listed: Vec<CountryCode> },
-    SameIdentifier { kind: Slug, listed: String },
-    ForgedIdentifier { kind: Slug, listed: String },
+    BirthDateFits {
+        listed: DateRange,
+    },
+    NearBirthDate {
+        listed: DateRange,
+    },
+    OtherBirthDate {
+        listed: DateRange,
+    },
+    /// The customer's date is another, but it may be that of another party.
+    SharedBirthDate {
+        listed: DateRange,
+    },
+    SameCountry {
+        country: CountryCode,
+    },
+    OtherCountry {
+        listed: Vec<CountryCode>,
+    },
+    SameIdentifier {
+        kind: Slug,
+        listed: String,
+    },
+    ForgedIdentifier {
+        kind: Slug,
+        listed: String,
+    },
 }

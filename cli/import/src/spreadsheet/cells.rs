@@ -190,8 +190,9 @@ impl<'a> Cells<'a> {
 
     pub(super) fn countries(&mut self, field: Field) -> Vec<CountryCode> {
         self.values(field, &[",", "/", " and ", " et "], |text, _| {
-            CountryCode::of_text(text)
-                .ok_or_else(|| "is not a known country: expected its English or French name, or a code such as SY".to_owned())
+            CountryCode::of_text(text).ok_or_else(|| {
+                "is not a known country: expected its English or French name, or a code such as SY".to_owned()
+            })
         })
     }
 

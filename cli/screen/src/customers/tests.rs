@@ -19,11 +19,11 @@ fn read(text: &str) -> Result<Vec<CustomerRow>, CustomersError> {
 fn a_customer_is_the_same_however_the_bank_saves_it() {
     let expected = Customer {
         name: "Zoé Müller".into(),
-        aliases: Vec::new(),
         kind: Some(SubjectKind::Person),
         birth_dates: vec!["1961-03-25".parse().unwrap()],
         countries: vec!["DE".parse().unwrap()],
         identifiers: vec!["482177".into()],
+        ..Customer::default()
     };
     let (header, row) = ("id,name,kind,birth_date,country,identifier", "7,Zoé Müller,person,1961-03-25,DE,482177");
     let plain = format!("{header}\n{row}");

@@ -32,11 +32,11 @@ pub(crate) fn customer(request: v1::ScreenNameRequest) -> Result<(Customer, Vec<
     let country = |text: &String| CountryCode::of_text(text).map_or_else(|| parse("countries", text), Ok);
     let mut customer = Customer {
         name,
-        aliases: Vec::new(),
         kind: parse_optional("kind", &kind)?,
         birth_dates: Vec::from_iter(parse_optional("birth_date", &birth_date)?),
         countries: countries.iter().map(country).collect::<Result<_, _>>()?,
         identifiers,
+        ..Customer::default()
     };
     let unread = [
         customer.remove_false_dates(comity_system::now()).then_some("birth_date"),

@@ -6,6 +6,7 @@ use askama::Template;
 use comity_client::answer::{Screening, Snapshot};
 use comity_core::rpc::Rpc;
 use comity_core::subject::SubjectKind;
+use comity_core::subject::typed_number::plain_digits;
 use comity_names::Customer;
 
 use super::editor::lines;
@@ -89,16 +90,17 @@ fn form(visit: &Visit) -> ScreeningPage {
 
 async fn send(visit: &Visit) -> Result<Done, Problem> {
     let (language, name) = (visit.language, visit.typed("name"));
-    let born = Some(visit.typed("birth_date")).filter(|text| !text.is_empty()).map(|text| language.read_dates(text));
+    let born = Some(visit.typed("birth_date")).filter(|text| !text.is_empty());
+    let born = born.map(|text| language.read_dates(&plain_digits(text)));
     let numbers = visit.typed("identifiers").lines().map(str::trim).filter(|line| !line.is_empty());
     let customer = Customer {
         name: name.to_owned(),
-        aliases: Vec::new(),
         kind: visit.typed("kind").parse().ok(),
         birth_dates: Vec::from_iter(born.transpose().map_err(|why| Problem::field("birth_date", why))?),
         countries: lines::read(language, visit.typed("countries"), &[])
             .map_err(|why| Problem::field("countries", why))?,
         identifiers: numbers.map(str::to_owned).collect(),
+        ..Customer::default()
     };
     // In this order, the page names no list that is newer than the one that was screened.
     let lists = Snapshot::newest(visit.node()).await?;

@@ -1,7 +1,8 @@
-use comity_core::subject::{FALSE_SCHEME, NameKind};
+use comity_core::subject::{FALSE_SCHEME, Identifier, NameKind, NameQuality, SubjectKind};
 use proptest::prelude::*;
 
 use super::*;
+use crate::verdict::Verdict;
 
 /// A name after `~` is weak.
 fn listed(kind: SubjectKind, names: &[&str]) -> Subject {
@@ -95,6 +96,34 @@ fn an_identifier_is_a_hit_under_any_name_and_a_weak_alias_alone_is_none() {
 }
 
 #[test]
+fn a_date_or_kind_excludes_only_its_own_party() {
+    let holders = |customer: &Customer| {
+        Vec::from_iter(screen(oskar("1961-03-04"), customer).hits.iter().map(|hit| hit.holder().map(str::to_owned)))
+    };
+    let born_later = |name: &str| Customer { kind: Some(SubjectKind::Organization), ..customer(name, "1994", "") };
+    for (name, expected) in [
+        ("Helga Brandt & Oskar Dravenne", &["Oskar Dravenne"][..]),
+        ("Oskar Dravenne / Helga Brandt", &["Oskar Dravenne"]),
+        ("Helga Brandt\nOscar Dravene", &["Oscar Dravene"]),
+        ("Oskar und Helga Dravenne", &["Oskar Dravenne"]),
+        ("Dravenne, Helga & Oskar", &["Dravenne, Oskar"]),
+        ("Ada Tern; Helga Brandt and Oskar Dravenne", &["Oskar Dravenne"]),
+        ("Oskar Dravenne & Oscar Dravenne", &["Oskar Dravenne", "Oscar Dravenne"]),
+        (&format!("{}Oskar Dravenne", "Ada Tern & ".repeat(12)), &["Oskar Dravenne"]),
+        ("Oskar Dravenne", &[]),
+        ("M/S Oskar Dravenne", &[]),
+    ] {
+        assert_eq!(Vec::from_iter(holders(&born_later(name)).iter().flatten()), expected, "{name}");
+    }
+    let beside = |parts: [&str; 2]| Customer { parts: parts.map(str::to_owned).into(), ..born_later(parts[0]) };
+    assert_eq!(holders(&beside(["Tern Air Ltd", "Oscar Dravene"])), [Some("Oscar Dravene".to_owned())]);
+    assert_eq!(holders(&beside(["Dravenne, Oskar", "Oskar Dravenne"])), []);
+    assert_eq!(holders(&Customer { shares_dates: true, ..customer("Oskar Dravenne", "1994", "") }), [None]);
+    let confirmed = screen(oskar("1961-03-04"), &customer("Helga Brandt & Oskar Dravenne", "1961-03-04", ""));
+    assert_eq!(confirmed.verdict(), Verdict::Certain);
+}
+
+#[test]
 fn a_former_entry_is_never_certain() {
     let screener = Screener::new(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
     let hits = screener.screen(&customer("Oskar Dravenne", "1961-03-04", "N482177"), DEFAULT_MIN_SCORE).hits;
@@ -129,6 +158,7 @@ fn a_name_that_cannot_be_compared_is_not_cleared() {
         ("Mr Dravenne", Some(NotChecked::OneWord)),
         ("สมชาย ใจดี", Some(NotChecked::UnknownLetters)),
         ("Ivan ??????", Some(NotChecked::UnknownLetters)),
+        ("Mira Orl#nte", Some(NotChecked::UnknownLetters)),
         ("Mira Orlante", None),
         ("Khimvolna", None),
     ] {

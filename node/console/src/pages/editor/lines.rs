@@ -189,7 +189,9 @@ impl Line for Identifier {
             Err(_) => ("other_id".parse().map_err(|_| wrong)?, Some(label.trim().to_owned())),
         };
         let (value, country) = match rest.rsplit_once(',') {
-            Some((value, last)) if CountryCode::of_text(last.trim()).is_some() => (value, CountryCode::of_text(last.trim())),
+            Some((value, last)) if CountryCode::of_text(last.trim()).is_some() => {
+                (value, CountryCode::of_text(last.trim()))
+            }
             // INVARIANT: a country that is not understood never becomes a part of the number, which would then match nobody.
             Some((_, last)) if !last.contains(|c: char| c.is_numeric()) => {
                 return Err(no_country(language, last.trim()));

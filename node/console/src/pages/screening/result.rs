@@ -36,6 +36,7 @@ texts! { struct Words {
     number_unread: "A number was left out: it is too short, or does not identify anybody.", "Un numéro a été ignoré : il est trop court ou n’identifie personne.";
     left_out: "Entries that were not compared, because your node does not have their text: {}. Tell your administrator.", "Inscriptions non comparées, faute de texte sur votre nœud : {}. Prévenez votre administrateur.";
     more: "Weaker matches that are not shown: {}. Add a date of birth or a country.", "Correspondances plus faibles non affichées : {}. Ajoutez une date de naissance ou un pays.";
+    part: "only “{}” was compared", "seul « {} » a été comparé";
     same_name: "same name", "même nom";
     spelling: "“{}” is a spelling of “{}”", "« {} » est une graphie de « {} »";
     similar: "“{}” is similar to “{}”", "« {} » ressemble à « {} »";
@@ -50,6 +51,8 @@ texts! { struct Words {
     date_fits: "the date of birth fits: {}", "date de naissance compatible : {}";
     date_near: "the date of birth is close: {}", "date de naissance proche : {}";
     other_date: "listed with another date of birth: {}", "inscrit avec une autre date de naissance : {}";
+    shared_date: "listed as born {}, but the date that you entered may be another person’s",
+        "inscrit avec la date de naissance {}, mais la date saisie peut être celle d’une autre personne";
     same_country: "same country: {}", "même pays : {}";
     other_country: "listed with another country: {}", "inscrit avec un autre pays : {}";
     same_number: "same number: {} {}", "même numéro : {} {}";
@@ -143,6 +146,7 @@ pub(super) fn lists(language: Language, imported: &[Snapshot]) -> Table {
 fn reason(language: Language, reason: &Reason) -> String {
     let words = Words::of(language);
     match reason {
+        Reason::PartOfName { customer } => fill(words.part, &[customer]),
         Reason::SameName => words.same_name.to_owned(),
         Reason::OtherSpelling { customer, listed } => fill(words.spelling, &[customer, listed]),
         Reason::SimilarWord { customer, listed } => fill(words.similar, &[customer, listed]),
@@ -157,6 +161,7 @@ fn reason(language: Language, reason: &Reason) -> String {
         Reason::BirthDateFits { listed } => fill(words.date_fits, &[&language.dates(*listed)]),
         Reason::NearBirthDate { listed } => fill(words.date_near, &[&language.dates(*listed)]),
         Reason::OtherBirthDate { listed } => fill(words.other_date, &[&language.dates(*listed)]),
+        Reason::SharedBirthDate { listed } => fill(words.shared_date, &[&language.dates(*listed)]),
         Reason::SameCountry { country } => fill(words.same_country, &[language.member(country.as_str())]),
         Reason::OtherCountry { listed } => {
             let countries: Vec<&str> = listed.iter().map(|country| language.member(country.as_str())).collect();

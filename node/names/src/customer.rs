@@ -1,0 +1,37 @@
+//! What is known of the party that is screened.
+
+use comity_core::Timestamp;
+use comity_core::edtf::DateRange;
+use comity_core::subject::{CountryCode, SubjectKind};
+
+/// Whom to look for. Only the name is needed.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct Customer {
+    pub name: String,
+    pub aliases: Vec<String>,
+    /// The cells and lines that the name was made of, or that stand beside it. They may name different parties.
+    pub parts: Vec<String>,
+    /// Without it, subjects of all kinds are compared.
+    pub kind: Option<SubjectKind>,
+    /// Several, if the date is ambiguous. Then it makes no hit certain.
+    pub birth_dates: Vec<DateRange>,
+    /// Whether the dates may be another party's. Then they can confirm a hit, but exclude nobody.
+    pub shares_dates: bool,
+    pub countries: Vec<CountryCode>,
+    pub identifiers: Vec<String>,
+}
+
+impl Customer {
+    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person. Returns whether
+    /// there were any.
+    pub fn remove_false_dates(&mut self, now: Timestamp) -> bool {
+        let is_false = |date: &mut DateRange| {
+            let (first, last) = date.span();
+            first.0 < 1905
+                || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
+                || date.from.is_after(now)
+        };
+        self.birth_dates.extract_if(.., is_false).count() > 0
+    }
+}

@@ -1,0 +1,191 @@
+//! Weighs what a customer has in common with one listed subject.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use comity_core::edtf::DateRange;
+use comity_core::subject::{Identifier, NameQuality, Subject, SubjectKind};
+
+use crate::birth::{self, Agreement};
+use crate::comparison::SCORE_AT_ALLOWANCE;
+use crate::customer::Customer;
+use crate::holders;
+use crate::name::Class;
+use crate::verdict::{Hit, Reason, Verdict};
+
+/// The lowest score of a name that the day of birth makes certain.
+const CERTAIN_MIN_SCORE: u8 = 90;
+/// The score of an equal identifier under another name.
+const IDENTIFIER_SCORE: u8 = 95;
+
+// What is added to the score of the name.
+pub(crate) const SAME_BIRTH_DAY: i8 = 10;
+const OTHER_BIRTH_DATE: i8 = -12;
+const OTHER_COUNTRY: i8 = -6;
+const OTHER_KIND: i8 = -10;
+
+/// What a customer has in common with one subject.
+#[derive(Default)]
+pub(crate) struct Evidence {
+    /// By the holder whose name it is. `None` is the customer as a whole.
+    names: BTreeMap<Option<String>, Vec<NameMatch>>,
+    /// Positions among the subject's.
+    pub(crate) identifiers: Vec<usize>,
+}
+
+pub(crate) struct NameMatch {
+    /// The position among the subject's names.
+    pub(crate) position: usize,
+    pub(crate) score: u8,
+    pub(crate) reasons: Vec<Reason>,
+    /// Whether the customer's kind is surely that of this name.
+    pub(crate) has_kind: bool,
+}
+
+/// A customer beside a subject.
+struct Pair<'a> {
+    customer: &'a Customer,
+    subject: &'a Subject,
+    is_former: bool,
+    /// Those of the subject's that the customer has, too.
+    identifiers: Vec<&'a Identifier>,
+    birth: Option<(Agreement, DateRange)>,
+}
+
+impl Evidence {
+    pub(crate) fn add(&mut self, holder: Option<&str>, name: NameMatch) {
+        self.names.entry(holder.map(str::to_owned)).or_default().push(name);
+    }
+
+    /// One hit at most for each party in the customer's name.
+    pub(crate) fn hits(
+        mut self,
+        customer: &Customer,
+        at: usize,
+        (subject, is_former): &(Subject, bool),
+        min_score: u8,
+    ) -> Vec<Hit> {
+        let identifiers = self.identifiers.iter().filter_map(|at| subject.identifiers.get(*at)).collect();
+        // A company is founded, registered and renamed on different days.
+        let birth =
+            birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
+        let pair = Pair { customer, subject, is_former: *is_former, identifiers, birth };
+        self.names.entry(None).or_default();
+        let found = self.names.into_iter().filter_map(|(holder, names)| pair.hit(at, holder, names, min_score));
+        let mut found: Vec<Hit> = found.collect();
+        // Of two texts that overlap, the shorter one says better who is meant.
+        found.sort_by_key(|hit| {
+            (Reverse((hit.verdict, hit.score, hit.name.is_some())), hit.holder().map_or(usize::MAX, str::len))
+        });
+        let mut hits: Vec<Hit> = Vec::new();
+        for hit in found {
+            let is_other = |kept: &Hit| {
+                kept.holder().zip(hit.holder()).is_some_and(|(kept, holder)| holders::are_different(kept, holder))
+            };
+            if hits.is_empty() || (hit.name.is_some() && hits.iter().all(is_other)) {
+                hits.push(hit);
+            }
+        }
+        hits
+    }
+}
+
+impl Pair<'_> {
+    fn hit(&self, at: usize, holder: Option<String>, names: Vec<NameMatch>, min_score: u8) -> Option<Hit> {
+        let Self { customer, subject, identifiers, .. } = self;
+        let agreement = self.birth.map(|(agreement, _)| agreement);
+        let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !identifiers.is_empty());
+        // INVARIANT: what may be another party's never counts against a hit.
+        let has_own_dates = holder.is_none() && !customer.shares_dates;
+        if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
+            return None;
+        }
+        let is_weak =
+            |name: &NameMatch| subject.names.get(name.position).is_some_and(|it| it.quality == NameQuality::Weak);
+        // INVARIANT: a weak alias alone is never a hit.
+        let names = names.into_iter().filter(|name| !is_weak(name) || has_day || has_identifier);
+        let strong_score = |name: &NameMatch| if is_weak(name) { 0 } else { name.score };
+        let best = names.max_by_key(|name| {
+            let is_strong = strong_score(name) >= SCORE_AT_ALLOWANCE;
+            (is_strong, name.score, !is_weak(name), Reverse(name.position), !name.has_kind)
+        });
+        let (best_strong, has_kind) = best.as_ref().map_or((0, true), |best| (strong_score(best), best.has_kind));
+        let (name, mut score, mut reasons) = match best {
+            Some(mut best) => {
+                best.reasons.extend(is_weak(&best).then_some(Reason::WeakAlias));
+                (subject.names.get(best.position).map(|name| name.full.clone()), best.score, best.reasons)
+            }
+            None if has_identifier && holder.is_none() => (None, 0, vec![Reason::OtherName]),
+            None => return None,
+        };
+        let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates), self.country(holder.is_none())];
+        for (reason, points) in other_data.into_iter().flatten() {
+            // Only an equal name has 100.
+            score = score.saturating_add_signed(points).min(score.max(99));
+            reasons.push(reason);
+        }
+        for identifier in identifiers {
+            let (kind, listed) = (identifier.kind.clone(), identifier.value.clone());
+            reasons.push(match identifier.is_forged() {
+                true => Reason::ForgedIdentifier { kind, listed },
+                false => Reason::SameIdentifier { kind, listed },
+            });
+            score = score.max(IDENTIFIER_SCORE);
+        }
+        reasons.dedup();
+        // INVARIANT: a name alone is never certain. The true holder of a forged document has its name and its day of
+        // birth. Twins have one day of birth, and often similar names.
+        let is_doubtful = |reason: &Reason| matches!(reason, Reason::SimilarWord { .. } | Reason::ShortenedWord { .. });
+        let is_confirmed = match has_identifier {
+            true => best_strong >= SCORE_AT_ALLOWANCE && !identifiers.iter().any(|it| it.is_forged()),
+            false => {
+                best_strong >= CERTAIN_MIN_SCORE
+                    && has_day
+                    && customer.birth_dates.len() == 1
+                    && self.kind().is_none()
+                    && !reasons.iter().any(is_doubtful)
+            }
+        };
+        let is_certain = is_confirmed && !self.is_former && agreement < Some(Agreement::Different);
+        let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
+        reasons.splice(..0, holder.map(|customer| Reason::PartOfName { customer }));
+        (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
+    }
+
+    /// What the kind says, and what it adds to the score.
+    fn kind(&self) -> Option<(Reason, i8)> {
+        let listed = self.subject.kind;
+        let is_other = self.customer.kind.is_some_and(|kind| Class::of(kind) != Class::of(listed));
+        is_other.then_some((Reason::OtherKind { listed }, OTHER_KIND))
+    }
+
+    fn date(&self, is_own: bool) -> Option<(Reason, i8)> {
+        self.birth.map(|(agreement, listed)| match agreement {
+            Agreement::SameDay => (Reason::SameBirthDay, SAME_BIRTH_DAY),
+            Agreement::Fits => (Reason::BirthDateFits { listed }, 0),
+            Agreement::Near => (Reason::NearBirthDate { listed }, 0),
+            Agreement::Different | Agreement::FarApart if is_own => {
+                (Reason::OtherBirthDate { listed }, OTHER_BIRTH_DATE)
+            }
+            Agreement::Different | Agreement::FarApart => (Reason::SharedBirthDate { listed }, 0),
+        })
+    }
+
+    fn country(&self, is_own: bool) -> Option<(Reason, i8)> {
+        let Self { customer, subject, birth, .. } = self;
+        let mut listed = subject.nationalities.clone();
+        listed.extend(subject.addresses.iter().filter_map(|address| address.country));
+        listed.extend(subject.identifiers.iter().filter_map(|identifier| identifier.country));
+        listed.sort_unstable();
+        listed.dedup();
+        match customer.countries.iter().find(|country| listed.contains(country)) {
+            Some(country) => Some((Reason::SameCountry { country: *country }, 0)),
+            None if listed.is_empty() || customer.countries.is_empty() || !is_own => None,
+            // People move, and have second passports.
+            None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Near) => {
+                Some((Reason::OtherCountry { listed }, 0))
+            }
+            None => Some((Reason::OtherCountry { listed }, OTHER_COUNTRY)),
+        }
+    }
+}

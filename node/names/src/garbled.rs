@@ -1,0 +1,51 @@
+//! Recognises a name whose letters were lost or changed in a wrong encoding.
+
+/// Whether letters are missing, or stand for others: `J?rgen`, `J#rgen`, `JÃ¼rgen`, `J&uuml;rgen`, `Èâàíîâ`.
+pub(crate) fn is_garbled(text: &str) -> bool {
+    let is_lost = |c: char| matches!(c, '?' | '\u{fffd}' | '\u{80}'..='\u{9f}' | '\u{2500}'..='\u{25a1}');
+    // Without spaces, `_` and `|` separate words.
+    let has_spaces = text.trim().contains(' ');
+    text.contains(is_lost) || text.split_whitespace().any(|word| is_garbled_word(word, has_spaces))
+}
+
+fn is_garbled_word(word: &str, has_spaces: bool) -> bool {
+    let is_sign = |c: char| match c {
+        '#' | '*' | '%' | '^' | '~' | '{' | '}' | '\\' | '„' | '‚' | '†' | '‡' | '‰' | '™' | '€' => true,
+        '_' | '|' => has_spaces,
+        '\u{ad}' | '´' | '·' => false,
+        _ => ('¡'..='¿').contains(&c) || matches!(c, '×' | '÷'),
+    };
+    let chars: Vec<char> = word.chars().collect();
+    let is_inside = |run: &[char]| run.first().is_some_and(|c| c.is_alphabetic());
+    // Each run is a letter, or one character with the signs after it.
+    let runs: Vec<&[char]> = chars.chunk_by(|_, next| is_sign(*next)).collect();
+    let has_sign = runs.windows(2).any(|pair| matches!(pair, [[_, _, ..], _]) && pair.iter().copied().all(is_inside));
+    let has_edge = matches!(chars.as_slice(), ['#', next, ..] | [.., _, next, '#'] if next.is_alphabetic());
+    // The first byte of a letter in UTF-8, and a second one.
+    let has_bytes = chars.windows(2).any(|pair| matches!(pair, ['Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', next] if is_sign(*next)));
+    let has_entity = word.split_once('&').and_then(|(_, rest)| rest.split_once(';')).is_some_and(|(name, _)| {
+        name.len() > 2 && name.chars().skip(1).all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
+    });
+    let accented = chars.iter().filter(|c| ('À'..='ÿ').contains(*c)).count();
+    let is_other_alphabet = accented > 2 && !chars.iter().any(char::is_ascii_alphabetic);
+    has_sign || has_edge || has_bytes || has_entity || is_other_alphabet
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrong_encodings_are_told_from_unusual_names() {
+        let garbled = "J#rgen Lind;J#RGEN LIND;Ren# Lind;#zil Lind;J***n Lind;J}rgen Lind;J_rgen Lind;M³ller;J„rgen;\
+            JÃ¼rgen;RenÃ© Lind;Èâàí Èâàíîâ;Ð˜Ð²Ð°Ð½;J\u{81}rgen;╚трэют";
+        for name in garbled.split(';').chain(["J&uuml;rgen", "J&#252;rgen"]) {
+            assert!(is_garbled(name), "{name}");
+        }
+        let usual = "Þórður Jääskeläinen;Conceição Ñañez;Mª José;O´Neill;AT&T Inc.;Shop #12;Tern® Ltd;ООО «Волна»;\
+            „Tern“ GmbH;Ivo_Halden;Ivo Halden*;C# Tools;100% Tern;Col·legi N° 5;Иван Иванов;Nguyễn Đức Ý";
+        for name in usual.split(';') {
+            assert!(!is_garbled(name), "{name}");
+        }
+    }
+}

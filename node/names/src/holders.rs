@@ -1,0 +1,95 @@
+//! The names that are compared beside a customer's whole name: its aliases, and the holders of a joint account.
+
+use std::borrow::Cow;
+
+use crate::customer::Customer;
+use crate::letters::{Letters, tokens};
+use crate::name::{Class, WORDS_MAX};
+
+const CONJUNCTIONS: [&str; 8] = ["&", "+", "and", "or", "und", "et", "и", "c/o"];
+/// A sole trader's name has no more words than this.
+const TRADER_WORDS_MAX: usize = 4;
+
+/// A name to look for.
+pub(crate) struct Asked<'a> {
+    pub(crate) text: Cow<'a, str>,
+    /// `None` for all.
+    pub(crate) class: Option<Class>,
+    /// Whether it is one of several parties, so that the customer's other data may be another's.
+    pub(crate) is_holder: bool,
+    /// Whether the customer's kind is surely that of this name.
+    pub(crate) has_kind: bool,
+}
+
+impl<'a> Asked<'a> {
+    /// A name of the customer as a whole.
+    pub(crate) fn own(text: &'a str, class: Option<Class>) -> Self {
+        Self { text: text.into(), class, is_holder: false, has_kind: true }
+    }
+
+    fn holder(text: impl Into<Cow<'a, str>>, class: Option<Class>) -> Self {
+        Self { text: text.into(), class, is_holder: true, has_kind: false }
+    }
+}
+
+/// Every name but [`Customer::name`].
+pub(crate) fn other_names(customer: &Customer) -> Vec<Asked<'_>> {
+    let (name, class) = (customer.name.as_str(), customer.kind.map(Class::of));
+    let lines = name.lines().filter(|line| line.len() < name.len());
+    // A name with more parts has too many words, and is reported as not checked.
+    let parts = customer.parts.iter().map(String::as_str).chain(lines).filter(|part| tokens(part).len() > 1);
+    let parts: Vec<&str> = parts.take(WORDS_MAX).collect();
+    let are_several = parts.iter().any(|a| parts.iter().any(|b| are_different(a, b)));
+    let mut names = Vec::new();
+    for part in parts.iter().copied() {
+        if are_several {
+            names.push(Asked::holder(part, None));
+        } else if class.is_some_and(|class| class != Class::Person) {
+            names.push(Asked { has_kind: false, ..Asked::own(part, Some(Class::Person)) });
+        }
+    }
+    let aliases = customer.aliases.iter().filter(|alias| !are_several || !parts.contains(&alias.as_str()));
+    names.extend(aliases.map(|alias| Asked::own(alias, class)));
+    if class == Some(Class::Organization) && name.split_whitespace().count() <= TRADER_WORDS_MAX {
+        names.push(Asked::own(name, Some(Class::Person)));
+    }
+    let within = [name].into_iter().chain(parts.into_iter().filter(|part| *part != name));
+    names.extend(within.flat_map(|text| holders_in(text, class)).take(2 * WORDS_MAX));
+    names
+}
+
+/// Whether each of two names has a word that the other lacks.
+pub(crate) fn are_different(a: &str, b: &str) -> bool {
+    let [a, b] = [a, b].map(|name| tokens(name).into_iter().map(|token| token.letters).collect::<Vec<Letters>>());
+    a.iter().any(|word| !b.contains(word)) && b.iter().any(|word| !a.contains(word))
+}
+
+/// The names between separators and conjunctions.
+fn holders_in(text: &str, class: Option<Class>) -> Vec<Asked<'_>> {
+    // `M/V` and `s/o` separate nobody.
+    let is_abbreviation = |word: &str| matches!(word.as_bytes(), [_, b'/', _]);
+    let has_abbreviation = text.split_whitespace().any(is_abbreviation) && !text.contains([';', '|']);
+    let pieces = text.split([';', '/', '|']).filter(|piece| piece.len() < text.len()).map(str::trim);
+    let mut names: Vec<Asked<'_>> = people(text).into_iter().map(|it| Asked::holder(it, Some(Class::Person))).collect();
+    for piece in pieces.filter(|piece| piece.split_whitespace().count() > 1) {
+        names.push(if has_abbreviation { Asked::own(piece, class) } else { Asked::holder(piece, None) });
+        names.extend(people(piece).into_iter().map(|person| Asked::holder(person, Some(Class::Person))));
+    }
+    names
+}
+
+/// The people whom conjunctions join. `Oskar & Helga Dravenne` and `Dravenne, Helga & Oskar` share a family name.
+fn people(text: &str) -> Vec<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let parts: Vec<&[&str]> = words.split(|word| CONJUNCTIONS.contains(&word.to_lowercase().as_str())).collect();
+    let [first, .., last] = parts.as_slice() else { return Vec::new() };
+    let before_comma = first.iter().position(|word| word.ends_with(',')).and_then(|at| first.get(..=at));
+    let family = before_comma.or(last.get(1..).and_then(<[_]>::last).map(std::slice::from_ref));
+    let whole = |part: &&[&str]| match (part, family) {
+        ([_, _, ..], _) => Some(part.join(" ")),
+        ([given], Some(family)) if before_comma.is_some() => Some(format!("{} {given}", family.join(" "))),
+        ([given], Some(family)) => Some(format!("{given} {}", family.join(" "))),
+        _ => None,
+    };
+    parts.iter().filter_map(whole).collect()
+}
