@@ -28,6 +28,8 @@ pub enum Exit {
     Different = 9,
     /// A customer may be on a list.
     Hit = 10,
+    /// A screening with `--strict` has no hit, but something was not screened.
+    Incomplete = 11,
 }
 
 impl Exit {

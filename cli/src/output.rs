@@ -265,7 +265,11 @@ impl Output {
     pub(crate) fn failure(&mut self, failure: &Failure) {
         let red = self.colour_allowed && self.terminal.err;
         let (on, off) = if red { ("\x1b[1;31m", "\x1b[0m") } else { ("", "") };
-        let label = if failure.exit() == Exit::Hit { "found" } else { "error" };
+        let label = match failure.exit() {
+            Exit::Hit => "found",
+            Exit::Incomplete => "incomplete",
+            _ => "error",
+        };
         self.note(&format!("{on}{label}:{off} {}", crate::page::clean(&failure.to_string())));
         if let Some(next) = failure.next_command() {
             self.write_note(&format!("{NEXT}{next}"));

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use comity_names::DEFAULT_MIN_SCORE;
-use comity_screen::{Dismissals, FileSettings, LOWEST_MIN_SCORE, ReceiptWriter, Screening};
+use comity_screen::{Dismissals, FileSettings, FileSummary, LOWEST_MIN_SCORE, ReceiptWriter, Screening};
 
 use self::customers::{CustomerOptions, FileOptions};
 use self::lists::ListOptions;
@@ -27,11 +27,12 @@ use crate::session::Session;
 pub(crate) const HELP: &str = "Examples:
   comity screen --name 'Oskar Dravenne' --folder ./list --genesis genesis.json
   comity screen --customers customers.xlsx --list un-xml:consolidated.xml -o csv > results.csv
-  comity screen --customers customers.csv --list un-xml:consolidated.xml --receipts receipts --key screening.key
+  comity screen --customers customers.csv --list un-xml:un.xml --strict --receipts receipts --key screening.key
   comity screen --serve --folder ./list --genesis genesis.json
 
 The table has hits, and customers that were not checked. -o csv and -o jsonl have every customer.
-Exit codes: 0 no hit among those that were checked, 10 a hit, 8 the folder is not proven, 1 an error, or no customer could be checked";
+Exit codes: 0 no hit among those that were checked, 10 a hit, 11 with --strict no hit but something was left out,
+8 the folder is not proven, 1 an error, or no customer could be checked";
 
 #[derive(Debug, Clone, Args)]
 #[command(subcommand_negates_reqs = true, args_conflicts_with_subcommands = true)]
@@ -43,6 +44,9 @@ pub(crate) struct ScreenOptions {
     /// The lowest score of a hit, from 50 to 100. A lower one finds more, and raises more false alarms
     #[arg(long, value_name = "SCORE", default_value_t = DEFAULT_MIN_SCORE, value_parser = clap::value_parser!(u8).range(i64::from(LOWEST_MIN_SCORE)..=100))]
     min_score: u8,
+    /// Exit with 11 if there is no hit, but a customer, a sheet, rows or a column with names were not checked
+    #[arg(long)]
+    strict: bool,
     /// Write a receipt into this folder, and set aside the false alarms that are dismissed there
     #[arg(long, value_name = "DIR", requires = "key")]
     receipts: Option<PathBuf>,
@@ -51,7 +55,7 @@ pub(crate) struct ScreenOptions {
     key: Option<PathBuf>,
     /// Answer the programs of this machine as yente does, at this address [default: 127.0.0.1:8000]
     #[arg(long, value_name = "ADDRESS", num_args = 0..=1, default_missing_value = "127.0.0.1:8000", group = "whom")]
-    #[arg(conflicts_with_all = ["receipts", "key", "NameOptions", "FileOptions"])]
+    #[arg(conflicts_with_all = ["strict", "receipts", "key", "NameOptions", "FileOptions"])]
     serve: Option<SocketAddr>,
     #[command(flatten)]
     customers: CustomerOptions,
@@ -109,9 +113,14 @@ fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Fail
         report.add(answers)
     });
     // INVARIANT: only a screening that reached the end of its file has a receipt.
-    let receipt =
-        screened.and_then(|()| receipt.map(ReceiptWriter::finish).transpose().map_err(Failure::unwritable(&folder)));
-    let finished = report.finish(receipt.as_ref().ok().and_then(Option::as_deref));
+    let (file, receipt) = match screened {
+        Ok(file) => {
+            let receipt = receipt.map(|receipt| receipt.finish(&file.left_out)).transpose();
+            (file, receipt.map_err(Failure::unwritable(&folder)))
+        }
+        Err(failure) => (FileSummary::default(), Err(failure)),
+    };
+    let finished = report.finish(&file, receipt.as_ref().ok().and_then(Option::as_deref), options.strict);
     receipt.and(finished)
 }
 

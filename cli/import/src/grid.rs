@@ -6,6 +6,7 @@ mod of_table;
 mod of_workbook;
 mod part;
 mod stream;
+mod streamed_table;
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -15,7 +16,7 @@ use comity_core::edtf::DateRange;
 pub use self::converted::{is_converted, is_formula_error, looks_like_date};
 pub use self::part::GridRow;
 use self::part::Part;
-pub use self::stream::{RowStream, StreamedRow};
+pub use self::stream::{Headers, Shape, Streamed, StreamedRow, Tables};
 use crate::dates::{self, DayOrder, Evidence};
 use crate::error::ImportError;
 use crate::hints::Hints;
@@ -24,7 +25,7 @@ use crate::text::whole_number;
 use crate::workbook::{self, TakenOut};
 
 /// The cells of one sheet, as they are shown. It also has those that are hidden or struck out.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub struct Grid {
     /// The rows above the header.
     pub above: Vec<Vec<String>>,
@@ -68,25 +69,6 @@ impl Grid {
             of_table::read(path, hints, is_known)?
         };
         Ok(Self::of(part))
-    }
-
-    /// Like [`Self::read_sheet`], for CSV of any length. The grid has only its first rows, as a sample, and the stream has all.
-    ///
-    /// # Errors
-    /// Those of [`Self::read_sheet`].
-    pub fn stream(
-        path: &Path,
-        sheet: Option<&str>,
-        hints: &Hints,
-        is_known: &dyn Fn(&str) -> bool,
-        progress: &Progress,
-    ) -> Result<(Self, RowStream), ImportError> {
-        if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
-            let grid = Self::of(of_workbook::read(path, sheet, is_known)?);
-            let rows = RowStream::of_rows(grid.rows.clone());
-            return Ok((grid, rows));
-        }
-        RowStream::of_table(path, hints, is_known, progress).map(|(sample, rows)| (Self::of(sample), rows))
     }
 
     fn of(mut part: Part) -> Self {

@@ -224,7 +224,7 @@ pub(crate) fn is_column(known: &str, stated: &str) -> bool {
 }
 
 /// Normalises a column's name, so that `Name 6` equals `NAME_6`. A leading underscore is kept, because `_id` is not the common `id`.
-fn folded(name: &str) -> String {
+pub(crate) fn folded(name: &str) -> String {
     let name = name.trim();
     let plain = name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase);
     name.chars().take_while(|c| *c == '_').chain(plain).collect()

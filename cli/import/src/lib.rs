@@ -63,12 +63,14 @@ use comity_core::subject::Slug;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
-pub use self::grid::{Grid, GridRow, RowStream, StreamedRow, is_converted, is_formula_error, looks_like_date};
+pub use self::grid::{
+    Grid, GridRow, Headers, Shape, Streamed, StreamedRow, Tables, is_converted, is_formula_error, looks_like_date,
+};
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;
 pub use self::sink::{LeftOut, Stopped, Tally};
-pub use self::workbook::{TakenOut, Unclear};
+pub use self::workbook::{TakenOut, Unclear, letters};
 
 /// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:
 /// [`Format::list_in`], unless the same format carries another list.

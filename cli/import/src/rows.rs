@@ -65,6 +65,19 @@ impl Rows {
         Self { header_columns: Some(columns), ..self }
     }
 
+    /// Changes the number of columns, for a further table in the file.
+    pub(crate) fn set_columns(&mut self, columns: usize) {
+        self.header_columns = Some(columns);
+    }
+
+    /// How many further lines the row has taken in, because two cells that are only a ditto mark (`"`) were read as the
+    /// quotes around one.
+    pub(crate) fn lines_between_dittos(&self) -> usize {
+        let is_edge = |byte: Option<&u8>| byte.is_some_and(|byte| [self.separator, b'\r', b'\n'].contains(byte));
+        let is_between = |cell: &&[u8]| is_edge(cell.first()) && is_edge(cell.last()) && cell.contains(&self.separator);
+        self.cells().filter(is_between).map(|cell| memchr::memchr_iter(b'\n', cell).count()).sum()
+    }
+
     /// The lines that were skipped since the last call.
     pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
         let from = std::mem::replace(&mut self.reported, self.unclosed.len());

@@ -16,7 +16,7 @@ use comity_core::subject::SubjectKind;
 use self::cells::{Cells, ReadColumn};
 pub use self::cells::{known, subject_kind};
 pub use self::correction::corrected;
-pub use self::field::{ColumnField, Field};
+pub use self::field::{ColumnField, Field, header_key};
 pub use self::map::{Column, ColumnMap};
 pub use self::problem::{CellProblem, SpreadsheetError};
 pub use self::row::whole_name;

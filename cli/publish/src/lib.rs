@@ -55,6 +55,6 @@ pub use self::pages::InvalidPages;
 pub use self::part::stable_path;
 pub use self::proven::Proven;
 pub use self::site::duty;
-pub use self::text_workbook::text_workbook;
+pub use self::text_workbook::{TextSheet, text_workbook};
 pub use self::verify::{UnprovenFolder, VerifiedFolder, verify};
 pub use self::workbook::CELL_MAX_UNITS;

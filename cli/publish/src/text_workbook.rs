@@ -18,15 +18,15 @@ const STYLES: &str = "<fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calib
     applyAlignment=\"1\"><alignment vertical=\"top\" wrapText=\"1\"/></xf></cellXfs>\
     <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
 
-/// An XLSX file with one sheet. Each column has its heading and its width in characters.
+/// A sheet's name, each column's heading and width in characters, and its rows.
+pub type TextSheet<'a> = (&'static str, Vec<(&'a str, u8)>, &'a [Vec<String>]);
+
+/// An XLSX file with these sheets.
 ///
 /// # Errors
 /// The file would be too large.
-pub fn text_workbook<'a>(
-    name: &'static str,
-    columns: Vec<(&'a str, u8)>,
-    rows: &'a [Vec<String>],
-) -> io::Result<Vec<u8>> {
+pub fn text_workbook<'a>(sheets: Vec<TextSheet<'a>>) -> io::Result<Vec<u8>> {
+    let name = sheets.first().map_or("", |(name, ..)| name);
     let formatting = Formatting {
         styles: STYLES.to_owned(),
         is_right_to_left: false,
@@ -35,9 +35,12 @@ pub fn text_workbook<'a>(
         too_long: " … (cut)",
         too_many: "A sheet has no room for more rows.",
     };
-    let rows = rows.iter().map(|row| row.iter().map(|cell| Cell::text(cell.as_str())).collect()).collect();
-    let sheet = Sheet { name, columns, headings: Headings::Filter, rows: Rows::These(rows) };
+    let sheet = |(name, columns, rows): TextSheet<'a>| {
+        let rows = rows.iter().map(|row| row.iter().map(|cell| Cell::text(cell.as_str())).collect()).collect();
+        Sheet { name, columns, headings: Headings::Filter, rows: Rows::These(rows) }
+    };
+    let sheets = sheets.into_iter().map(sheet).collect();
     let mut bytes = Vec::new();
-    Pieces::default().write(name, &mut bytes, |out| workbook::write(out, &formatting, &[], vec![sheet]))?;
+    Pieces::default().write(name, &mut bytes, |out| workbook::write(out, &formatting, &[], sheets))?;
     Ok(bytes)
 }

@@ -3,17 +3,20 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::subject::Subject;
-use comity_names::{Customer, NotChecked, Reason, Verdict};
+use comity_names::{NotChecked, Reason, Verdict};
 use serde::Serialize;
 
 use crate::alert::Alert;
 use crate::customer_field::CustomerField;
 use crate::dismissals::Dismissal;
 use crate::lists::Entry;
+use crate::party::{Party, Role};
 
 #[derive(Debug, Serialize)]
 pub struct Answer<'a> {
     pub id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub sheet: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub row: Option<u64>,
     pub name: String,
@@ -21,6 +24,9 @@ pub struct Answer<'a> {
     /// With this, the verdict `none` does not clear the customer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked: Option<Unchecked>,
+    /// The party that could not be checked, if it is not the first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_checked_party: Option<PartyName>,
     /// The fields with a value that was left out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unread: Vec<CustomerField>,
@@ -33,13 +39,24 @@ pub struct Answer<'a> {
     #[serde(skip)]
     pub has_id: bool,
     #[serde(skip)]
-    pub(crate) customer: Customer,
+    pub(crate) parties: Vec<Party>,
+}
+
+/// Who in a row is meant.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PartyName {
+    pub role: Role,
+    pub name: String,
+    /// Among the parties of the row.
+    #[serde(skip)]
+    pub(crate) position: usize,
 }
 
 #[derive(Debug, Serialize)]
 pub struct ListHit<'a> {
     #[serde(flatten)]
     pub entry: &'a Entry,
+    pub party: PartyName,
     /// `None` if only an identifier matched.
     pub matched_name: Option<String>,
     pub verdict: Verdict,
@@ -60,6 +77,8 @@ pub struct ListHit<'a> {
 #[serde(rename_all = "snake_case")]
 pub enum Unchecked {
     BrokenRow,
+    /// It is short, has a ditto mark, or has a name where none belongs.
+    DoubtfulRow,
     #[serde(untagged)]
     Name(NotChecked),
 }

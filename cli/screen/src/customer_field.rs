@@ -2,7 +2,10 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_import::spreadsheet::{ColumnField, Field};
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use comity_import::spreadsheet::{ColumnField as _, Field, header_key};
 use serde::{Deserialize, Serialize};
 
 /// Several columns can have the same field.
@@ -23,6 +26,28 @@ pub enum CustomerField {
 }
 
 impl CustomerField {
+    pub(crate) const ALL: [Self; 10] = [
+        Self::Id,
+        Self::Name,
+        Self::GivenNames,
+        Self::FamilyName,
+        Self::Aliases,
+        Self::Kind,
+        Self::BirthDate,
+        Self::Country,
+        Self::Identifier,
+        Self::Ignore,
+    ];
+
+    /// Whether it is a party's name, or a part of it.
+    pub(crate) fn is_name(self) -> bool {
+        matches!(self, Self::Name | Self::GivenNames | Self::FamilyName)
+    }
+
+    pub(crate) fn may_hold_names(self) -> bool {
+        self.is_name() || self == Self::Aliases
+    }
+
     /// The text in a map.
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -47,7 +72,7 @@ const HEADERS: [(CustomerField, &[Field], &str); 9] = [
         &[Field::Reference],
         "customer id|customer no|customer number|client id|client no|client number|kundennummer",
     ),
-    (CustomerField::Name, &[Field::Name], "customer name|client name|account holder|legal name"),
+    (CustomerField::Name, &[Field::Name], "customer name|client name|legal name"),
     (CustomerField::GivenNames, &[Field::GivenNames], ""),
     (CustomerField::FamilyName, &[Field::FamilyName], ""),
     (CustomerField::Aliases, &[Field::Aliases], "trading name|former name"),
@@ -61,13 +86,13 @@ const HEADERS: [(CustomerField, &[Field], &str); 9] = [
     ),
 ];
 
-impl ColumnField for CustomerField {
-    const IGNORE: Self = Self::Ignore;
-
-    fn of_header(header: &str) -> Option<Self> {
-        let usual = Field::of_header(header);
-        let is_meant =
-            |fields: &[Field], own| usual.is_some_and(|it| fields.contains(&it)) || Self::is_among(header, own);
-        HEADERS.iter().find(|(_, fields, own)| is_meant(fields, own)).map(|(field, ..)| *field)
-    }
+/// The field of a header, given as its [`header_key`].
+pub(crate) fn of_key(key: &str) -> Option<CustomerField> {
+    static OWN: LazyLock<HashMap<String, CustomerField>> = LazyLock::new(|| {
+        let own =
+            HEADERS.iter().flat_map(|(field, _, own)| own.split_terminator('|').map(|it| (header_key(it), *field)));
+        own.collect()
+    });
+    let usual = || Field::of_header(key).and_then(|it| HEADERS.iter().find(|(_, fields, _)| fields.contains(&it)));
+    OWN.get(key.trim_end_matches(|c: char| c.is_ascii_digit())).copied().or_else(|| usual().map(|(field, ..)| *field))
 }

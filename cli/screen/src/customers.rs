@@ -1,20 +1,30 @@
-//! Reads customers from CSV or a workbook. A value that cannot be read is left out and reported: the name is screened without it.
+//! Reads the customers in all sheets and tables of CSV or a workbook, and notes what it leaves out.
 
+mod doubts;
+mod headers;
+mod looks;
+mod parties;
+mod table;
+mod unread;
+
+use std::collections::BTreeSet;
 use std::path::Path;
+use std::sync::Arc;
 
-use comity_core::edtf::DateRange;
-use comity_core::subject::CountryCode;
-use comity_import::spreadsheet::{self, Column, ColumnMap, SpreadsheetError, known};
-use comity_import::text::number_as_issued;
-use comity_import::{
-    DayOrder, Grid, GridRow, Hints, ImportError, Progress, RowStream, StreamedRow, TakenOut, is_formula_error,
-};
-use comity_names::{Customer, Screener};
+use comity_import::spreadsheet::{Column, ColumnMap, SpreadsheetError};
+use comity_import::{Grid, GridRow, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables};
+use comity_names::Customer;
 
+use self::headers::CustomerHeaders;
+use self::table::Table;
+use self::unread::{UnreadColumns, UnreadRows};
+use crate::answer::Unchecked;
 use crate::customer_field::CustomerField as Field;
+use crate::left_out::{FilePart, LeftOut};
+use crate::party::{Party, PartyField};
 
-/// The most values of one field that are read from a row.
-pub(crate) const VALUES_MAX: usize = 50;
+/// The most notes about one file.
+const NOTES_MAX: usize = 100;
 
 /// Why a file has no customers.
 #[derive(Debug, thiserror::Error)]
@@ -27,167 +37,234 @@ pub enum CustomersError {
     Table(#[from] SpreadsheetError),
     /// The column of the names has numbers, dates, e-mail addresses or nothing.
     #[error("{0} holds no names")]
-    NotNames(Column<Field>),
-    /// Two tables were appended. The rows of the first would be taken for titles.
-    #[error("it has two different headers: screen each table as a file of its own")]
-    TwoHeaders,
+    NotNames(Column<PartyField>),
 }
 
 /// A customer, and where it came from.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "a name that says everything needs no comment")]
 pub struct CustomerRow {
     /// The bank's own number.
     pub id: Option<String>,
+    /// Its sheet, and whether that is not the first one with customers.
+    pub sheet: Option<(Arc<str>, bool)>,
     /// As a spreadsheet shows it.
     pub row: Option<u64>,
-    pub customer: Customer,
+    /// The first one gives the row its name.
+    pub parties: Vec<Party>,
     /// The fields with a value that was left out.
     pub unread: Vec<Field>,
-    /// Whether its cells may be in the wrong columns.
-    pub is_broken: bool,
+    /// Why its cells may be in the wrong columns.
+    pub doubt: Option<Unchecked>,
 }
 
-/// How the rows of one file are read.
+impl From<Customer> for CustomerRow {
+    fn from(customer: Customer) -> Self {
+        Self { parties: vec![Party { customer, ..Party::default() }], ..Self::default() }
+    }
+}
+
+/// A row of a table with names. Reading it takes time, so any thread can.
 #[derive(Debug)]
+pub struct FileRow {
+    table: Arc<Table>,
+    sheet: Option<(Arc<str>, bool)>,
+    row: GridRow,
+    shape: Shape,
+    short_rows: usize,
+    is_doubtful: bool,
+}
+
+impl FileRow {
+    /// Reads its parties.
+    pub fn customer(&self) -> CustomerRow {
+        let Self { table, row, .. } = self;
+        let doubt = match self.shape {
+            Shape::Broken => Some(Unchecked::BrokenRow),
+            shape => (self.is_doubtful || doubts::is_doubtful(table, row, shape, self.short_rows))
+                .then_some(Unchecked::DoubtfulRow),
+        };
+        let mut unread = Vec::new();
+        let parties = table.parties(row, &mut unread);
+        CustomerRow { id: table.id(row), sheet: self.sheet.clone(), row: Some(row.number), parties, unread, doubt }
+    }
+}
+
+/// What is known of a file once all its rows are read.
+#[derive(Debug, Default)]
+pub struct FileSummary {
+    /// What may hold names, and was not screened.
+    pub left_out: BTreeSet<LeftOut>,
+    /// For people: the other columns that are not read, and what is hidden or struck out.
+    pub notes: Vec<String>,
+}
+
+/// The rows of a file, in their order.
 pub struct CustomerFile {
-    sample: Grid,
-    columns: Vec<Column<Field>>,
-    day_order: Option<DayOrder>,
+    tables: Tables<CustomerHeaders>,
+    map: ColumnMap<PartyField>,
+    hints: Hints,
+    /// Those that an option has chosen.
+    sheets: Vec<String>,
+    sheet: Option<Arc<str>>,
+    /// The first sheet with customers, and whether the present one has any.
+    first_sheet: Option<Arc<str>>,
+    has_table: bool,
+    present: Option<Present>,
+    unread_rows: UnreadRows,
+    /// Why the first table that was left out has no names.
+    refused: Option<CustomersError>,
+    summary: FileSummary,
+}
+
+/// The table whose rows come next.
+struct Present {
+    table: Arc<Table>,
+    short_rows: usize,
+    unread: UnreadColumns,
+    above: GridRow,
+    /// Whether another header has come, in which no column is known to have the names.
+    is_outdated: bool,
 }
 
 impl CustomerFile {
-    /// Finds the columns, and checks them with the first rows.
+    /// Finds the first table with names. Without names of `sheets` it reads all.
     ///
     /// # Errors
-    /// The file cannot be read, or has no rows or no column of names.
+    /// The file cannot be read, has no column of names, or lacks a column of the map.
     pub fn open(
         path: &Path,
-        sheet: Option<&str>,
-        map: &ColumnMap<Field>,
+        sheets: &[String],
+        map: &ColumnMap<PartyField>,
         hints: &Hints,
         progress: &Progress,
-    ) -> Result<(Self, RowStream), CustomersError> {
-        let (sample, rows) = Grid::stream(path, sheet, hints, &|header| map.field(header).is_some(), progress)?;
-        let columns = map.columns(&sample)?;
-        let column = |field| columns.iter().find(|column| column.field == Some(field));
-        let names = column(Field::Name).or(column(Field::FamilyName)).ok_or(SpreadsheetError::NoNames)?.clone();
-        if sample.above.iter().rev().skip(1).flatten().any(|cell| map.field(cell) == names.field) {
-            return Err(CustomersError::TwoHeaders);
-        }
-        let day_order = column(Field::BirthDate).and_then(|column| sample.day_order(column.at, hints));
-        let file = Self { sample, columns, day_order };
-        // A few rows can all be wrong by chance. Each of them is then reported.
-        let count = file.sample.rows.len();
-        if count > 2 && file.sample.rows.iter().filter(|row| may_be_name(&file.name(row))).count() * 10 < count {
-            return Err(CustomersError::NotNames(names));
-        }
-        Ok((file, rows))
-    }
-
-    /// All columns that have a header or a cell.
-    pub fn columns(&self) -> &[Column<Field>] {
-        &self.columns
-    }
-
-    /// The sheets that have rows and are not read.
-    pub fn other_sheets(&self) -> &[String] {
-        &self.sample.other_sheets
-    }
-
-    /// What is hidden or struck out. It is read like the rest, so that no customer goes unscreened.
-    pub fn taken_out(&self) -> &TakenOut {
-        &self.sample.taken_out
-    }
-
-    /// Reads a row of this file.
-    pub fn customer(&self, StreamedRow { row, is_broken }: &StreamedRow) -> CustomerRow {
-        let mut unread = Vec::new();
-        let kinds = self.values(row, Field::Kind, &mut unread, |text| spreadsheet::subject_kind(text).ok());
-        let mut customer = Customer {
-            name: self.name(row),
-            aliases: self.values(row, Field::Aliases, &mut unread, |text| Some(text.to_owned())),
-            kind: kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first)),
-            birth_dates: self.values(row, Field::BirthDate, &mut unread, |text| self.dates(text)).concat(),
-            countries: self.values(row, Field::Country, &mut unread, CountryCode::of_text),
-            identifiers: self.values(row, Field::Identifier, &mut unread, identifier),
-            ..Customer::default()
+    ) -> Result<Self, CustomersError> {
+        let open = |progress: &Progress| Tables::open(path, sheets, hints, CustomerHeaders(map.clone()), progress);
+        let mut file = Self {
+            tables: open(progress)?,
+            map: map.clone(),
+            hints: hints.clone(),
+            sheets: sheets.to_vec(),
+            sheet: None,
+            first_sheet: None,
+            has_table: false,
+            present: None,
+            unread_rows: UnreadRows::default(),
+            refused: None,
+            summary: FileSummary::default(),
         };
-        // Several columns or lines can be parts of one name, several names, or a name and an address.
-        let lines = self.cells(row, Field::Name).flat_map(str::lines).map(str::to_owned);
-        let given: Vec<&str> = self.cells(row, Field::GivenNames).chain(self.cells(row, Field::FamilyName)).collect();
-        // A corrected name has its old and its new spelling in one cell.
-        let names = self.columns.iter().filter(|column| column.field == Some(Field::Name));
-        let corrected = names.filter_map(|it| {
-            known(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
-        });
-        let lines = lines.chain(corrected.map(str::to_owned));
-        let others = (given.len() > 1).then(|| given.join(" ")).into_iter().chain(lines);
-        customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
-        let id = self.cells(row, Field::Id).next().and_then(known).map(str::to_owned);
-        CustomerRow { id, row: Some(row.number), customer, unread, is_broken: *is_broken }
+        while file.present.is_none() {
+            let Some(next) = file.tables.next().transpose()? else {
+                return Err(file.refused.unwrap_or(SpreadsheetError::NoNames.into()));
+            };
+            file.follow(next);
+        }
+        let first = file.present.as_ref().map(|it| it.table.sample.clone());
+        let again = std::iter::once_with(|| open(&Progress::default())).flatten().flatten().map_while(Result::ok);
+        let samples = again.filter_map(|it| if let Streamed::Table(sample, _) = it { Some(*sample) } else { None });
+        map.check(first.into_iter().chain(samples))?;
+        Ok(file)
     }
 
-    fn cells<'a>(&'a self, row: &'a GridRow, field: Field) -> impl Iterator<Item = &'a str> {
-        let columns = self.columns.iter().filter(move |column| column.field == Some(field));
-        columns.filter_map(|column| row.cells.get(column.at)).map(String::as_str).filter(|cell| !cell.is_empty())
+    /// Call it after the last row.
+    pub fn finish(mut self) -> FileSummary {
+        self.end_sheet();
+        self.summary
     }
 
-    fn name(&self, row: &GridRow) -> String {
-        let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
-            let mut cells: Vec<&str> =
-                self.cells(row, field).filter_map(known).filter(|it| !is_formula_error(it)).collect();
-            cells.dedup_by(|cell, before| cell == before && cell.contains(' '));
-            Some(cells.join(" ")).filter(|name| !name.is_empty())
-        });
-        spreadsheet::whole_name(whole, given, family).unwrap_or_default()
+    fn follow(&mut self, next: Streamed) -> Option<FileRow> {
+        match next {
+            Streamed::Sheet(name) => {
+                self.end_sheet();
+                (self.sheet, self.has_table) = (Some(name.into()), false);
+            }
+            Streamed::Table(sample, short_rows) => self.begin_table(*sample, short_rows),
+            Streamed::Row(row) => return self.row(row),
+        }
+        None
     }
 
-    /// Semicolons and line breaks separate the values in a cell.
-    fn values<T>(
-        &self,
-        row: &GridRow,
-        field: Field,
-        unread: &mut Vec<Field>,
-        read: impl Fn(&str) -> Option<T>,
-    ) -> Vec<T> {
-        let texts: Vec<&str> =
-            self.cells(row, field).flat_map(|cell| cell.split([';', '\n'])).filter_map(known).collect();
-        usable(&texts, field, unread, read)
+    fn begin_table(&mut self, sample: Grid, short_rows: usize) {
+        let columns = self.map.present_columns(&sample);
+        let table = Table::new(sample, &columns, &self.hints);
+        if !table.has_names() {
+            let names = columns.into_iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
+            self.refused = self.refused.take().or(names.map(CustomersError::NotNames));
+            // INVARIANT: below customers, no row is left out. A row that was taken for a header would hide the rest.
+            self.present.iter_mut().for_each(|present| present.is_outdated = true);
+            return;
+        }
+        self.end_table();
+        let others = columns.iter().filter(|it| it.field.is_none()).map(|it| it.header.as_str()).collect::<Vec<_>>();
+        let others =
+            (!others.is_empty()).then(|| format!("columns that are not read (see --map): {}", others.join(", ")));
+        for note in others.into_iter().chain(table.sample.taken_out.notes("screened, too", "screened, too")) {
+            let note = self.sheet.as_ref().map_or(note.clone(), |sheet| format!("sheet {sheet}: {note}"));
+            let notes = &mut self.summary.notes;
+            notes.extend((notes.len() < NOTES_MAX && !notes.contains(&note)).then_some(note));
+        }
+        (self.first_sheet, self.has_table) = (self.first_sheet.take().or(self.sheet.clone()), true);
+        let (unread, above) = (UnreadColumns::new(&table, &columns), GridRow::default());
+        self.present = Some(Present { table: Arc::new(table), short_rows, unread, above, is_outdated: false });
     }
 
-    /// Both readings of `07/02/1961`, if the file does not show which is meant.
-    fn dates(&self, text: &str) -> Option<Vec<DateRange>> {
-        let both =
-            || [DayOrder::DayFirst, DayOrder::MonthFirst].into_iter().filter_map(|it| self.sample.date(text, Some(it)));
-        let dates = self.sample.date(text, self.day_order).map_or_else(|| both().collect(), |date| vec![date]);
-        Some(dates).filter(|dates| !dates.is_empty())
+    fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> Option<FileRow> {
+        let Some(Present { table, short_rows, unread, above, is_outdated }) = &mut self.present else {
+            self.unread_rows.add(&row);
+            return None;
+        };
+        // The title of the next table stands alone, outside the column of names.
+        let is_title = matches!(row.cells.as_slice(), [title] if !looks::is_full_name(title));
+        if is_above_header && is_title && table.names().all(|it| it.at > 0) {
+            return None;
+        }
+        if shape != Shape::Broken && !*is_outdated {
+            unread.add(table, &row);
+        }
+        // The file may have been sorted since, so the row above is only a guess.
+        let mut has_ditto = false;
+        for at in table.names().map(|column| column.at) {
+            if let Some(cell) = row.cells.get_mut(at).filter(|cell| looks::is_ditto(cell)) {
+                (*cell, has_ditto) = (above.cells.get(at).cloned().unwrap_or_default(), true);
+            }
+        }
+        above.clone_from(&row);
+        let sheet = self.sheet.clone().map(|sheet| (sheet, self.sheet != self.first_sheet));
+        let is_doubtful = has_ditto || *is_outdated;
+        Some(FileRow { table: Arc::clone(table), sheet, row, shape, short_rows: *short_rows, is_doubtful })
+    }
+
+    fn end_table(&mut self) {
+        let rows = std::mem::take(&mut self.unread_rows).finish().map(|rows| (rows, false));
+        let columns = self.present.take().into_iter().flat_map(|present| present.unread.finish());
+        rows.into_iter().chain(columns).for_each(|(part, chosen)| self.leave_out(part, chosen));
+    }
+
+    fn end_sheet(&mut self) {
+        match self.sheet.as_ref().filter(|_| !self.has_table) {
+            Some(sheet) => {
+                let is_it = |chosen: &String| chosen.trim().to_lowercase() == sheet.trim().to_lowercase();
+                self.unread_rows = UnreadRows::default();
+                self.leave_out(FilePart::Sheet, !self.sheets.is_empty() && !self.sheets.iter().any(is_it));
+            }
+            None => self.end_table(),
+        }
+    }
+
+    fn leave_out(&mut self, part: FilePart, chosen: bool) {
+        self.summary.left_out.insert(LeftOut { sheet: self.sheet.as_deref().map(str::to_owned), part, chosen });
     }
 }
 
-/// The values that can be read. If there are others, their field is added to `unread`.
-pub(crate) fn usable<T>(
-    texts: &[impl AsRef<str>],
-    field: Field,
-    unread: &mut Vec<Field>,
-    read: impl Fn(&str) -> Option<T>,
-) -> Vec<T> {
-    let first = texts.iter().map(AsRef::as_ref).take(VALUES_MAX);
-    let values: Vec<T> = first.filter(|it| !is_formula_error(it)).filter_map(read).collect();
-    unread.extend((values.len() < texts.len()).then_some(field));
-    values
-}
+impl Iterator for CustomerFile {
+    type Item = Result<FileRow, ImportError>;
 
-pub(crate) fn identifier(text: &str) -> Option<String> {
-    Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it))
-}
-
-fn may_be_name(text: &str) -> bool {
-    let count = |is: fn(char) -> bool| text.chars().filter(|c| is(*c)).count();
-    count(char::is_alphabetic) > count(char::is_numeric)
-        && !(text.contains('@') && text.contains('.'))
-        && spreadsheet::subject_kind(text).is_err()
-        && CountryCode::of_text(text).is_none()
+    fn next(&mut self) -> Option<Self::Item> {
+        loop {
+            if let Some(row) = self.tables.next()?.map(|next| self.follow(next)).transpose() {
+                return Some(row);
+            }
+        }
+    }
 }
 
 #[cfg(test)]

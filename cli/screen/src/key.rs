@@ -10,6 +10,7 @@ use sha2::Sha256;
 
 use crate::alert::Alert;
 use crate::answer::{Answer, ListHit};
+use crate::party::Party;
 
 const PREFIX: &str = "comity-screening-key-";
 
@@ -43,17 +44,35 @@ impl ReceiptKey {
 
     /// The id and everything that was compared. The number of the row is left out, because files get sorted.
     pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
-        let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = &answer.customer;
+        let mut parties = answer.parties.iter().map(|Party { role, customer }| {
+            let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
+            (role, name, aliases, kind, birth_dates, countries, identifiers)
+        });
         let id = answer.has_id.then_some(&answer.id);
-        self.hash("customer", &(id, name, aliases, kind, birth_dates, countries, identifiers, &answer.unread))
+        let first = parties.next().map(|(_, name, aliases, kind, birth_dates, countries, identifiers)| {
+            (id, name, aliases, kind, birth_dates, countries, identifiers, &answer.unread)
+        });
+        // INVARIANT: the hash of a row with one party never changes, because its dismissals depend on it.
+        match parties.collect::<Vec<_>>() {
+            others if others.is_empty() => self.hash("customer", &first),
+            others => self.hash("parties", &(first, others)),
+        }
     }
 
-    /// INVARIANT: it changes with the customer, the entry's text and the verdict, so a dismissal covers only what a person has seen.
-    /// Measures are left out: they do not say who the subject is.
-    pub(crate) fn alert(&self, customer: Hex32, hit: &ListHit<'_>) -> Alert {
-        let entry = hit.entry;
-        let listed = (&entry.list, &entry.record, entry.former, entry.other_text, hit.subject);
-        Alert::of(self.hash("alert", &(customer, listed, hit.verdict)))
+    /// The code of each hit.
+    ///
+    /// INVARIANT: it changes with the customer, the party, the entry's text and the verdict, so a dismissal covers only
+    /// what a person has seen. Measures are left out: they do not say who the subject is.
+    pub(crate) fn alerts<'a>(&'a self, customer: Hex32, hits: &'a [ListHit<'_>]) -> impl Iterator<Item = Alert> {
+        hits.iter().map(move |hit| {
+            let (entry, party) = (hit.entry, &hit.party);
+            let listed = (&entry.list, &entry.record, entry.former, entry.other_text, hit.subject);
+            let is_only = hits.iter().filter(|other| std::ptr::eq(other.entry, entry)).count() == 1;
+            Alert::of(match party.position == 0 && is_only {
+                true => self.hash("alert", &(customer, listed, hit.verdict)),
+                false => self.hash("party alert", &(customer, listed, hit.verdict, party.position, &party.name)),
+            })
+        })
     }
 
     pub(crate) fn hash(&self, purpose: &str, data: &impl Serialize) -> Hex32 {

@@ -1,4 +1,5 @@
-//! The receipt of a screening: lines of JSON. The first has the run, the next ones a customer each, and the last a keyed hash of all.
+//! The receipt of a screening: lines of JSON. The first has the run, the next ones a customer each, then
+//! comes what was left out, and the last has a keyed hash of all.
 //!
 //! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
 

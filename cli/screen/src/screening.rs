@@ -4,14 +4,14 @@ use std::convert::Infallible;
 
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
-use comity_import::StreamedRow;
-use comity_names::{Hit, Screener};
+use comity_names::{Hit, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
-use crate::answer::{Answer, ListHit, Unchecked};
+use crate::answer::{Answer, ListHit, PartyName, Unchecked};
 use crate::customer_field::CustomerField;
-use crate::customers::{CustomerFile, CustomerRow};
+use crate::customers::{CustomerRow, FileRow};
 use crate::lists::{Entry, List, ListInfo};
+use crate::party::Party;
 
 /// Below this score, names have too little in common to be found by the index.
 pub const LOWEST_MIN_SCORE: u8 = 50;
@@ -54,26 +54,54 @@ impl Screening {
     }
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
-        let CustomerRow { id, row, mut customer, mut unread, is_broken } = row;
-        if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
-            unread.push(CustomerField::BirthDate);
+        let CustomerRow { id, sheet, row, mut parties, mut unread, doubt } = row;
+        let (mut hits, mut not_checked, mut not_checked_party) = (Vec::new(), doubt, None);
+        for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
+            if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
+                unread.push(CustomerField::BirthDate);
+            }
+            let finding = self.screener.screen(customer, min_score);
+            let party =
+                |name: Option<&str>| PartyName { role: *role, name: name.unwrap_or(&customer.name).into(), position };
+            if let Some(cause) = finding.not_checked.filter(|_| not_checked.is_none()) {
+                (not_checked, not_checked_party) = (Some(Unchecked::Name(cause)), (position > 0).then(|| party(None)));
+            }
+            hits.extend(finding.hits.into_iter().filter_map(|hit| self.list_hit(party(hit.holder()), hit)));
         }
-        let finding = self.screener.screen(&customer, min_score);
-        let verdict = finding.verdict();
-        let not_checked = if is_broken { Some(Unchecked::BrokenRow) } else { finding.not_checked.map(Unchecked::Name) };
-        let hits = finding.hits.into_iter().filter_map(|hit| {
-            let ((entry, subject), score) = (self.entry(hit.subject)?, f64::from(hit.score) / 100.0);
-            let Hit { name: matched_name, verdict, reasons, .. } = hit;
-            Some(ListHit { entry, matched_name, verdict, score, reasons, alert: None, dismissal: None, subject })
+        hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
+        let verdict = hits.first().map_or(Verdict::None, |hit| hit.verdict);
+        let (has_id, number) = (id.is_some(), row.unwrap_or(1));
+        let id = id.unwrap_or_else(|| match &sheet {
+            Some((sheet, true)) => format!("{sheet}!{number}"),
+            _ => number.to_string(),
         });
-        let (has_id, name, hits) = (id.is_some(), customer.name.clone(), hits.collect());
-        let id = id.unwrap_or_else(|| row.unwrap_or(1).to_string());
-        Answer { id, row, name, verdict, not_checked, unread, hits, dismissed: Vec::new(), has_id, customer }
+        let sheet = sheet.map(|(sheet, _)| sheet.to_string());
+        let (name, dismissed) = (parties.first().map(|it| it.customer.name.clone()).unwrap_or_default(), Vec::new());
+        Answer {
+            id,
+            sheet,
+            row,
+            name,
+            verdict,
+            not_checked,
+            not_checked_party,
+            unread,
+            hits,
+            dismissed,
+            has_id,
+            parties,
+        }
+    }
+
+    fn list_hit(&self, party: PartyName, hit: Hit) -> Option<ListHit<'_>> {
+        let ((entry, subject), score) = (self.entry(hit.subject)?, f64::from(hit.score) / 100.0);
+        let Hit { name: matched_name, verdict, reasons, .. } = hit;
+        Some(ListHit { entry, party, matched_name, verdict, score, reasons, alert: None, dismissal: None, subject })
     }
 
     /// Screens rows of a file on all processors, and keeps their order.
-    pub fn answers(&self, file: &CustomerFile, rows: &[StreamedRow]) -> Vec<Answer<'_>> {
-        let Ok(answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(file.customer(row))));
+    pub fn answers(&self, rows: &[FileRow]) -> Vec<Answer<'_>> {
+        let Ok(answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
         answers
     }
 }

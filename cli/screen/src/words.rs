@@ -6,7 +6,7 @@ use comity_core::subject::{Name, Slug};
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, Verdict};
 
-use crate::answer::{ListHit, Unchecked};
+use crate::answer::{Answer, ListHit, PartyName, Unchecked};
 use crate::lists::{Entry, ListInfo};
 
 impl ListInfo {
@@ -40,6 +40,7 @@ impl Unchecked {
     pub fn in_words(self) -> String {
         let text = match self {
             Self::BrokenRow => "the row's cells do not fit the columns: check its quotes",
+            Self::DoubtfulRow => "the cells may be in other columns: check the row's length, ditto marks and header",
             Self::Name(NotChecked::NoName) => "no name, or only initials or numbers: give the whole name",
             Self::Name(NotChecked::TooLong) => {
                 return format!("too many words, or more than {} characters: give only the name", Name::MAX_CHARS);
@@ -65,9 +66,24 @@ impl ListHit<'_> {
         }
     }
 
-    /// What speaks for and against it.
+    /// Which party it is about, and what speaks for and against it.
     pub fn reasons_in_words(&self) -> String {
-        self.reasons.iter().map(reason).collect::<Vec<_>>().join("; ")
+        let party = (self.party.position > 0).then(|| self.party.in_words());
+        party.into_iter().chain(self.reasons.iter().map(reason)).collect::<Vec<_>>().join("; ")
+    }
+}
+
+impl Answer<'_> {
+    /// Why it was not checked, and what to do.
+    pub fn not_checked_in_words(&self) -> Option<String> {
+        let party = self.not_checked_party.as_ref().map(|party| party.in_words() + ": ").unwrap_or_default();
+        self.not_checked.map(|cause| party + &cause.in_words())
+    }
+}
+
+impl PartyName {
+    fn in_words(&self) -> String {
+        format!("{} “{}”", self.role.as_str().replace('_', " "), self.name)
     }
 }
 

@@ -67,7 +67,9 @@ impl Service {
         for (key, example) in request.queries {
             let answers = example.customers(&key)?.into_iter().map(|row| self.screening.answer_down_to(row, cutoff));
             let Some(mut answer) = answers.reduce(joined) else { continue };
-            answer.hits.retain(is_wanted);
+            // One result for each entry.
+            let mut seen = BTreeSet::new();
+            answer.hits.retain(|hit| is_wanted(hit) && seen.insert(entities::id(hit.entry)));
             match answer.not_checked.filter(|_| !answer.hits.iter().any(|hit| is_match(hit, threshold))) {
                 Some(cause) => not_checked.extend([(key, cause)]),
                 None => responses.extend([(key, response(example, answer, threshold, limit))]),
@@ -81,13 +83,11 @@ impl Service {
     }
 }
 
-/// The answer for two names of one customer, with the better hit on each entry.
+/// The answer for two names of one customer, with the best hits first.
 fn joined<'a>(mut answer: Answer<'a>, other: Answer<'a>) -> Answer<'a> {
     answer.not_checked = answer.not_checked.or(other.not_checked);
     answer.hits.extend(other.hits);
     answer.hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
-    let mut seen = BTreeSet::new();
-    answer.hits.retain(|hit| seen.insert(entities::id(hit.entry)));
     answer
 }
 

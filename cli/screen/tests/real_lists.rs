@@ -6,10 +6,9 @@ use std::path::Path;
 
 use comity_core::Timestamp;
 use comity_core::subject::SubjectKind;
-use comity_import::spreadsheet::ColumnMap;
-use comity_import::{Hints, Progress};
+use comity_import::{Grid, Hints};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
-use comity_screen::{CustomerFile, CustomerRow, List, ListFile, Screening};
+use comity_screen::{List, ListFile, Screening};
 use comity_system::parallel::map_in_parallel;
 use comity_testkit::{Need, need};
 
@@ -60,15 +59,13 @@ fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
         Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX)
     };
     let runs = BTreeMap::from([("us", screening(&[US])), ("au", screening(&[AU])), ("all", screening(&[US, UN, AU]))]);
-    let opened =
-        CustomerFile::open(Path::new(&cases), None, &ColumnMap::default(), &Hints::default(), &Progress::default());
-    let (file, rows) = opened.unwrap();
+    let cases = Grid::read(Path::new(&cases), &Hints::default(), &|header| header == "name").unwrap();
     let mut results = BTreeMap::<String, Vec<bool>>::new();
-    for row in rows.map(Result::unwrap) {
-        let cell = |header| row.row.cells[file.columns().iter().find(|it| it.header == header).unwrap().at].as_str();
-        let Customer { name, kind, .. } = file.customer(&row).customer;
-        let customer = Customer { name, kind, ..Customer::default() };
-        let answer = runs[cell("run")].answer(CustomerRow { customer, ..CustomerRow::default() });
+    for row in &cases.rows {
+        let cell = |header| row.cells[cases.header.iter().position(|it| it == header).unwrap()].as_str();
+        let customer =
+            Customer { name: cell("name").to_owned(), kind: cell("kind").parse().ok(), ..Customer::default() };
+        let answer = runs[cell("run")].answer(customer.into());
         assert_ne!(answer.verdict, Verdict::Certain);
         let mut records = answer.hits.iter().take(10).map(|hit| format!("{}:{}", hit.entry.list, hit.entry.record));
         let is_right =

@@ -114,7 +114,7 @@ pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<
     match format {
         FileFormat::Xlsx => {
             let columns = columns.iter().map(|(heading, width)| (heading.as_str(), *width)).collect();
-            comity_publish::text_workbook("Drafts", columns, &rows).map_err(Failure::error)
+            comity_publish::text_workbook(vec![("Drafts", columns, &rows)]).map_err(Failure::error)
         }
         FileFormat::Csv => {
             let header = columns.into_iter().map(|(heading, _)| heading).collect();

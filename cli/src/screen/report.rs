@@ -5,7 +5,7 @@ use std::path::Path;
 
 use comity_core::{counted, csv};
 use comity_names::{MATCHER_VERSION, Verdict};
-use comity_screen::{Answer, CustomerField, ListHit, ListInfo};
+use comity_screen::{Answer, CustomerField, FileSummary, LeftOut, ListHit, ListInfo};
 use serde::Serialize;
 
 use crate::exit::Exit;
@@ -25,6 +25,8 @@ pub(super) struct Report<'a> {
     output: &'a mut Output,
     /// The lists with their dates.
     lists: String,
+    /// Whether a record of a list could not be read.
+    has_lost_records: bool,
     rows: Vec<Vec<String>>,
     duties: BTreeSet<String>,
     counts: Counts,
@@ -37,7 +39,7 @@ pub(super) struct Report<'a> {
 }
 
 /// Each customer is counted once.
-#[derive(Default, Serialize)]
+#[derive(Clone, Copy, Default, Serialize)]
 struct Counts {
     customers: u64,
     certain: u64,
@@ -53,6 +55,14 @@ struct Settings<'a> {
     matcher: u32,
     min_score: f64,
     owners_checked: bool,
+}
+
+/// What follows the customers.
+#[derive(Serialize)]
+struct Ending<'a> {
+    counts: Counts,
+    left_out: &'a BTreeSet<LeftOut>,
+    receipt: Option<String>,
 }
 
 impl<'a> Report<'a> {
@@ -75,10 +85,12 @@ impl<'a> Report<'a> {
             Format::Yaml => yaml(&BTreeMap::from([("screening", settings)]))? + "customers:\n",
         };
         output.bytes(start.as_bytes())?;
+        let has_lost_records = lists.iter().any(|list| list.left_out > 0);
         let lists = lists.iter().map(ListInfo::in_words).collect::<Vec<_>>().join(", ");
         Ok(Self {
             output,
             lists,
+            has_lost_records,
             rows: Vec::new(),
             duties: BTreeSet::new(),
             counts: Counts::default(),
@@ -172,7 +184,7 @@ impl<'a> Report<'a> {
     }
 
     /// A hit is returned as a failure, for its exit code.
-    pub(super) fn finish(mut self, receipt: Option<&Path>) -> Result<(), Failure> {
+    pub(super) fn finish(mut self, file: &FileSummary, receipt: Option<&Path>, is_strict: bool) -> Result<(), Failure> {
         let Counts { customers, certain, possible, not_checked, dismissed, nothing_found } = self.counts;
         let receipt = receipt.map(|path| path.display().to_string());
         let counts = [
@@ -184,31 +196,33 @@ impl<'a> Report<'a> {
         ];
         let counts: String =
             counts.iter().filter(|it| it.0 > 0).map(|(count, what)| format!(", {count} {what}")).collect();
+        let left_out = file.left_out.iter().map(|part| {
+            format!("\n{}: {}.", if part.chosen { "Left out" } else { "NOT SCREENED" }, one_line(&part.to_string()))
+        });
+        let left_out: String = left_out.collect();
         let summary = format!(
-            "{}{}.\nLists: {}.\n{OWNERS}{}",
+            "{}{}.{left_out}\nLists: {}.\n{OWNERS}{}",
             counted(customers, "customer"),
             counts.replacen(',', ":", 1),
             self.lists,
             receipt.as_ref().map(|path| format!("\nReceipt: {path}")).unwrap_or_default()
         );
+        let ending = Ending { counts: self.counts, left_out: &file.left_out, receipt };
         let end = match self.output.format() {
             Format::Table => {
                 let duties: String = self.duties.iter().map(|duty| format!("{duty}\n\n")).collect();
                 format!("{}{duties}{summary}\n", self.take_table())
             }
             Format::Csv | Format::Jsonl => String::new(),
-            Format::Json => {
-                format!("\n],\"counts\":{},\"receipt\":{}}}\n", json_line(&self.counts)?, json_line(&receipt)?)
-            }
-            Format::Yaml => {
-                yaml(&BTreeMap::from([("counts", &self.counts)]))? + &yaml(&BTreeMap::from([("receipt", receipt)]))?
-            }
+            Format::Json => format!("\n],{}\n", json_line(&ending)?.trim_start_matches('{')),
+            Format::Yaml => yaml(&ending)?,
         };
         self.output.bytes(end.as_bytes())?;
         self.output.flush()?;
         if self.output.format() != Format::Table {
             self.output.note(&summary);
         }
+        file.notes.iter().for_each(|note| self.output.note(&one_line(note)));
         for (field, (count, first)) in &self.unread {
             let (field, customers) = (field.as_str(), counted(count, "customer"));
             self.output.note(&format!(
@@ -218,9 +232,12 @@ impl<'a> Report<'a> {
         if self.has_receipt && self.has_hits_without_id {
             self.output.note("hits of customers without an id cannot be dismissed: give --id, or add a column id");
         }
+        let is_whole = not_checked == 0 && !self.has_lost_records && file.left_out.iter().all(|part| part.chosen);
         match certain + possible {
             0 if customers == 0 => Err(Failure::error("the file has no rows below its header")),
             0 if nothing_found + dismissed == 0 => Err(Failure::error("no customer could be checked")),
+            0 if is_strict && !is_whole => Err(Failure::new(Exit::Incomplete, "no hit, but not all was checked")
+                .next("correct what is named above, and repeat this")),
             0 => Ok(()),
             hits => Err(Failure::new(Exit::Hit, format!("{} to review", counted(hits, "customer")))),
         }
@@ -230,7 +247,7 @@ impl<'a> Report<'a> {
 /// The cells from the verdict to the measures: for each hit, and for a customer that was not checked.
 fn results<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
     let hits = answer.hits.iter().map(with_cells);
-    hits.chain(answer.not_checked.map(|cause| (without_hit("not checked", &cause.in_words()), None)))
+    hits.chain(answer.not_checked_in_words().map(|cause| (without_hit("not checked", &cause), None)))
 }
 
 fn with_cells<'a>(hit: &'a ListHit<'a>) -> ([String; 6], Option<&'a ListHit<'a>>) {

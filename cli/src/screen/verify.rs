@@ -1,10 +1,11 @@
 //! `comity screen verify`: repeats the screening of a receipt.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_screen::{Answer, Difference, InvalidReceipt, List, Receipt, Run, Screening};
+use comity_screen::{Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, Run, Screening};
 use serde::Serialize;
 
 use super::customers::CustomerOptions;
@@ -18,7 +19,10 @@ use crate::session::Session;
 
 pub(super) const HELP: &str = "The score and the way to read the file are taken from the receipt.
 Exit codes: 0 verified, 8 the receipt is edited or of another key, or the folder is not proven, 9 other lists, customers or results,
-1 an error, or another version of the matcher";
+1 an error, a newer matcher's receipt, or an older one's with other customers or hits";
+
+/// The most rows that are named as different from an older matcher's receipt.
+const NAMED_ROWS_MAX: usize = 20;
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct VerifyOptions {
@@ -41,6 +45,7 @@ struct VerifiedView<'a> {
     hits: usize,
     /// Of the hits.
     dismissed: u64,
+    left_out: &'a BTreeSet<LeftOut>,
 }
 
 pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -55,23 +60,42 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
         options.lists.read(run.at, |dir, genesis| proven_folder(dir, genesis, &compared.known(session, genesis)))?;
     let screening = Screening::new(as_in_receipt(path, &run, lists)?, run.min_score, run.at);
     let (bar, mut hits, mut not_checked) = (customers.progress_bar(session.output), 0, 0);
-    customers.screen(&screening, &bar, |answers| {
-        answers.iter().try_for_each(|answer| {
+    let (is_older, mut rows) = (receipt.is_older(), Vec::new());
+    let file = customers.screen(&screening, &bar, |answers| {
+        for answer in answers {
             hits += answer.hits.len();
             not_checked += u64::from(answer.not_checked.is_some());
-            let difference = receipt.compare(answer).map_err(|error| invalid(path, error))?;
-            difference.map_or(Ok(()), |difference| Err(differs_at(path, &run, answer, difference)))
-        })
+            match receipt.compare(answer).map_err(|error| invalid(path, error))? {
+                None => {}
+                Some(difference) if !is_older => return Err(differs_at(path, &run, answer, difference)),
+                Some(_) if rows.len() == NAMED_ROWS_MAX => {
+                    return Err(older(path, &run, &(rows.join("; ") + "; and more")));
+                }
+                Some(Difference::Result) => rows.push(format!("{}other hits", place(answer))),
+                Some(_) => rows.push(format!("{}not in the receipt as it is read now", place(answer))),
+            }
+        }
+        Ok(())
     })?;
-    let Receipt { customers, compared, dismissed, .. } = receipt;
-    if compared < customers {
-        return Err(different(path, format!("it has {customers} customers, and you gave {compared}")).next(SAME_FILE));
+    let Receipt { customers, compared, dismissed, left_out, .. } = receipt;
+    let fewer =
+        (compared < customers).then(|| format!("it has {customers} customers, and you gave {compared} of them"));
+    if is_older && (fewer.is_some() || !rows.is_empty()) {
+        return Err(older(path, &run, &rows.into_iter().chain(fewer).collect::<Vec<_>>().join("; ")));
     }
-    session.output.show(&VerifiedView { screening: &run, customers, not_checked, hits, dismissed }, |style| {
+    let other =
+        || file.left_out.symmetric_difference(&left_out).next().map(|part| format!("only one run left out {part}"));
+    if let Some(problem) = fewer.or_else(other).filter(|_| !is_older) {
+        return Err(different(path, problem).next(SAME_FILE));
+    }
+    let left_out = &file.left_out;
+    let view = VerifiedView { screening: &run, customers, not_checked, hits, dismissed, left_out };
+    session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading("VERIFIED: these customers and lists give the results of the receipt");
         page.field("customers", format!("{customers}, of which {not_checked} not checked"));
         page.field("hits", format!("{hits}, of which {dismissed} dismissed"));
+        page.fields("left out", left_out.iter().map(|part| one_line(&part.to_string())));
         page.fields("lists", run.lists.iter().map(ToString::to_string));
         page.field("matcher", format!("version {}, --min-score {}", run.matcher, run.min_score));
         page.field("date", format!("{}, as the receipt claims: it does not prove that", run.at));
@@ -93,9 +117,20 @@ fn as_in_receipt(path: &Path, run: &Run, mut given: Vec<List>) -> Result<Vec<Lis
     given.first().map_or(Ok(lists), |extra| Err(other(format!("it does not have {}", extra.info.version()))))
 }
 
+fn place(answer: &Answer<'_>) -> String {
+    let sheet = answer.sheet.as_ref().map(|sheet| format!("sheet {sheet}, ")).unwrap_or_default();
+    answer.row.map(|row| format!("{sheet}row {row}, id {}: ", answer.id)).unwrap_or_default()
+}
+
+/// Nobody can tell whether the file or the matcher made the difference.
+fn older(path: &Path, run: &Run, rows: &str) -> Failure {
+    let problem = format!("its seal and its lists are right, but version {} of the matcher made it", run.matcher);
+    Failure::error(one_line(&format!("{}: NOT VERIFIED: {problem}, and this one differs: {rows}", path.display())))
+        .next(format!("review these rows, or repeat this with comity {}", one_line(&run.program)))
+}
+
 fn differs_at(path: &Path, run: &Run, answer: &Answer<'_>, difference: Difference) -> Failure {
-    let place = answer.row.map(|row| format!("row {row}, id {}: ", answer.id)).unwrap_or_default();
-    let failure = different(path, format!("{place}{difference}"));
+    let failure = different(path, format!("{}{difference}", place(answer)));
     match difference {
         // Another version may read a file in another way.
         _ if run.program != env!("CARGO_PKG_VERSION") => {
@@ -114,7 +149,7 @@ fn invalid(path: &Path, error: InvalidReceipt) -> Failure {
     let message = format!("{}: NOT VERIFIED: {error}", path.display());
     match error {
         InvalidReceipt::Io(_) => Failure::error(message).next("name one file in the folder of the receipts"),
-        InvalidReceipt::OtherMatcher { program, .. } => {
+        InvalidReceipt::NewerMatcher { program, .. } => {
             Failure::error(message).next(format!("repeat this with comity {}", one_line(&program)))
         }
         InvalidReceipt::OtherKey => {

@@ -42,4 +42,4 @@ pub use self::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`.
-pub const MATCHER_VERSION: u32 = 1;
+pub const MATCHER_VERSION: u32 = 2;

@@ -14,8 +14,7 @@ pub(super) fn read(path: &Path, wanted: Option<&str>, is_known: &dyn Fn(&str) ->
     let (mut sheets, mut names) = (open()?, Vec::new());
     let (mut best, mut header) = ((0, 0), None);
     while let Some(name) = sheets.next_sheet()? {
-        let is_wanted =
-            wanted.map_or(!name.is_hidden, |wanted| wanted.trim().to_lowercase() == name.name.trim().to_lowercase());
+        let is_wanted = wanted.map_or(!name.is_hidden, |wanted| name.is(wanted));
         for at in 0..HEADER_MAX_ROWS {
             let Some(row) = sheets.next_row()? else { break };
             if at == 0 {

@@ -1,109 +1,239 @@
-//! The rows of a spreadsheet, one after the other. One wrong row does not stop the rest.
+//! All sheets, tables and rows of a spreadsheet, one after the other. One wrong row does not stop the rest.
 
-use std::collections::VecDeque;
-use std::path::Path;
+use std::collections::{BTreeSet, VecDeque};
+use std::path::{Path, PathBuf};
 
-use super::of_table::{next_row, open};
-use super::part::{GridRow, Part};
+use super::part::{GridRow, NO_TABLE, Part, malformed};
+pub use super::streamed_table::Shape;
+use super::streamed_table::StreamedTable;
+use super::{Grid, areas, of_table};
 use crate::error::ImportError;
 use crate::hints::Hints;
-use crate::input::Progress;
-use crate::rows::{Rows, UNCLOSED_QUOTE};
+use crate::input::{Input, Progress};
+use crate::workbook::{self, Rows};
 
+/// How many rows of CSV the sample of a table has. That of a workbook has all.
 const SAMPLE_ROWS: usize = 1_000;
 
-/// A row below the header that is not blank.
+/// Tells headers from other rows.
+pub trait Headers {
+    /// Whether a text is the header of a column that can be read.
+    fn is_known(&self, cell: &str) -> bool;
+
+    /// Whether a row begins a table. `present` is the header above it in its sheet.
+    fn is_header(&self, cells: &[String], present: Option<&[String]>) -> bool;
+}
+
+/// A row that is not blank, and no header.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StreamedRow {
     /// It ends with its last cell that is not blank.
     pub row: GridRow,
-    /// Whether a quote is missing, so that its cells cannot be assigned to columns.
-    pub is_broken: bool,
+    /// It is whole in a workbook, and above the first header.
+    pub shape: Shape,
+    /// Whether the next row is a header.
+    pub is_above_header: bool,
 }
 
-/// See [`Grid::stream`](super::Grid::stream).
-pub struct RowStream {
-    ready: VecDeque<StreamedRow>,
-    /// The rest of a CSV file.
-    rest: Option<Rows>,
-    columns: usize,
-    /// The fewest cells that a row had so far, and at least `columns`. Some programs end each row with a separator.
-    separated: usize,
-    number: u64,
+/// What comes next in a file.
+#[derive(Debug)]
+pub enum Streamed {
+    /// The name of a sheet with rows. They follow, unless it has no header or is not among those that were asked for.
+    Sheet(String),
+    /// A header with its first rows as a sample, and how many of those are short. All its rows follow.
+    Table(Box<Grid>, usize),
+    /// A row of the last table of the sheet, or one above the first.
+    Row(StreamedRow),
 }
 
-impl RowStream {
-    pub(super) fn of_rows(rows: Vec<GridRow>) -> Self {
-        let ready = rows.into_iter().map(|row| StreamedRow { row, is_broken: false }).collect();
-        Self { ready, rest: None, columns: 0, separated: 0, number: 0 }
-    }
+/// Reads CSV of any length, or a workbook with one sheet in memory at a time.
+pub struct Tables<H> {
+    path: PathBuf,
+    headers: H,
+    source: Source,
+    ready: VecDeque<Line>,
+    /// The last header that was read.
+    header: Option<Vec<String>>,
+    hidden_columns: BTreeSet<usize>,
+    is_from_1904: bool,
+}
 
-    /// With the beginning of the file.
-    pub(super) fn of_table(
+enum Source {
+    Table(Box<StreamedTable>),
+    /// With the names of the sheets to read, or none for all.
+    Workbook(Box<dyn Rows>, Vec<String>),
+    Ended,
+}
+
+enum Line {
+    Sheet(String),
+    Header(GridRow),
+    Row(GridRow, Shape),
+}
+
+impl<H: Headers> Tables<H> {
+    /// Opens XLSX, XLS, ODS or CSV. Without names of `sheets` it reads all, also the hidden ones.
+    ///
+    /// # Errors
+    /// The file cannot be read, or has no such sheet.
+    pub fn open(
         path: &Path,
+        sheets: &[String],
         hints: &Hints,
-        is_known: &dyn Fn(&str) -> bool,
+        headers: H,
         progress: &Progress,
-    ) -> Result<(Part, Self), ImportError> {
-        let (mut rows, header_at, columns) = open(path, hints, is_known, progress)?;
-        let (mut sample, mut number) = (Part::with_header_at(header_at), 0);
-        while sample.rows.len() <= header_at
-            && let Some(row) = next_row(&mut rows, &mut number)?
-        {
-            check_lines(&rows)?;
-            sample.push(path, row)?;
-        }
-        let mut stream = Self {
-            ready: VecDeque::new(),
-            rest: Some(rows.with_columns(columns)),
-            columns,
-            separated: usize::MAX,
-            number,
+    ) -> Result<Self, ImportError> {
+        let source = if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
+            let open =
+                |progress: &Progress| workbook::rows(path, progress)?.ok_or_else(|| malformed(path, 1, NO_TABLE));
+            if !sheets.is_empty() {
+                check_sheets(path, &mut *open(&Progress::default())?, sheets)?;
+            }
+            Source::Workbook(open(progress)?, sheets.to_vec())
+        } else {
+            let (rows, ..) = of_table::open(path, hints, &|cell| headers.is_known(cell), progress)?;
+            Source::Table(Box::new(StreamedTable::new(rows)))
         };
-        while stream.ready.len() < SAMPLE_ROWS && stream.rest.is_some() {
-            stream.read()?;
-        }
-        stream.ready.iter().filter(|it| !it.is_broken).try_for_each(|it| sample.push(path, it.row.clone()))?;
-        Ok((sample, stream))
+        let (ready, hidden_columns) = Default::default();
+        Ok(Self { path: path.to_owned(), headers, source, ready, header: None, hidden_columns, is_from_1904: false })
     }
 
-    fn read(&mut self) -> Result<(), ImportError> {
-        let Some(mut rows) = self.rest.take() else { return Ok(()) };
-        let row = next_row(&mut rows, &mut self.number)?;
-        for _ in rows.take_unclosed() {
-            self.ready
-                .push_back(StreamedRow { row: GridRow { number: self.number, ..GridRow::default() }, is_broken: true });
-            self.number += 1;
+    fn read(&mut self) -> Result<Option<Streamed>, ImportError> {
+        if self.ready.is_empty() {
+            self.read_sheet()?;
         }
-        let Some(GridRow { mut cells, .. }) = row else { return Ok(()) };
-        check_lines(&rows)?;
-        // In a file with one column, nobody quotes a comma.
-        if self.columns == 1 {
-            cells = vec![cells.join(", ")];
+        self.read_rows(2)?;
+        Ok(match self.ready.pop_front() {
+            None => None,
+            Some(Line::Sheet(name)) => Some(Streamed::Sheet(name)),
+            Some(Line::Header(header)) => Some(self.table(header)?),
+            Some(Line::Row(row, shape)) => {
+                let is_above_header = matches!(self.ready.front(), Some(Line::Header(_)));
+                Some(Streamed::Row(StreamedRow { row, shape, is_above_header }))
+            }
+        })
+    }
+
+    fn table(&mut self, header: GridRow) -> Result<Streamed, ImportError> {
+        self.read_rows(SAMPLE_ROWS)?;
+        let (mut sample, mut short_rows) = (Part::with_header_at(0), 0);
+        (sample.hidden_columns, sample.is_from_1904) = (self.hidden_columns.clone(), self.is_from_1904);
+        sample.push(&self.path, header)?;
+        for line in &self.ready {
+            let Line::Row(row, shape) = line else { break };
+            short_rows += usize::from(*shape == Shape::Short);
+            if *shape != Shape::Broken {
+                sample.push(&self.path, row.clone())?;
+            }
         }
-        self.separated = self.separated.min(rows.columns().max(self.columns));
-        let is_broken = self.columns > 1
-            && (cells.len() > self.columns
-                || rows.columns() > self.separated
-                || (rows.columns() < self.columns && rows.is_misquoted()));
-        self.ready
-            .push_back(StreamedRow { row: GridRow { number: self.number, cells, ..GridRow::default() }, is_broken });
-        self.rest = Some(rows);
+        Ok(Streamed::Table(Box::new(Grid::of(sample)), short_rows))
+    }
+
+    /// Reads CSV until so many lines are ready.
+    fn read_rows(&mut self, count: usize) -> Result<(), ImportError> {
+        while self.ready.len() < count && matches!(self.source, Source::Table(_)) {
+            let Source::Table(mut table) = std::mem::replace(&mut self.source, Source::Ended) else { break };
+            let lost =
+                |number| self.ready.push_back(Line::Row(GridRow { number, ..GridRow::default() }, Shape::Broken));
+            let Some(mut row) = table.next(lost)? else { break };
+            if self.is_header(&row) {
+                table.begin_table(&row);
+                self.push_header(row);
+            } else {
+                let shape = table.fit(&mut row);
+                self.ready.push_back(Line::Row(row, shape));
+            }
+            self.source = Source::Table(table);
+        }
         Ok(())
     }
+
+    /// Reads the next sheet of a workbook that has rows.
+    fn read_sheet(&mut self) -> Result<(), ImportError> {
+        while self.ready.is_empty()
+            && let Source::Workbook(sheets, wanted) = &mut self.source
+        {
+            let Some(name) = sheets.next_sheet()? else {
+                self.source = Source::Ended;
+                break;
+            };
+            let Some(first) = sheets.next_row()? else { continue };
+            let is_wanted = wanted.is_empty() || wanted.iter().any(|wanted| name.is(wanted));
+            let part = is_wanted.then(|| sheet(&self.path, &mut **sheets, first, &self.headers)).transpose();
+            let part = part.map_err(|error| in_sheet(error, &name.name))?.flatten().unwrap_or_default();
+            (self.header, self.hidden_columns, self.is_from_1904) = (None, part.hidden_columns, sheets.is_from_1904());
+            self.ready.push_back(Line::Sheet(name.name));
+            for row in part.rows {
+                match self.is_header(&row) {
+                    true => self.push_header(row),
+                    false => self.ready.push_back(Line::Row(row, Shape::Whole)),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn is_header(&self, row: &GridRow) -> bool {
+        self.header.as_ref() == Some(&row.cells) || self.headers.is_header(&row.cells, self.header.as_deref())
+    }
+
+    /// People repeat the header on each page. That begins no table.
+    fn push_header(&mut self, row: GridRow) {
+        if self.header.replace(row.cells.clone()).is_none_or(|before| before != row.cells) {
+            self.ready.push_back(Line::Header(row));
+        }
+    }
 }
 
-/// Fails if an unclosed quote has joined the present row with those below it, which would be lost.
-fn check_lines(rows: &Rows) -> Result<(), ImportError> {
-    let has_lines = rows.cells().any(|cell| cell.trim_ascii_end().contains(&b'\n'));
-    if has_lines && rows.is_misquoted() { Err(rows.malformed(UNCLOSED_QUOTE.to_owned())) } else { Ok(()) }
-}
-
-impl Iterator for RowStream {
-    type Item = Result<StreamedRow, ImportError>;
+impl<H: Headers> Iterator for Tables<H> {
+    type Item = Result<Streamed, ImportError>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let read = if self.ready.is_empty() { self.read() } else { Ok(()) };
-        read.map(|()| self.ready.pop_front()).transpose()
+        self.read().transpose()
     }
+}
+
+/// The rows of the present sheet. `None` if it has no header: then it may be larger than a table can be.
+fn sheet(
+    path: &Path,
+    rows: &mut dyn Rows,
+    first: workbook::Row,
+    headers: &impl Headers,
+) -> Result<Option<Part>, ImportError> {
+    let (mut part, mut header_at, mut next) = (Part::default(), None::<usize>, Some(first));
+    while let Some(row) = next {
+        match (GridRow::of_workbook(path, &row).and_then(|row| part.push(path, row)), header_at) {
+            (Ok(()), _) => {}
+            (Err(error), Some(_)) => return Err(error),
+            (Err(_), None) => return Ok(None),
+        }
+        // Of a header in several rows, the last one counts.
+        let at = part.rows.len() - 1;
+        let cells = |at: usize| part.rows.get(at).map_or(&[][..], |row| &row.cells);
+        if header_at.is_none_or(|header| header + 1 == at) && headers.is_header(cells(at), header_at.map(cells)) {
+            header_at = Some(at);
+        }
+        next = rows.next_row()?;
+    }
+    let Some(header_at) = header_at else { return Ok(None) };
+    part.header_at = header_at;
+    areas::apply(path, &mut part, rows.take_areas())?;
+    Ok(Some(part))
+}
+
+fn check_sheets(path: &Path, rows: &mut dyn Rows, wanted: &[String]) -> Result<(), ImportError> {
+    let mut names = Vec::new();
+    while let Some(name) = rows.next_sheet()? {
+        names.extend(rows.next_row()?.map(|_| name));
+    }
+    let Some(missing) = wanted.iter().find(|wanted| !names.iter().any(|name| name.is(wanted))) else { return Ok(()) };
+    let all = names.iter().map(|it| it.name.as_str()).collect::<Vec<_>>().join(", ");
+    Err(malformed(path, 1, format!("no sheet `{missing}` with rows: there are {all}")))
+}
+
+fn in_sheet(mut error: ImportError, sheet: &str) -> ImportError {
+    if let ImportError::Malformed { problem, .. } = &mut error {
+        *problem = format!("sheet `{sheet}`: {problem}");
+    }
+    error
 }

@@ -2,11 +2,13 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use std::collections::HashMap;
 use std::fmt;
+use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::layout::is_column;
+use crate::layout::folded;
 
 /// The fields of one kind of spreadsheet.
 pub trait ColumnField: Copy + PartialEq {
@@ -15,13 +17,11 @@ pub trait ColumnField: Copy + PartialEq {
 
     /// The field that a header usually means.
     fn of_header(header: &str) -> Option<Self>;
+}
 
-    /// Whether a header is one of these, which `|` separates. Letter case and punctuation do not matter, nor the end of `Alias 2` or `Name(s)`.
-    fn is_among(header: &str, known: &str) -> bool {
-        let header = header.replace("(s)", "");
-        let header = header.trim_end_matches(|c: char| c.is_ascii_digit());
-        known.split_terminator('|').any(|known| is_column(known, header))
-    }
+/// A header as it is compared. Letter case and punctuation do not matter, nor the end of `Name(s)`.
+pub fn header_key(header: &str) -> String {
+    folded(&header.replace("(s)", ""))
 }
 
 /// What a column contains. Several columns can have the same field.
@@ -173,9 +173,13 @@ impl ColumnField for Field {
     const IGNORE: Self = Self::Ignore;
 
     fn of_header(header: &str) -> Option<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|it| Self::is_among(header, it.as_str()) || Self::is_among(header, it.usual_headers()))
+        static BY_KEY: LazyLock<HashMap<String, Field>> = LazyLock::new(|| {
+            let headers =
+                |field: Field| [field.as_str()].into_iter().chain(field.usual_headers().split_terminator('|'));
+            Field::ALL.into_iter().flat_map(|field| headers(field).map(move |it| (header_key(it), field))).collect()
+        });
+        // `Alias 2` is an alias.
+        BY_KEY.get(header_key(header).trim_end_matches(|c: char| c.is_ascii_digit())).copied()
     }
 }
 

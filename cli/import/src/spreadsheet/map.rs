@@ -1,6 +1,6 @@
 //! Says which column of a spreadsheet contains which field.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::Deserialize;
@@ -42,19 +42,41 @@ impl<F: ColumnField> ColumnMap<F> {
     /// # Errors
     /// The map reads a column that the file lacks.
     pub fn columns(&self, grid: &Grid) -> Result<Vec<Column<F>>, SpreadsheetError> {
+        let columns = self.present_columns(grid);
+        let missing = self.missing(|key| columns.iter().any(|column| comparable(&column.header) == key));
+        if missing.is_empty() { Ok(columns) } else { Err(SpreadsheetError::MissingColumns(missing)) }
+    }
+
+    /// Like [`Self::columns`], for a table that need not have all columns of the map.
+    pub fn present_columns(&self, grid: &Grid) -> Vec<Column<F>> {
         let is_filled = |at: usize| grid.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
         let column = |(at, header): (usize, &String)| {
             let header = if header.is_empty() { format!("column {}", letters(at)) } else { title(header) };
             Column { at, field: self.field(&header), header }
         };
         let headers = grid.header.iter().enumerate();
-        let columns: Vec<Column<F>> =
-            headers.filter(|(at, header)| !header.is_empty() || is_filled(*at)).map(column).collect();
-        let present: Vec<String> = columns.iter().map(|column| comparable(&column.header)).collect();
+        headers.filter(|(at, header)| !header.is_empty() || is_filled(*at)).map(column).collect()
+    }
+
+    /// Checks that each column of the map is in one of several tables. It reads only as many as it needs.
+    ///
+    /// # Errors
+    /// The map reads a column that all of them lack.
+    pub fn check(&self, mut tables: impl Iterator<Item = Grid>) -> Result<(), SpreadsheetError> {
+        let mut present = BTreeSet::new();
+        loop {
+            let missing = self.missing(|key| present.contains(key));
+            if missing.is_empty() {
+                return Ok(());
+            }
+            let columns = self.present_columns(&tables.next().ok_or(SpreadsheetError::MissingColumns(missing))?);
+            present.extend(columns.iter().map(|column| comparable(&column.header)));
+        }
+    }
+
+    fn missing(&self, is_present: impl Fn(&str) -> bool) -> Vec<String> {
         let mapped = self.0.iter().flatten().filter(|(_, (_, field))| *field != F::IGNORE);
-        let missing: Vec<String> =
-            mapped.filter(|(key, _)| !present.contains(key)).map(|(_, (header, _))| title(header)).collect();
-        if missing.is_empty() { Ok(columns) } else { Err(SpreadsheetError::MissingColumns(missing)) }
+        mapped.filter(|(key, _)| !is_present(key)).map(|(_, (header, _))| title(header)).collect()
     }
 }
 

@@ -9,13 +9,13 @@ use comity_core::edtf::PartialDate;
 use super::cells::Cell;
 use crate::error::ImportError;
 
-/// The most sheets of a workbook that are read.
-pub(super) const SHEETS_MAX: usize = 50;
+pub(super) const SHEETS_MAX: usize = 1_000;
 /// No list has this many columns.
 pub(super) const COLUMNS_MAX: usize = 1_000;
 const AREAS_MAX: usize = 200_000;
 
 pub(super) const HAS_PASSWORD: &str = "the workbook has a password: save it without one";
+pub(super) const TOO_MANY_SHEETS: &str = "more than 1,000 sheets: divide the workbook";
 pub(super) const TOO_MUCH_TEXT: &str = "more text than any list has in a workbook";
 pub(crate) const TOO_MANY_AREAS: &str = "more merged cells or conditional formats than any list has: remove them";
 
@@ -79,6 +79,13 @@ pub(crate) struct Area {
     pub(crate) columns: RangeInclusive<usize>,
 }
 
+impl SheetName {
+    /// Whether a user means this sheet.
+    pub(crate) fn is(&self, typed: &str) -> bool {
+        typed.trim().to_lowercase() == self.name.trim().to_lowercase()
+    }
+}
+
 impl Areas {
     /// Files list their columns in order, so each is added once, whatever the ranges are.
     pub(super) fn hide(&mut self, first: usize, last: usize) {
@@ -97,7 +104,7 @@ impl Areas {
 }
 
 /// `A` for column 0, `AA` for 26.
-pub(crate) fn letters(at: usize) -> String {
+pub fn letters(at: usize) -> String {
     let before = (at / 26).checked_sub(1).map(letters).unwrap_or_default();
     before.chars().chain(('A'..='Z').nth(at % 26)).collect()
 }

@@ -10,7 +10,9 @@ use std::path::{Path, PathBuf};
 use self::record::{Pieces, Record, Text};
 use super::cells::{Cell, RichText, Run};
 use super::compound::{self, u16_at, u32_at};
-use super::sheet::{Area, Areas, HAS_PASSWORD, Row, Rows, SHEETS_MAX, SheetName, TOO_MUCH_TEXT, malformed};
+use super::sheet::{
+    Area, Areas, HAS_PASSWORD, Row, Rows, SHEETS_MAX, SheetName, TOO_MANY_SHEETS, TOO_MUCH_TEXT, malformed,
+};
 use super::styles::{Shared, Styles};
 use crate::error::ImportError;
 use crate::input::{Input, Progress};
@@ -106,10 +108,9 @@ impl Xls {
                     }
                 }
                 CELL_FORMAT => styles.push_style(font(number(0)), number(2)),
+                SHEET if sheets.len() == SHEETS_MAX => return Err(unfit(TOO_MANY_SHEETS)),
                 // Charts and macros are sheets, too.
-                SHEET if record.data.get(5) == Some(&0) && sheets.len() < SHEETS_MAX => {
-                    sheets.extend(sheet(&stream, at))
-                }
+                SHEET if record.data.get(5) == Some(&0) => sheets.extend(sheet(&stream, at)),
                 STRINGS => {
                     // The record begins with the total and the unique number of texts.
                     let mut pieces = Pieces::of(&stream, at);

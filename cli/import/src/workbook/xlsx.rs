@@ -7,7 +7,7 @@ use std::str::FromStr;
 use comity_core::edtf::PartialDate;
 
 use super::cells::{Cell, RichText, Run};
-use super::sheet::{Area, Areas, Row, Rows, SHEETS_MAX, SheetName, TOO_MUCH_TEXT, malformed};
+use super::sheet::{Area, Areas, Row, Rows, SHEETS_MAX, SheetName, TOO_MANY_SHEETS, TOO_MUCH_TEXT, malformed};
 use super::styles::{Shared, Styles};
 use crate::element::Element;
 use crate::error::ImportError;
@@ -52,7 +52,8 @@ impl Xlsx {
         while let Some(element) = workbook.next_element(&["sheets"])? {
             match element.name.as_str() {
                 "workbookPr" => is_from_1904 = is_true(&element, "date1904"),
-                "sheet" if names.len() < SHEETS_MAX => {
+                "sheet" if names.len() == SHEETS_MAX => return Err(malformed(path, 1, TOO_MANY_SHEETS)),
+                "sheet" => {
                     let relation = element.attribute("id").map(str::to_owned);
                     let name = element.attribute("name").unwrap_or_default().to_owned();
                     let is_hidden = matches!(element.attribute("state"), Some("hidden" | "veryHidden"));

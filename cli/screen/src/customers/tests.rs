@@ -1,18 +1,61 @@
+mod more_is_never_less;
+
 use std::collections::BTreeMap;
 
 use comity_core::subject::SubjectKind;
 
 use super::*;
+use crate::party::Role;
 
-fn read_with(bytes: &[u8], map: &ColumnMap<Field>) -> Result<Vec<CustomerRow>, CustomersError> {
+type Read = Result<(Vec<CustomerRow>, Vec<String>), CustomersError>;
+
+/// The rows, and what was left out.
+fn read_with(bytes: &[u8], sheets: &[&str], map: &[(&str, &str)]) -> Read {
     let saved = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&saved, bytes).unwrap();
-    let (file, rows) = CustomerFile::open(saved.path(), None, map, &Hints::default(), &Progress::default())?;
-    rows.map(|row| Ok(file.customer(&row?))).collect()
+    let map: BTreeMap<String, PartyField> = map.iter().map(|it| (it.0.to_owned(), it.1.parse().unwrap())).collect();
+    let map = if map.is_empty() { ColumnMap::default() } else { map.into() };
+    let sheets = Vec::from_iter(sheets.iter().map(ToString::to_string));
+    let mut file = CustomerFile::open(saved.path(), &sheets, &map, &Hints::default(), &Progress::default())?;
+    let rows = file.by_ref().map(|row| Ok(row?.customer())).collect::<Result<_, ImportError>>()?;
+    let place =
+        |it: &LeftOut| format!("{}{}", it.to_string().split(',').next().unwrap(), if it.chosen { "!" } else { "" });
+    Ok((rows, file.finish().left_out.iter().map(place).collect()))
 }
 
-fn read(text: &str) -> Result<Vec<CustomerRow>, CustomersError> {
-    read_with(text.as_bytes(), &ColumnMap::default())
+fn read(text: &str) -> Vec<CustomerRow> {
+    read_with(text.as_bytes(), &[], &[]).unwrap().0
+}
+
+fn first(row: &CustomerRow) -> &Customer {
+    &row.parties[0].customer
+}
+
+/// The name of each row, with `?` if its shape is in doubt.
+fn names(rows: &[CustomerRow]) -> Vec<String> {
+    rows.iter().map(|row| format!("{}{}", first(row).name, if row.doubt.is_some() { "?" } else { "" })).collect()
+}
+
+/// Each party with what is known of it. A date that it shares has a `?`.
+fn parties(row: &CustomerRow) -> String {
+    let party = |Party { role, customer }: &Party| {
+        let dates =
+            customer.birth_dates.iter().map(|it| format!("{it}{}", if customer.shares_dates { "?" } else { "" }));
+        let kind = customer.kind.filter(|_| *role != Role::Company).map(|kind| kind.as_str().to_owned());
+        let data = dates.chain(kind).chain(customer.countries.iter().map(ToString::to_string));
+        [role.as_str().to_owned(), customer.name.clone()].into_iter().chain(data).collect::<Vec<_>>().join(" ")
+    };
+    row.parties.iter().map(party).collect::<Vec<_>>().join(", ")
+}
+
+/// Each sheet is given as CSV without quotes.
+fn workbook(sheets: &[(&'static str, &str)]) -> Vec<u8> {
+    let cells = |line: &str| line.split(',').map(str::to_owned).collect();
+    let rows = Vec::from_iter(sheets.iter().map(|(_, text)| Vec::from_iter(text.lines().skip(1).map(cells))));
+    let sheets = sheets.iter().zip(&rows).map(|((name, text), rows)| {
+        (*name, text.lines().next().unwrap().split(',').map(|it| (it, 20)).collect(), rows.as_slice())
+    });
+    comity_publish::text_workbook(sheets.collect()).unwrap()
 }
 
 #[test]
@@ -25,68 +68,150 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
         identifiers: vec!["482177".into()],
         ..Customer::default()
     };
-    let (header, row) = ("id,name,kind,birth_date,country,identifier", "7,Zoé Müller,person,1961-03-25,DE,482177");
-    let plain = format!("{header}\n{row}");
-    let cells = [row.replace("1961-03-25", "22365").split(',').map(str::to_owned).collect()];
+    let plain = "id,name,kind,birth_date,country,identifier\n7,Zoé Müller,person,1961-03-25,DE,482177";
     for bytes in [
-        plain.clone().into_bytes(),
+        plain.as_bytes().to_vec(),
         format!("\u{feff}{plain}").replace(',', "\t").encode_utf16().flat_map(u16::to_le_bytes).collect(),
-        b"Customers\r\n\r\nCustomer No.;Surname;First name;Type;DOB;Nationality;Passport\r\n7;M\xfcller;Zo\xe9;Individual;25.03.1961;German;482177.0;\r\n".to_vec(),
-        comity_publish::text_workbook("Customers", header.split(',').map(|it| (it, 20)).collect(), &cells).unwrap(),
+        b"Customers\r\n\r\nCustomer No.;Surname;First name;Type;DOB;Nationality;Passport\r\n\
+            7;M\xfcller;Zo\xe9;Individual;25.03.1961;German;482177.0;\r\n"
+            .to_vec(),
+        workbook(&[("Customers", &plain.replace("1961-03-25", "22365"))]),
     ] {
-        let rows = read_with(&bytes, &ColumnMap::default()).unwrap();
-        assert_eq!(rows, [CustomerRow { id: Some("7".into()), row: rows[0].row, customer: expected.clone(), ..CustomerRow::default() }]);
+        let (rows, left_out) = read_with(&bytes, &[], &[]).unwrap();
+        assert_eq!((rows.len(), left_out.len(), rows[0].id.as_deref(), rows[0].doubt), (1, 0, Some("7"), None));
+        assert_eq!(Customer { parts: Vec::new(), ..first(&rows[0]).clone() }, expected);
     }
 }
 
 #[test]
 fn a_doubtful_value_cannot_exclude_anybody() {
-    let rows = read("name,kind,birth_date,identifier\nAl Nour,trust,soon,2.87E+11\nAl Nour,,04/03/1961,n/a\n").unwrap();
-    assert_eq!(rows[0].customer, Customer { name: "Al Nour".into(), ..Customer::default() });
+    let rows = read("name,kind,birth_date,identifier\nAl Nour,trust,soon,2.87E+11\nAl Nour,,04/03/1961,n/a\n");
+    assert_eq!(*first(&rows[0]), Customer { name: "Al Nour".into(), ..Customer::default() });
     assert_eq!(rows[0].unread, [Field::Kind, Field::BirthDate, Field::Identifier]);
-    assert_eq!(rows[1].customer.birth_dates, ["1961-03-04", "1961-04-03"].map(|day| day.parse().unwrap()));
+    assert_eq!(parties(&rows[1]), "holder Al Nour 1961-03-04 1961-04-03");
     assert_eq!((rows[1].id.as_deref(), rows[1].unread.len()), (None, 0));
 }
 
 #[test]
-fn no_row_is_lost_to_a_wrong_quote_or_separator() {
-    let rows =
-        read("id,name,country\na,Ali Nour,\nb,Halden, Ivo,\nc,\"Mira Orlante,SY\nd,Oskar\0 Dravenne,SY\n").unwrap();
-    let found: Vec<_> = rows.iter().map(|row| (row.row.unwrap(), row.is_broken)).collect();
-    assert_eq!(found, [(2, false), (3, true), (4, true), (5, false)]);
-    assert_eq!(read("name\nHalden, Ivo\n").unwrap()[0].customer.name, "Halden, Ivo");
-    assert_eq!(
-        read("name\n\"Ivo Halden\n4 Quay Street\"\n").unwrap()[0].customer.aliases,
-        ["Ivo Halden", "4 Quay Street"]
-    );
-    let names = read("customer name,legal name,first name,last name\nTern Air,Tern Ltd,Ivo,Halden\n").unwrap();
-    assert_eq!(names[0].customer.aliases, ["Ivo Halden", "Tern Air", "Tern Ltd"]);
-    assert!(matches!(read("id,name\n1,Ivo Halden\nid,name,country\n2,Ali Nour,DE\n"), Err(CustomersError::TwoHeaders)));
-    let joined = read("id,name,country\na,\"Ali Nour,SY\nb,Ivo Halden\n").unwrap_err().to_string();
+fn each_party_has_only_the_data_that_is_surely_its_own() {
+    for (header, row, expected) in [
+        ("Account Holder 1,Account Holder 2,DOB", "A B,C D,1964", "holder A B 1964?, holder C D 1964?"),
+        ("Account Holder 1,Account Holder 2,DOB", "A B,,1964", "holder A B 1964"),
+        ("Account Holder,DOB,Joint Holder", "A B,1964,C D", "holder A B 1964, holder C D"),
+        ("Name 1,Name 2,DOB 1,DOB 2", "A B,C D,1964,1971", "holder A B 1964, holder C D 1971"),
+        ("Name 1,Name 2,DOB", "A,B,1964", "holder A B 1964"),
+        ("First Name 1,Last Name 1,First Name 2,Last Name 2,DOB 2", "A,B,C,D,1964", "holder A B, holder C D 1964"),
+        ("Nom,Prénom,DOB,Nom.1,Prénom.1,DOB.1", "B,A,1964,D,C,", "holder A B 1964, holder C D"),
+        ("Name,First name,Surname,First name,Surname", "A B,C,D,E,F", "holder A B, holder E F"),
+        ("Surname,First name,Middle name,Surname,First name", "C,A,B,E,D", "holder A B C, holder D E"),
+        ("First Name,Last Name,Company Name,DOB,Type", "A,B,C D,1964,company", "holder A B 1964, company C D"),
+        ("First Name,Last Name,Company Name,Country", ",,C D,SY", "company C D SY"),
+        ("Name,Type,Country,Director", "A B,company,DE,C D", "holder A B organization DE, director C D"),
+        ("Name,Director,Type,Country,DOB", "A B,C D,company,DE,1964", "holder A B 1964?, director C D 1964?"),
+        ("Name,Beneficial Owner,Owner DOB,DOB", "A B,C D,1964,1971", "holder A B 1971, owner C D 1964"),
+        ("Name,Owner DOB", "A B,1964", "holder A B"),
+        ("Company,Director First Name,Director Last Name,DOB", "A B,C,D,1964", "company A B, director C D 1964"),
+        ("Ship-to Name,Ship-to Country,End User,Customer", "A B,SY,C D,4711", "consignee A B SY, end_user C D"),
+    ] {
+        assert_eq!(parties(&read(&format!("{header}\n{row}"))[0]), expected, "{header}");
+    }
+    let map = [("a", "name"), ("b", "owner2"), ("c", "owner2.birth_date"), ("d", "owner"), ("e", "holder.country")];
+    let (rows, _) = read_with(b"a,b,c,d,e\nA B,C D,1964,E F,SY", &[], &map).unwrap();
+    assert_eq!(parties(&rows[0]), "holder A B SY, owner C D 1964, owner E F");
+}
+
+#[test]
+fn cells_that_may_be_one_name_or_several_are_screened_in_both_ways() {
+    assert_eq!(first(&read("name\n\"Ivo Halden\n4 Quay Street\"\n")[0]).parts, ["Ivo Halden", "4 Quay Street"]);
+    let rows = read("customer name,legal name,first name,last name\nTern Air,Tern Ltd,Ivo,Halden\n");
+    assert_eq!(first(&rows[0]).aliases, ["Ivo Halden", "Tern Air", "Tern Ltd"]);
+    assert_eq!(first(&rows[0]).parts, ["Tern Air", "Tern Ltd", "Ivo Halden"]);
+    let rows = read("First name 1,First name 2,Last name 1,Last name 2\nAda,Ivo,Tern,Halden");
+    assert_eq!(first(&rows[0]).parts, ["Ada Ivo Tern Halden", "Ada Tern", "Ivo Halden"]);
+}
+
+#[test]
+fn a_row_whose_shape_is_in_doubt_is_marked_and_none_is_lost() {
+    let cases: [(&str, &[&str]); 9] = [
+        (
+            "a,Ali Nour,,\nb,Halden, Ivo,,\nc,\"Mira Orlante,,SY\nd,Ada\0 Tern,,SY",
+            &["Ali Nour", "Halden?", "?", "Ada\0 Tern"],
+        ),
+        ("a,Ali Nour,Homs,SY\nIvo Halden,New York,US\nc,Ada Te", &["Ali Nour", "New York?", "Ada Te?"]),
+        ("a,Ali Nour\nb,Ivo Halden,Homs\nc,Ada Tern\nd,Homs,SY", &["Ali Nour", "Ivo Halden", "Ada Tern", "Homs?"]),
+        ("Ali Nour,Homs,,SY\nb,SY,Ivo Halden,\nc,ada@example.org,,", &["Homs?", "SY?", "ada@example.org?"]),
+        ("a,Ali Nour,,SY\nb,ditto,,SY\nc,-\"-,,SY", &["Ali Nour", "Ali Nour?", "Ali Nour?"]),
+        ("a,Ali Nour,\",SY\nb,Ivo Halden,\",SY\nc,Ada Tern,,SY", &["?", "Ali Nour?", "Ada Tern"]),
+        ("a,Ali Nour,,SY\nid,name,city,country\nb,Ivo Halden,,", &["Ali Nour", "Ivo Halden"]),
+        ("a,Ali Nour,,SY\nid,city,Kunde,country\nb,Homs,Ivo Halden,SY", &["Ali Nour", "Homs?"]),
+        ("a,Target,Company,US\nb,Ivo Halden,Director,ID\nc,Tern,Legal name,", &["Target", "Ivo Halden", "Tern"]),
+    ];
+    for (rows, expected) in cases {
+        assert_eq!(names(&read(&format!("id,name,city,country\n{rows}"))), expected, "{rows}");
+    }
+    assert_eq!(names(&read("name\nHalden, Ivo\n")), ["Halden, Ivo"]);
+    let joined = read_with(b"id,name,country\na,\"Ali Nour,SY\nb,Ivo Halden\n", &[], &[]).unwrap_err().to_string();
     assert!(joined.contains("line 2: a quote is not closed"), "{joined}");
 }
 
 #[test]
-fn csv_can_be_longer_than_a_workbook() {
-    let rows = read(&format!("name\n{}", "Ivo Halden\n".repeat(10_500))).unwrap();
-    assert_eq!((rows.len(), rows[10_499].row), (10_500, Some(10_501)));
+fn every_table_is_read_by_its_own_header() {
+    let text = "Customer\nid,name\n1,Ivo Halden\nCompanies\nid,city,country,Company Name\n2,Homs,SY,Tern Ltd\n\
+        \u{feff}Surname,Balance,First name\nNour,12,Ali\n";
+    for bytes in [text.as_bytes().to_vec(), workbook(&[("All", text)])] {
+        let (rows, left_out) = read_with(&bytes, &[], &[]).unwrap();
+        assert_eq!((names(&rows).join(", "), left_out.len()), ("Ivo Halden, Tern Ltd, Ali Nour".to_owned(), 0));
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| row.row.unwrap())), [3, 6, 8]);
+    }
+    let rows = read(&format!("name,city\n{}city,name\nHoms,Ada Tern", "Ivo Halden,Homs\n".repeat(10_500)));
+    assert_eq!((rows.len(), rows[10_500].row, &*first(&rows[10_500]).name), (10_501, Some(10_503), "Ada Tern"));
+}
+
+#[test]
+fn every_sheet_is_read_or_said_to_be_left_out() {
+    let sheets = [("Notes", "Wer\nAli Nour"), ("Persons", "name\nIvo Halden"), ("Firms", "Firma,Kunde\nTern Ltd,")];
+    let found = |chosen: &[&str], map: &[(&str, &str)]| {
+        let (rows, left_out) = read_with(&workbook(&sheets), chosen, map).unwrap();
+        [names(&rows), left_out].concat().join(", ")
+    };
+    assert_eq!(found(&[], &[]), "Ivo Halden, Tern Ltd, sheet Notes");
+    assert_eq!(found(&["firms"], &[]), "Tern Ltd, sheet Notes!, sheet Persons!");
+    assert_eq!(found(&["Notes", "Firms"], &[]), "Tern Ltd, sheet Notes, sheet Persons!");
+    assert_eq!(found(&[], &[("Wer", "name"), ("Firma", "company")]), "Ali Nour, Tern Ltd, sheet Persons");
+    let missing = read_with(&workbook(&sheets), &[], &[("Wer", "name"), ("Wo", "country")]).unwrap_err();
+    assert_eq!(missing.to_string(), "the map has columns that the file lacks: Wo");
+    assert!(read_with(&workbook(&sheets), &["Ships"], &[]).unwrap_err().to_string().contains("Notes, Persons, Firms"));
+}
+
+#[test]
+fn unread_columns_and_rows_are_left_out_if_they_may_hold_names() {
+    let usual = "name,City,Opening date,Mail,Tier,Limit,PEP,Agent\n".to_owned()
+        + &"Ivo Halden,New York,4 March 2020,ivo@example.org,Gold,12 EUR,No,\n".repeat(1_200);
+    let left_out = |text: &str, map: &[(&str, &str)]| read_with(text.as_bytes(), &[], map).unwrap().1;
+    assert_eq!(left_out(&format!("Our Customers\nExported by:,Ada Tern\n{usual}"), &[]), [""; 0]);
+    let late = format!("{usual}Ivo Halden,,,,,,,Ada Tern");
+    assert_eq!(left_out(&late, &[]), ["column H (Agent)"]);
+    assert_eq!(left_out(&late, &[("name", "name")]), ["column H (Agent)"]);
+    assert_eq!(left_out(&late, &[("name", "name"), ("agent", "ignore")]), ["column H (Agent)!"]);
+    assert_eq!(left_out("name,Apellido\nAda Tern,Halden\nAda Tern,Nour", &[]), ["column B (Apellido)"]);
+    assert_eq!(left_out("Nr,Kunde\n1,Ali Nour\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
 }
 
 #[test]
 fn a_column_without_names_is_refused_and_a_map_chooses_another() {
     for cell in ["C-100234", "1961-03-04", "ivo@example.org", "person", "DE", ""] {
         let file = format!("name,Kunde\n{}", format!("{cell},Ivo Halden\n").repeat(3));
-        assert_eq!(read(&file).unwrap_err().to_string(), "column A (name) holds no names");
-        let map = BTreeMap::from([("kunde".to_owned(), Field::Name)]).into();
-        assert_eq!(read_with(file.as_bytes(), &map).unwrap()[2].customer.name, "Ivo Halden");
+        assert_eq!(read_with(file.as_bytes(), &[], &[]).unwrap_err().to_string(), "column A (name) holds no names");
+        assert_eq!(names(&read_with(file.as_bytes(), &[], &[("kunde", "name")]).unwrap().0)[2], "Ivo Halden");
     }
-    assert!(matches!(read("id,Kunde\n1,Ivo Halden\n"), Err(CustomersError::Table(SpreadsheetError::NoNames))));
+    let unknown = read_with(b"id,Kunde\n1,Ivo Halden\n", &[], &[]);
+    assert!(matches!(unknown, Err(CustomersError::Table(SpreadsheetError::NoNames))));
 }
 
 #[test]
 fn hidden_and_struck_customers_are_read() {
-    let rows =
-        read_with(include_bytes!("../../../import/src/spreadsheet/shown/list.ods"), &ColumnMap::default()).unwrap();
-    let names = Vec::from_iter(rows.iter().map(|row| row.customer.name.as_str()));
-    assert_eq!(names, ["Rim Sarvo", "Hidden Row", "Anna Orlo", "Struck Row", "Milo Vek"]);
+    let (rows, _) = read_with(include_bytes!("../../../import/src/spreadsheet/shown/list.ods"), &[], &[]).unwrap();
+    let names = names(&rows).join(", ");
+    assert!(names.contains("Rim Sarvo, Hidden Row, Anna Orlo, Struck Row, Milo Vek"), "{names}");
+    assert!(rows[0].sheet.as_ref().is_some_and(|(sheet, _)| &**sheet == "Old"), "{rows:?}");
 }

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
@@ -12,9 +12,10 @@ use sha2::{Digest as _, Sha256};
 
 use crate::alert::Alert;
 use crate::answer::Answer;
-use crate::customer_field::CustomerField;
 use crate::key::ReceiptKey;
+use crate::left_out::LeftOut;
 use crate::list_version::ListVersion;
+use crate::party::PartyField;
 
 pub(super) const FORMAT: &str = "comity-screening-receipt/1";
 
@@ -38,8 +39,10 @@ pub struct Run {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FileSettings {
-    pub map: Option<BTreeMap<String, CustomerField>>,
+    pub map: Option<BTreeMap<String, PartyField>>,
     pub sheet: Option<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub further_sheets: Vec<String>,
     pub dates: Option<String>,
     pub encoding: Option<String>,
 }
@@ -67,14 +70,26 @@ impl CustomerLine {
     /// Its hits have the order of the answer's, and none is dismissed.
     pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
         let customer = key.customer(answer);
-        let hits = answer.hits.iter().map(|hit| HitLine {
-            alert: key.alert(customer, hit),
+        let hits = answer.hits.iter().zip(key.alerts(customer, &answer.hits)).map(|(hit, alert)| HitLine {
+            alert,
             certain: hit.verdict == Verdict::Certain,
             score: (hit.score * 100.0).round() as u8,
             dismissed: false,
         });
         Self { customer, not_checked: answer.not_checked.is_some(), hits: hits.collect() }
     }
+
+    /// The codes of its hits.
+    pub(super) fn alerts(&self) -> BTreeSet<Alert> {
+        self.hits.iter().map(|hit| hit.alert).collect()
+    }
+}
+
+/// The line after the customers, if a part of their file was not screened.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct LeftOutLine {
+    pub(super) left_out: BTreeSet<LeftOut>,
 }
 
 /// The hash of the lines so far. Their ends count as line feeds, so that a copy through Windows stays valid.

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use std::collections::{BTreeSet, VecDeque};
 use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _};
 use std::path::Path;
@@ -9,23 +10,30 @@ use std::path::Path;
 use comity_core::canonical;
 use comity_names::MATCHER_VERSION;
 
-use super::lines::{CustomerLine, FORMAT, Run, Seal};
+use super::lines::{CustomerLine, FORMAT, LeftOutLine, Run, Seal};
 use crate::answer::Answer;
 use crate::key::ReceiptKey;
+use crate::left_out::LeftOut;
 
 /// Enough for a customer who matches every entry of the largest lists.
 const LINE_MAX_BYTES: u64 = 32 << 20;
+/// How far an older matcher's receipt is searched for a customer. That matcher may have read other rows.
+const AHEAD_LINES: usize = 1_000;
 
 /// A receipt that is as the holder of its key wrote it.
 pub struct Receipt {
     pub run: Run,
     pub customers: u64,
-    /// How many of the customers were compared so far.
+    pub left_out: BTreeSet<LeftOut>,
+    /// How many of the customers were found again so far.
     pub compared: u64,
     /// How many of their hits were dismissed at the time.
     pub dismissed: u64,
     key: ReceiptKey,
     file: BufReader<File>,
+    /// The next customers, and how many follow them.
+    ahead: VecDeque<CustomerLine>,
+    unread: u64,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -41,7 +49,7 @@ pub enum InvalidReceipt {
     #[error(
         "it is unchanged, but version {matcher} of the matcher made it, and this program has version {MATCHER_VERSION}"
     )]
-    OtherMatcher { matcher: u32, program: String },
+    NewerMatcher { matcher: u32, program: String },
 }
 
 /// How a repeated answer differs from the receipt.
@@ -65,36 +73,48 @@ impl Receipt {
         if run.key_id != key.id() {
             return Err(InvalidReceipt::OtherKey);
         }
-        let (mut seal, mut sealed_lines) = (Seal::default(), 0_u64);
+        let (mut seal, mut sealed_lines, mut last_sealed) = (Seal::default(), 0_u64, Vec::new());
         while let Some(line) = next_line(&mut file)? {
-            seal.add(&std::mem::replace(&mut last, line));
+            last_sealed = std::mem::replace(&mut last, line);
+            seal.add(&last_sealed);
             sealed_lines += 1;
         }
         if last != seal.finish(&key).1.as_bytes() {
             return Err(InvalidReceipt::Edited);
         }
-        if run.matcher != MATCHER_VERSION {
-            return Err(InvalidReceipt::OtherMatcher { matcher: run.matcher, program: run.program });
+        if run.matcher > MATCHER_VERSION {
+            return Err(InvalidReceipt::NewerMatcher { matcher: run.matcher, program: run.program });
         }
         file.seek(io::SeekFrom::Start(second_line))?;
-        Ok(Self { run, customers: sealed_lines.saturating_sub(1), compared: 0, dismissed: 0, key, file })
+        let LeftOutLine { left_out } = canonical::from_slice(&last_sealed).unwrap_or_default();
+        let customers = sealed_lines.saturating_sub(1 + u64::from(!left_out.is_empty()));
+        let ahead = VecDeque::new();
+        Ok(Self { run, customers, left_out, compared: 0, dismissed: 0, key, file, ahead, unread: customers })
+    }
+
+    /// Whether an older matcher made it. Then only its customers and the codes of their hits are compared.
+    pub fn is_older(&self) -> bool {
+        self.run.matcher < MATCHER_VERSION
     }
 
     /// Compares the next customer.
     pub fn compare(&mut self, answer: &Answer<'_>) -> Result<Option<Difference>, InvalidReceipt> {
-        if self.compared == self.customers {
-            return Ok(Some(Difference::Added));
+        while self.unread > 0 && self.ahead.len() < if self.is_older() { AHEAD_LINES } else { 1 } {
+            let line = next_line(&mut self.file)?.and_then(|line| canonical::from_slice(&line).ok());
+            self.ahead.push_back(line.ok_or(InvalidReceipt::Edited)?);
+            self.unread -= 1;
         }
-        let line = next_line(&mut self.file)?.and_then(|line| canonical::from_slice::<CustomerLine>(&line).ok());
-        let (mut recorded, repeated) = (line.ok_or(InvalidReceipt::Edited)?, CustomerLine::of(&self.key, answer));
+        let repeated = CustomerLine::of(&self.key, answer);
+        let found = self.ahead.iter().position(|line| line.customer == repeated.customer);
+        let Some(mut recorded) = found.and_then(|at| self.ahead.drain(..=at).next_back()) else {
+            return Ok(Some(if self.ahead.is_empty() { Difference::Added } else { Difference::Customer }));
+        };
         self.compared += 1;
         for hit in &mut recorded.hits {
             self.dismissed += u64::from(std::mem::take(&mut hit.dismissed));
         }
-        Ok(match recorded.customer == repeated.customer {
-            true => (recorded != repeated).then_some(Difference::Result),
-            false => Some(Difference::Customer),
-        })
+        let is_same = if self.is_older() { recorded.alerts() == repeated.alerts() } else { recorded == repeated };
+        Ok((!is_same).then_some(Difference::Result))
     }
 }
 
@@ -122,9 +142,9 @@ mod tests {
         let dismissals = Dismissals::read(folder.path()).unwrap();
         let mut writer =
             ReceiptWriter::begin(folder.path(), key(), dismissals, &screening, FileSettings::default()).unwrap();
-        let mut answer = screening.answer(CustomerRow::default());
+        let mut answer = screening.answer(CustomerRow::from(comity_names::Customer::default()));
         writer.add(&mut answer).unwrap();
-        let path = writer.finish().unwrap();
+        let path = writer.finish(&BTreeSet::new()).unwrap();
         let text = std::fs::read_to_string(&path).unwrap();
         let compare = |bytes: &[u8]| {
             std::fs::write(&path, bytes).unwrap();
@@ -143,6 +163,6 @@ mod tests {
             compare((lines + &seal.finish(&key()).1).as_bytes())
         };
         assert_eq!(sealed_again(",\"not_checked\":true", "").unwrap(), Some(Difference::Result));
-        assert!(matches!(sealed_again("\"matcher\":", "\"matcher\":9"), Err(InvalidReceipt::OtherMatcher { .. })));
+        assert!(matches!(sealed_again("\"matcher\":", "\"matcher\":9"), Err(InvalidReceipt::NewerMatcher { .. })));
     }
 }

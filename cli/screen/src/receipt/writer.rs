@@ -1,5 +1,6 @@
 //! Writes a receipt while the customers are screened, and sets dismissed hits aside.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
@@ -9,10 +10,11 @@ use comity_names::{MATCHER_VERSION, Verdict};
 use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;
 
-use super::lines::{CustomerLine, FORMAT, FileSettings, Run, Seal};
+use super::lines::{CustomerLine, FORMAT, FileSettings, LeftOutLine, Run, Seal};
 use crate::answer::Answer;
 use crate::dismissals::Dismissals;
 use crate::key::ReceiptKey;
+use crate::left_out::LeftOut;
 use crate::screening::Screening;
 
 const NAME_START: &str = "receipt-";
@@ -69,7 +71,10 @@ impl ReceiptWriter {
     }
 
     /// Returns the path of the synced file.
-    pub fn finish(mut self) -> io::Result<PathBuf> {
+    pub fn finish(mut self, left_out: &BTreeSet<LeftOut>) -> io::Result<PathBuf> {
+        if !left_out.is_empty() {
+            self.write(&LeftOutLine { left_out: left_out.clone() })?;
+        }
         let (seal, line) = self.seal.finish(&self.key);
         writeln!(self.file, "{line}")?;
         let time = self.at.to_jiff().strftime("%Y%m%dT%H%M%SZ");

@@ -6,16 +6,17 @@ use std::collections::BTreeMap;
 
 use comity_core::ftm;
 use comity_core::subject::CountryCode;
-use comity_import::{spreadsheet, typed_date};
+use comity_import::{Grid, spreadsheet};
 use comity_names::Customer;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::answer::Unchecked;
 use crate::customer_field::CustomerField;
-use crate::customers::{CustomerRow, VALUES_MAX, identifier, usable};
+use crate::customers::CustomerRow;
 use crate::lists::ListInfo;
 use crate::screening::LOWEST_MIN_SCORE;
+use crate::typed::{VALUES_MAX, birth_dates, identifier, usable};
 
 pub const BODY_MAX_BYTES: usize = 1 << 20;
 // yente's defaults.
@@ -140,19 +141,18 @@ impl Example {
             names.push(aliases.first().cloned().unwrap_or_default());
         }
         let mut unread = Vec::new();
-        let date = |text: &str| typed_date(text).or_else(|| typed_date(text.split_once('T')?.0));
         let numbers = self.properties.keys().map(String::as_str).filter(|it| ftm::is_identifier(it));
         let customer = Customer {
             kind,
-            birth_dates: usable(&self.texts(["birthDate"]), CustomerField::BirthDate, &mut unread, date),
+            birth_dates: usable(&self.texts(["birthDate"]), CustomerField::BirthDate, &mut unread, birth_dates)
+                .concat(),
             countries: usable(&self.texts(COUNTRIES), CustomerField::Country, &mut unread, CountryCode::of_text),
             identifiers: usable(&self.texts(numbers), CustomerField::Identifier, &mut unread, identifier),
             ..Customer::default()
         };
         let row = |name| CustomerRow {
-            customer: Customer { name, aliases: std::mem::take(&mut aliases), ..customer.clone() },
             unread: unread.clone(),
-            ..CustomerRow::default()
+            ..Customer { name, aliases: std::mem::take(&mut aliases), ..customer.clone() }.into()
         };
         Ok(names.into_iter().map(row).collect())
     }
@@ -178,7 +178,7 @@ impl Example {
         let values = properties.into_iter().filter_map(|property| self.properties.get(property));
         let values = values.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice));
         let text = |value: &Value| match value {
-            Value::String(text) => spreadsheet::known(text).map(str::to_owned),
+            Value::String(text) => spreadsheet::known(&Grid::as_read(text)).map(str::to_owned),
             value => value.as_number().map(ToString::to_string),
         };
         values.filter_map(text).collect()

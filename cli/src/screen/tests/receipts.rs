@@ -114,3 +114,58 @@ async fn a_false_alarm_stays_dismissed_until_the_customer_or_the_entry_changes()
     fs::write(&file, format!("\u{feff}{}{{\r\n", fs::read_to_string(&file).unwrap())).unwrap();
     assert!(screen(&home, ONE, RECEIPTS).await.1.err().contains("dismissals.jsonl: line 5"));
 }
+
+#[tokio::test]
+async fn a_receipt_says_what_was_left_out_and_a_dismissal_covers_one_party() {
+    const ROW: &str = "id,name,Director,Agent\nK1,Oskar Dravenne & Oscar Dravenne,Oskar Dravenne,Ada Tern\n";
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let results = with_receipt(&home, ROW, "").await.1;
+    let left_out = json!([{"part": "column", "column": "D", "header": "Agent", "chosen": false}]);
+    let receipt = fs::read_to_string(results["receipt"].as_str().unwrap()).unwrap();
+    assert_eq!(serde_json::from_str::<Value>(receipt.lines().nth(2).unwrap()).unwrap()["left_out"], left_out);
+    assert_eq!(results["left_out"], left_out);
+    let (exit, said) = verify(&home, &results, ROW, "--key ~/key").await;
+    assert!(exit == Exit::Ok && said.contains("column D (Agent)"), "{said}");
+    assert_eq!(verify(&home, &results, &ROW.replace("Ada Tern", ""), "--key ~/key").await.0, Exit::Different);
+
+    let hits = results["customers"][0]["hits"].as_array().unwrap();
+    let parties: Value = hits.iter().map(|hit| json!([hit["party"]["role"], hit["party"]["name"]])).collect();
+    assert_eq!(
+        parties,
+        json!([["holder", "Oskar Dravenne"], ["director", "Oskar Dravenne"], ["holder", "Oscar Dravenne"]])
+    );
+    for (hit, left) in hits.iter().zip([2, 1, 0]) {
+        let alert = hit["alert"].as_str().unwrap();
+        comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason namesake")).await;
+        assert_eq!(with_receipt(&home, ROW, "").await.1["customers"][0]["hits"].as_array().unwrap().len(), left);
+    }
+}
+
+/// Version 0.4.0 wrote these receipts. It cleared the last customer by the other holder's date of birth.
+#[tokio::test]
+async fn an_older_matchers_receipt_is_verified_if_its_customers_and_hits_are_the_same() {
+    const KEPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/screen/tests/matcher-1");
+    let home = tempfile::tempdir().unwrap();
+    fs::write(home.path().join("key"), comity_screen::ReceiptKey::file_text([7; 32])).unwrap();
+    let (all, list) = (include_str!("matcher-1/customers.csv"), format!("ftm:{KEPT}/list.json"));
+    let first_two = all.split("c,Ada").next().unwrap();
+    for (receipt, customers, list, expected, words) in [
+        ("right", first_two, &list, Exit::Ok, "version 1"),
+        ("with-miss", all, &list, Exit::Error, "differs: row 4, id c: other hits\n"),
+        (
+            "right",
+            &first_two.replace("b,", "x,Ali Nour,\nb,"),
+            &list,
+            Exit::Error,
+            "id x: not in the receipt as it is read now\n",
+        ),
+        ("with-miss", first_two, &list, Exit::Error, "it has 3 customers"),
+        ("right", first_two, &format!("un-xml:{UN}"), Exit::Different, "which you did not give"),
+    ] {
+        fs::write(home.path().join("then.csv"), customers).unwrap();
+        let line = format!("verify {KEPT}/{receipt}.jsonl --key ~/key --customers ~/then.csv --list {list}");
+        let (exit, said) = comity(&home, &line).await;
+        assert!(exit == expected && (said.out() + &said.err()).contains(words), "{words}: {}", said.err());
+    }
+}

@@ -1,7 +1,10 @@
 //! A ministry screens names while the lists change.
 
 use comity_core::Role::{Auditor, Operator};
+use comity_screen::yente::Service;
+use comity_screen::{List, Screening};
 use comity_tests::browser::Browser;
+use serde_json::json;
 
 use crate::console::browser::{act_as, assert_accessible, axe, look, text};
 use crate::console::visitor::Visitor;
@@ -36,6 +39,48 @@ async fn adopt(setup: &Setup, motion: &[&str], voters: &[&str]) {
         setup.vote(member, &ballot).await;
     }
     setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_customer_is_read_in_one_way_by_file_option_service_and_console() {
+    let setup = &Setup::start(&["FR"], "unanimity").await;
+    let visitor = &Visitor::at(setup).await;
+    visitor.act_as(&setup.context("FR", Operator));
+    let properties = json!({"name": ["Oskar Dravenne"], "topics": ["sanction"], "birthDate": ["1961-03-04"],
+        "nationality": ["sy", "mm"], "passportNumber": ["478882"], "idNumber": ["CMSYSYDA"]});
+    let file = setup.file("list.json", &json!({"id": "s", "schema": "Person", "properties": properties}).to_string());
+    setup.ok("FR", Operator, &["import", "ftm", &file]).await;
+    let list = format!("ftm:{file}");
+    let read = List::official(&list.parse().unwrap(), comity_system::now()).unwrap();
+    let service = Service::new(Screening::new(vec![read], 80, comity_system::now()));
+
+    let fields = [
+        (["identifier", "--identifier", "idNumber", "identifiers"], "same_identifier", "Same number"),
+        (["country", "--country", "country", "countries"], "same_country", "Same country"),
+        (["birth_date", "--birth-date", "birthDate", "birth_date"], "same_birth_day", "Same date of birth"),
+    ];
+    let values = [
+        "478882|478882.0|478882.00|478,882.00|4.78882E+05|٤٧٨٨٨٢|000478882|AB1; 478882|CMSYSYDAXXX|cmsy sy da xxx",
+        "SY|sy|SYR|Syria|Syrie|Syrian|Burma|Birmanie|سوريا",
+        "1961-03-04|4 March 1961|4 mars 1961|١٩٦١-٠٣-٠٤|1961/03/04",
+    ];
+    for (([column, option, property, field], code, words), values) in fields.into_iter().zip(values) {
+        for value in values.split('|') {
+            let name = "Oskar Dravenne";
+            let customers = setup.file("customers.csv", &format!("name,{column}\n{name},\"{value}\"\n"));
+            let mut answers = Vec::new();
+            for whom in [&["--customers", &customers][..], &["--name", name, option, value]] {
+                answers.push(
+                    setup.run("FR", Operator, &[&["screen", "--list", &list, "-o", "jsonl"], whom].concat()).await.out,
+                );
+            }
+            let query = json!({"queries": {"q": {"schema": "Person", "properties": {"name": name, property: value}}}});
+            answers.push(service.matches("default", "", query.to_string().as_bytes()).unwrap().to_string());
+            assert!(answers.iter().all(|answer| answer.contains(code)), "{value}: {answers:?}");
+            let encoded: String = value.bytes().map(|byte| format!("%{byte:02X}")).collect();
+            assert_screened(visitor, &format!("name=Oskar+Dravenne&{field}={encoded}"), &[words]);
+        }
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

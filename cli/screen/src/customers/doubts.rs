@@ -1,0 +1,48 @@
+//! Finds the rows whose cells may be in other columns than the header says.
+
+use comity_core::subject::CountryCode;
+use comity_import::spreadsheet::{self, known};
+use comity_import::{GridRow, Shape};
+
+use super::looks::{is_full_name, is_other_value, may_be_name};
+use super::table::{Table, name};
+use crate::customer_field::CustomerField as Field;
+use crate::typed;
+
+/// With so many short rows among the first, the program that wrote the file leaves out empty cells at the end.
+const USUAL_SHORT_ROWS: usize = 3;
+
+/// `short_rows` is their number in the table's sample.
+pub(super) fn is_doubtful(table: &Table, row: &GridRow, shape: Shape, short_rows: usize) -> bool {
+    let name = table.parties.iter().map(|party| name(row, party)).find(|name| !name.is_empty()).unwrap_or_default();
+    let mut data = table.data.iter().filter_map(|it| Some((&it.column, known(row.cells.get(it.column.at)?)?)));
+    let fits = |field, cell: &str| match field {
+        Field::Kind => spreadsheet::subject_kind(cell).is_ok(),
+        Field::Country => CountryCode::of_text(cell).is_some(),
+        // A bare number can be anything.
+        Field::BirthDate => cell.len() != 5 && typed::birth_dates(cell).is_some(),
+        _ => false,
+    };
+    let is_misplaced = |field, cell: &str| match field {
+        Field::BirthDate => is_full_name(cell) && cell.split(' ').all(|word| !word.starts_with(char::is_lowercase)),
+        Field::Id | Field::Country | Field::Identifier => is_full_name(cell) && !is_full_name(&name),
+        _ => false,
+    };
+    // A ship can have the name of a country.
+    let is_no_name = is_other_value(&name) && (name.len() <= 3 || CountryCode::of_text(&name).is_none());
+    if is_no_name || data.clone().any(|(column, cell)| is_misplaced(column.of.field, cell)) {
+        return true;
+    }
+    let is_aligned = |last_name| data.any(|(column, cell)| column.at > last_name && fits(column.of.field, cell));
+    let has_only_name = || {
+        let mut others = row.cells.iter().enumerate().filter(|(at, _)| table.names().all(|it| it.at != *at));
+        short_rows >= USUAL_SHORT_ROWS && is_full_name(&name) && !others.any(|(_, cell)| is_full_name(cell))
+    };
+    let has_moved_name = || {
+        let first = table.names().map(|it| it.at).min().unwrap_or(0);
+        row.cells.iter().take(first).any(|cell| cell.len() > 2 && may_be_name(cell) && !cell.contains(char::is_numeric))
+    };
+    shape == Shape::Short
+        && !table.names().map(|it| it.at).max().is_some_and(is_aligned)
+        && (!has_only_name() || has_moved_name())
+}

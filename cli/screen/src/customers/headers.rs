@@ -1,0 +1,72 @@
+//! Tells the header of a table from a customer's row, anywhere in a file.
+
+use comity_import::Headers;
+use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key};
+
+use super::looks::{has_letters, is_full_name, is_other_header, is_other_value};
+use crate::customer_field::CustomerField;
+use crate::party::PartyField;
+
+/// Headers of names that are also found in cells, as a company's name or as the type of a name.
+const ALSO_VALUES: [&str; 5] = ["subject", "target", "primaryname", "legalname", "fullname"];
+
+/// The headers of a map, and the usual ones.
+pub(super) struct CustomerHeaders(pub(super) ColumnMap<PartyField>);
+
+impl CustomerHeaders {
+    fn has_names(&self, header: &str) -> bool {
+        self.0.field(header).is_some_and(|it| matches!(it.field, CustomerField::Name | CustomerField::FamilyName))
+    }
+}
+
+impl Headers for CustomerHeaders {
+    fn is_known(&self, cell: &str) -> bool {
+        self.0.field(cell).is_some()
+    }
+
+    /// INVARIANT: a customer's row is never taken for a header because of a kind, a role or a country in it.
+    fn is_header(&self, cells: &[String], present: Option<&[String]>) -> bool {
+        let filled = || cells.iter().map(String::as_str).filter(|cell| !cell.is_empty());
+        // `Subject:` and its value are a title.
+        let is_label = matches!(cells, [first, second, ..] if first.ends_with(':') && !second.ends_with(':'));
+        // A lone `Customer` above a wider header is a title.
+        let present = present.filter(|it| !matches!(it, [only] if cells.len() > 1 && is_also_value(only)));
+        if is_label || (present.is_some() && 2 * filled().filter(|cell| is_number(cell)).count() > cells.len()) {
+            return false;
+        }
+        let is_known = |cell: &str| {
+            self.is_known(cell)
+                || Field::of_header(cell).is_some()
+                || present
+                    .is_some_and(|present| present.iter().any(|it| !it.is_empty() && it.eq_ignore_ascii_case(cell)))
+                || (!is_full_name(cell) && is_other_header(cell))
+        };
+        let names: Vec<&str> = filled().filter(|cell| self.has_names(cell)).collect();
+        let is_sure = names.iter().any(|name| !is_also_value(name));
+        // Where the table above has its names.
+        let places = present.unwrap_or_default().iter().enumerate().filter(|(_, header)| self.has_names(header));
+        let mut unknown = places.map(|(at, _)| cells.get(at).map_or("", String::as_str)).filter(|it| !is_known(it));
+        if !is_sure && (unknown.next().is_some() || (names.is_empty() && present.is_none())) {
+            return false;
+        }
+        let known = filled().filter(|cell| is_known(cell)).count();
+        let values = filled().filter(|cell| (is_number(cell) || is_other_value(cell)) && !is_known(cell)).count();
+        let is_plain = known > 1 && values == 0;
+        match (present, is_sure) {
+            (None, _) => is_sure || known > values,
+            (Some(_), true) if unknown.any(is_full_name) => is_plain,
+            (Some(_), true) => known > values,
+            (Some(_), false) => is_plain && 2 * known > filled().count(),
+        }
+    }
+}
+
+fn is_also_value(header: &str) -> bool {
+    let key = header_key(header);
+    PartyField::is_role(&key) || ALSO_VALUES.contains(&key.as_str())
+}
+
+/// A year can be a header.
+fn is_number(cell: &str) -> bool {
+    cell.len() != 4 && cell.contains(char::is_numeric) && !has_letters(cell)
+}

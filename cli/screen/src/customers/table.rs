@@ -1,0 +1,168 @@
+//! Reads the parties in a row. A value that cannot be read is left out and reported: the name is screened without it.
+
+use comity_core::subject::{CountryCode, SubjectKind};
+use comity_import::spreadsheet::{self, Column, known};
+use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
+use comity_names::Customer;
+
+use super::looks::may_be_name;
+use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
+use crate::customer_field::CustomerField as Field;
+use crate::party::{Party, PartyField, Role};
+use crate::typed::{self, VALUES_MAX};
+
+/// How the rows below one header are read.
+#[derive(Debug)]
+pub(super) struct Table {
+    pub(super) sample: Grid,
+    pub(super) parties: Vec<PartyColumns>,
+    pub(super) data: Vec<DataColumn>,
+    /// For each of `data`.
+    day_orders: Vec<Option<DayOrder>>,
+}
+
+impl Table {
+    pub(super) fn new(sample: Grid, columns: &[Column<PartyField>], hints: &Hints) -> Self {
+        // `Customer` can have numbers, and `Director` answers.
+        let is_as_named = |column: &ReadColumn| {
+            let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(column.at)?));
+            let is_guess = column.of.role.is_some() && column.of.field.is_name();
+            !is_guess || cells().filter(|cell| may_be_name(cell)).count() * 10 >= cells().count()
+        };
+        let (parties, mut data) =
+            parties::assign(columns.iter().filter_map(ReadColumn::of).filter(is_as_named).collect());
+        data.retain(|it| !it.parties.is_empty());
+        let order =
+            |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
+        let day_orders = data.iter().map(|it| order(it).flatten()).collect();
+        Self { sample, parties, data, day_orders }
+    }
+
+    pub(super) fn names(&self) -> impl Iterator<Item = &ReadColumn> {
+        self.parties.iter().flat_map(|party| &party.names)
+    }
+
+    pub(super) fn reads(&self, column: usize) -> bool {
+        self.names().chain(self.data.iter().map(|it| &it.column)).any(|it| it.at == column)
+    }
+
+    /// Whether enough of the first rows have a name. A few rows can all be wrong by chance. Each is then reported.
+    pub(super) fn has_names(&self) -> bool {
+        let has_name = |row: &&GridRow| self.parties.iter().any(|party| may_be_name(&name(row, party)));
+        let count = self.sample.rows.len();
+        self.names().any(|it| it.of.field != Field::GivenNames)
+            && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count)
+    }
+
+    /// The bank's own number.
+    pub(super) fn id(&self, row: &GridRow) -> Option<String> {
+        let ids = self.data.iter().filter(|it| it.column.of.field == Field::Id);
+        let own = ids.clone().filter(|it| it.column.of.role.is_none()).map(|it| &it.column);
+        let of_first = ids.filter(|it| it.parties == [0]).map(|it| &it.column);
+        cells(row, own.chain(of_first), Field::Id).next().and_then(known).map(str::to_owned)
+    }
+
+    /// Those with a name or a number, and at least one.
+    pub(super) fn parties(&self, row: &GridRow, unread: &mut Vec<Field>) -> Vec<Party> {
+        let has_number = |at: usize| {
+            let own = self.data.iter().filter(|it| it.column.of.role.is_some() && it.parties == [at]);
+            cells(row, own.map(|it| &it.column), Field::Identifier).any(|cell| known(cell).is_some())
+        };
+        let all = self.parties.iter().enumerate().map(|(at, party)| (at, party, name(row, party)));
+        let mut present: Vec<_> = all.clone().filter(|(at, _, name)| !name.is_empty() || has_number(*at)).collect();
+        if present.is_empty() {
+            present.extend(all.take(1));
+        }
+        let positions: Vec<usize> = present.iter().map(|(at, ..)| *at).collect();
+        let read = |(at, party, name): (usize, &PartyColumns, String)| {
+            let mut customer = Customer { name, ..self.data_of(row, at, &positions, unread) };
+            add_other_names(&mut customer, row, party);
+            if party.role == Role::Company {
+                // Beside a company, `person` is the kind of its contact.
+                customer.kind =
+                    customer.kind.or(Some(SubjectKind::Organization)).filter(|it| *it != SubjectKind::Person);
+            }
+            Party { role: party.role, customer }
+        };
+        present.into_iter().map(read).collect()
+    }
+
+    /// What the row says of one of the parties that are `present`.
+    ///
+    /// INVARIANT: a kind, a country or a date that may be another party's excludes nobody.
+    fn data_of(&self, row: &GridRow, party: usize, present: &[usize], unread: &mut Vec<Field>) -> Customer {
+        let (mut customer, mut texts) = (Customer::default(), Vec::new());
+        for (DataColumn { column, parties }, order) in self.data.iter().zip(&self.day_orders) {
+            let (field, owners) = (column.of.field, parties.iter().filter(|it| present.contains(it)).count());
+            let is_needed = matches!(field, Field::Aliases | Field::Identifier);
+            let is_given = match owners {
+                0 => is_needed && present.first() == Some(&party),
+                1 => parties.contains(&party),
+                _ => parties.contains(&party) && (is_needed || field == Field::BirthDate),
+            };
+            // Semicolons and line breaks separate the values in a cell.
+            let values = row.cells.get(column.at).filter(|_| is_given).into_iter().flat_map(|it| it.split([';', '\n']));
+            for value in values.filter_map(known) {
+                customer.shares_dates |= owners > 1 && field == Field::BirthDate;
+                texts.push((field, *order, value));
+            }
+        }
+        let of = |field: Field| Vec::from_iter(texts.iter().filter(|it| it.0 == field).map(|it| it.2));
+        let kinds = typed::usable(&of(Field::Kind), Field::Kind, unread, |text| spreadsheet::subject_kind(text).ok());
+        customer.kind = kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first));
+        customer.aliases = typed::usable(&of(Field::Aliases), Field::Aliases, unread, |text| Some(text.to_owned()));
+        let order = texts.iter().find(|it| it.0 == Field::BirthDate).and_then(|it| it.1);
+        let dates = |text: &str| typed::dates_in(&self.sample, order, text);
+        customer.birth_dates = typed::usable(&of(Field::BirthDate), Field::BirthDate, unread, dates).concat();
+        customer.countries = typed::usable(&of(Field::Country), Field::Country, unread, CountryCode::of_text);
+        customer.identifiers = typed::usable(&of(Field::Identifier), Field::Identifier, unread, typed::identifier);
+        customer
+    }
+}
+
+/// The filled cells of a field.
+fn cells<'a>(
+    row: &'a GridRow,
+    columns: impl IntoIterator<Item = &'a ReadColumn>,
+    field: Field,
+) -> impl Iterator<Item = &'a str> {
+    let columns = columns.into_iter().filter(move |column| column.of.field == field);
+    columns.filter_map(|column| row.cells.get(column.at)).map(String::as_str).filter(|cell| !cell.is_empty())
+}
+
+pub(super) fn name(row: &GridRow, party: &PartyColumns) -> String {
+    let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
+        let known = cells(row, &party.names, field).filter_map(known);
+        let mut cells: Vec<&str> = known.filter(|it| !is_formula_error(it)).collect();
+        cells.dedup_by(|cell, before| cell == before && cell.contains(' '));
+        Some(cells.join(" ")).filter(|name| !name.is_empty())
+    });
+    spreadsheet::whole_name(whole, given, family).unwrap_or_default()
+}
+
+/// Several columns or lines can be parts of one name, several names, or a name and an address.
+fn add_other_names(customer: &mut Customer, row: &GridRow, party: &PartyColumns) {
+    let of = |field| cells(row, &party.names, field);
+    let lines: Vec<String> = of(Field::Name).flat_map(str::lines).map(str::to_owned).collect();
+    let given: Vec<&str> = of(Field::GivenNames).chain(of(Field::FamilyName)).collect();
+    let person = (given.len() > 1).then(|| given.join(" "));
+    // A corrected name has its old and its new spelling in one cell.
+    let corrected =
+        party.names.iter().filter(|column| column.of.field == Field::Name).filter_map(|it| {
+            known(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
+        });
+    let others = person.iter().chain(&lines).cloned().chain(corrected.map(str::to_owned));
+    customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
+
+    // `First name 1, First name 2, Last name 1, Last name 2` can be two people, or one with four names.
+    let numbered = party.names.iter().filter(|it| it.of.field == Field::FamilyName && it.suffix.is_some());
+    let pairs = numbered.filter_map(|family| {
+        let given = cells(row, party.names.iter().filter(|it| it.suffix == family.suffix), Field::GivenNames).next()?;
+        Some(format!("{given} {}", known(row.cells.get(family.at)?)?))
+    });
+    let people: Vec<String> =
+        person.filter(|_| of(Field::FamilyName).next().is_some()).into_iter().chain(pairs).collect();
+    if lines.len() > 1 || !people.is_empty() {
+        customer.parts = [lines, people].concat();
+    }
+}

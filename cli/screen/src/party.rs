@@ -1,0 +1,209 @@
+//! The parties of a customer's row, and whose data a column has.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::fmt;
+use std::str::FromStr;
+
+use comity_core::canonical;
+use comity_import::spreadsheet::{ColumnField, header_key};
+use comity_names::Customer;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::customer_field::{self, CustomerField};
+
+/// What a party is to the customer.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Role {
+    /// The customer, or one of several.
+    #[default]
+    Holder,
+    Company,
+    Owner,
+    Director,
+    Consignee,
+    EndUser,
+}
+
+/// Each role, its text in a map, and the keys of the headers that name such a party.
+const ROLES: [(Role, &str, &[&str]); 6] = [
+    (Role::Holder, "holder", &HOLDERS),
+    (Role::Company, "company", &["company", "organisation", "organization", "business", "firma", "société"]),
+    (Role::Owner, "owner", &["ultimatebeneficialowner", "beneficialowner", "owner", "ubo", "shareholder"]),
+    (Role::Director, "director", &["managingdirector", "director", "ceo", "geschäftsführer", "dirigeant", "gérant"]),
+    (Role::Consignee, "consignee", &["ultimateconsignee", "intermediateconsignee", "consignee", "shipto", "deliverto"]),
+    (Role::EndUser, "end_user", &["enduser", "endcustomer", "endverwender", "utilisateurfinal"]),
+];
+const HOLDERS: [&str; 14] = [
+    "accountholder",
+    "holder",
+    "customer",
+    "client",
+    "kontoinhaber",
+    "titulaire",
+    "soldto",
+    "billto",
+    "buyer",
+    "supplier",
+    "vendor",
+    "counterparty",
+    "payee",
+    "payer",
+];
+/// So many of [`HOLDERS`] mean the party whose columns need no such word.
+const PLAIN_HOLDERS: usize = 6;
+/// What stands before a role in place of a number after it.
+const ORDINALS: [(u8, &[&str]); 3] =
+    [(1, &["first", "1st", "primary", "main"]), (2, &["second", "2nd", "joint", "co"]), (3, &["third", "3rd"])];
+/// No header that is known is longer.
+const HEADER_MAX_BYTES: usize = 80;
+
+impl Role {
+    /// The text in a map.
+    pub fn as_str(self) -> &'static str {
+        ROLES.iter().find(|(role, ..)| *role == self).map_or("", |(_, text, _)| text)
+    }
+}
+
+/// One of those whom a row names.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Party {
+    pub role: Role,
+    pub customer: Customer,
+}
+
+/// What a column contains, and of whom. A map writes it as `name`, `director` or `owner2.birth_date`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PartyField {
+    /// `None` if the header does not say it.
+    pub(crate) role: Option<Role>,
+    /// The header's word for the role. It tells `Bill-to` from `Sold-to`.
+    pub(crate) word: &'static str,
+    pub(crate) number: Option<u8>,
+    pub(crate) field: CustomerField,
+}
+
+impl From<CustomerField> for PartyField {
+    fn from(field: CustomerField) -> Self {
+        Self { role: None, word: "", number: None, field }
+    }
+}
+
+impl PartyField {
+    /// Whether a header is only the word for a role, as a cell can be, too: `Director`.
+    pub(crate) fn is_role(key: &str) -> bool {
+        ROLES.iter().any(|(.., words)| words.contains(&key))
+    }
+
+    /// Reads `director2dob`, `secondholder` or `nameofowner`, given the text before and after the role.
+    fn around(role: Role, word: &'static str, before: &str, after: &str) -> Option<Self> {
+        let ordinal = ORDINALS.iter().find(|(_, words)| words.contains(&before)).map(|(number, _)| *number);
+        let before = match ordinal {
+            Some(_) => "",
+            None => ["ofthe", "of", "du", "dela"].iter().find_map(|it| before.strip_suffix(it)).unwrap_or(before),
+        };
+        let rest = after.trim_start_matches(|c: char| c.is_ascii_digit());
+        let number = ordinal.or_else(|| after.strip_suffix(rest)?.parse().ok());
+        let field = match (before, rest) {
+            ("", "" | "s") => CustomerField::Name,
+            ("", rest) => customer_field::of_key(rest).or_else(|| customer_field::of_key(rest.strip_prefix('s')?))?,
+            (before, "") => customer_field::of_key(before)?,
+            _ => return None,
+        };
+        let is_plain = HOLDERS.iter().take(PLAIN_HOLDERS).any(|plain| *plain == word);
+        Some(Self { role: Some(role), word: if is_plain { "" } else { word }, number, field })
+    }
+}
+
+impl ColumnField for PartyField {
+    const IGNORE: Self = Self { role: None, word: "", number: None, field: CustomerField::Ignore };
+
+    fn of_header(header: &str) -> Option<Self> {
+        let key = (header.len() <= HEADER_MAX_BYTES).then(|| header_key(header))?;
+        let mut words = ROLES.iter().flat_map(|(role, _, words)| words.iter().map(move |word| (*role, *word)));
+        customer_field::of_key(&key).map(Self::from).or_else(|| {
+            words.find_map(|(role, word)| {
+                let (before, after) = key.contains(word).then(|| key.split_once(word))??;
+                Self::around(role, word, before, after)
+            })
+        })
+    }
+}
+
+/// A text of a map is no field.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "unknown field: expected one of {}; or a party ({}), as in `director`, `owner2` or `owner2.birth_date`",
+    CustomerField::ALL.map(CustomerField::as_str).join(", "),
+    ROLES.map(|(_, text, _)| text).join(", ")
+)]
+pub struct InvalidField;
+
+impl FromStr for PartyField {
+    type Err = InvalidField;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let field = |text: &str| CustomerField::ALL.into_iter().find(|field| field.as_str() == text);
+        if let Some(field) = field(text) {
+            return Ok(field.into());
+        }
+        let (party, named) = text.split_once('.').unwrap_or((text, "name"));
+        let (role, number) =
+            ROLES.iter().find_map(|(role, text, _)| Some((*role, party.strip_prefix(text)?))).ok_or(InvalidField)?;
+        let number = (!number.is_empty()).then(|| number.parse().map_err(|_| InvalidField)).transpose()?;
+        let field = field(named).filter(|it| !matches!(it, CustomerField::Id | CustomerField::Ignore));
+        Ok(Self { role: Some(role), word: "", number, field: field.ok_or(InvalidField)? })
+    }
+}
+
+impl fmt::Display for PartyField {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(role) = self.role {
+            write!(f, "{}{}.", role.as_str(), self.number.map(|it| it.to_string()).unwrap_or_default())?;
+        }
+        f.write_str(self.field.as_str())
+    }
+}
+
+impl Serialize for PartyField {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+impl<'de> Deserialize<'de> for PartyField {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        canonical::parse_str(deserializer)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_header_says_whose_column_it_is_and_a_map_can_say_the_same() {
+        for (header, expected) in [
+            ("Name 2", Some("name")),
+            ("Customer No.", Some("id")),
+            ("Company Number", Some("identifier")),
+            ("Account Holder 2", Some("holder2.name")),
+            ("Joint holder DOB", Some("holder2.birth_date")),
+            ("Company Name", Some("company.name")),
+            ("ShipToName", Some("consignee.name")),
+            ("End User", Some("end_user.name")),
+            ("Name of the Beneficial Owner", Some("owner.name")),
+            ("UBO 3 - Date of birth", Some("owner3.birth_date")),
+            ("Director's surname", Some("director.family_name")),
+            ("Director(s)", Some("director.name")),
+            ("Company phone", None),
+            ("Ownership", None),
+        ] {
+            assert_eq!(PartyField::of_header(header).map(|it| it.to_string()).as_deref(), expected, "{header}");
+            assert_eq!(expected.map(|it| it.parse::<PartyField>().unwrap().to_string()).as_deref(), expected);
+        }
+        assert_eq!("owner2".parse::<PartyField>().unwrap().to_string(), "owner2.name");
+        assert!(["boss", "owner.id", "ownerx", "name.owner", ""].iter().all(|it| it.parse::<PartyField>().is_err()));
+    }
+}

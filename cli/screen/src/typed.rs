@@ -1,0 +1,42 @@
+//! A customer's values as people write them, in a file, an option or a request.
+
+use comity_core::edtf::DateRange;
+use comity_import::text::number_as_issued;
+use comity_import::{DayOrder, Grid, is_formula_error};
+use comity_names::Screener;
+
+use crate::customer_field::CustomerField;
+
+/// The most values of one field that are read for a party.
+pub(crate) const VALUES_MAX: usize = 50;
+
+/// Reads a date of birth. `07/02/1961` gives both of its readings. `None` if it is no date.
+pub fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
+    dates_in(&Grid::default(), None, text)
+}
+
+/// Like [`birth_dates`], in a table that may show the order of day and month.
+pub(crate) fn dates_in(table: &Grid, order: Option<DayOrder>, text: &str) -> Option<Vec<DateRange>> {
+    let read = |text: &str| {
+        let both = [DayOrder::DayFirst, DayOrder::MonthFirst].into_iter().filter_map(|it| table.date(text, Some(it)));
+        Some(table.date(text, order).map_or_else(|| both.collect(), |date| vec![date])).filter(|it| !it.is_empty())
+    };
+    read(text).or_else(|| read(text.split_once('T')?.0))
+}
+
+pub(crate) fn identifier(text: &str) -> Option<String> {
+    Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it))
+}
+
+/// The values that can be read. If there are others, their field is added to `unread`.
+pub(crate) fn usable<T>(
+    texts: &[impl AsRef<str>],
+    field: CustomerField,
+    unread: &mut Vec<CustomerField>,
+    read: impl Fn(&str) -> Option<T>,
+) -> Vec<T> {
+    let first = texts.iter().map(AsRef::as_ref).take(VALUES_MAX);
+    let values: Vec<T> = first.filter(|it| !is_formula_error(it)).filter_map(read).collect();
+    unread.extend((values.len() < texts.len() && !unread.contains(&field)).then_some(field));
+    values
+}
