@@ -122,7 +122,7 @@ struct Present {
     short_rows: usize,
     unread: UnreadColumns,
     above: GridRow,
-    /// Whether another header has come, in which no column is known to have the names.
+    /// Whether another header may have come, in which no column is known to have the names.
     is_outdated: bool,
 }
 
@@ -217,6 +217,7 @@ impl CustomerFile {
         if is_above_header && is_title && table.names().all(|it| it.at > 0) {
             return None;
         }
+        *is_outdated |= headers::may_be_header(&row.cells, &above.cells);
         if shape != Shape::Broken && !*is_outdated {
             unread.add(table, &row);
         }
@@ -224,7 +225,9 @@ impl CustomerFile {
         let mut has_ditto = false;
         for at in table.names().map(|column| column.at) {
             if let Some(cell) = row.cells.get_mut(at).filter(|cell| looks::is_ditto(cell)) {
-                (*cell, has_ditto) = (above.cells.get(at).cloned().unwrap_or_default(), true);
+                *cell = above.cells.get(at).cloned().unwrap_or_default();
+                // Under another party, `as above` often means the customer.
+                has_ditto |= table.parties.first().is_some_and(|first| first.names.iter().any(|it| it.at == at));
             }
         }
         above.clone_from(&row);

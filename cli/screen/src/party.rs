@@ -91,9 +91,9 @@ impl From<CustomerField> for PartyField {
 }
 
 impl PartyField {
-    /// Whether a header is only the word for a role, as a cell can be, too: `Director`.
-    pub(crate) fn is_role(key: &str) -> bool {
-        ROLES.iter().any(|(.., words)| words.contains(&key))
+    /// Whether it is the whole name of a party with a role.
+    pub(crate) fn is_party(self) -> bool {
+        self.role.is_some() && self.field == CustomerField::Name
     }
 
     /// Reads `director2dob`, `secondholder` or `nameofowner`, given the text before and after the role.

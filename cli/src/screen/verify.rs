@@ -79,7 +79,7 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     })?;
     let Receipt { customers, compared, dismissed, left_out, .. } = receipt;
     let fewer =
-        (compared < customers).then(|| format!("it has {customers} customers, and you gave {compared} of them"));
+        (compared < customers).then(|| format!("it has {customers} customers, and {compared} were found again"));
     if is_older && (fewer.is_some() || !rows.is_empty()) {
         return Err(older(path, &run, &rows.into_iter().chain(fewer).collect::<Vec<_>>().join("; ")));
     }

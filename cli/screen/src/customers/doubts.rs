@@ -4,7 +4,7 @@ use comity_core::subject::CountryCode;
 use comity_import::spreadsheet::{self, known};
 use comity_import::{GridRow, Shape};
 
-use super::looks::{is_full_name, is_other_value, may_be_name};
+use super::looks::{is_full_name, is_other_value, is_remark, may_be_name};
 use super::table::{Table, name};
 use crate::customer_field::CustomerField as Field;
 use crate::typed;
@@ -23,14 +23,12 @@ pub(super) fn is_doubtful(table: &Table, row: &GridRow, shape: Shape, short_rows
         Field::BirthDate => cell.len() != 5 && typed::birth_dates(cell).is_some(),
         _ => false,
     };
-    let is_misplaced = |field, cell: &str| match field {
-        Field::BirthDate => is_full_name(cell) && cell.split(' ').all(|word| !word.starts_with(char::is_lowercase)),
-        Field::Id | Field::Country | Field::Identifier => is_full_name(cell) && !is_full_name(&name),
-        _ => false,
-    };
-    // A ship can have the name of a country.
-    let is_no_name = is_other_value(&name) && (name.len() <= 3 || CountryCode::of_text(&name).is_none());
-    if is_no_name || data.clone().any(|(column, cell)| is_misplaced(column.of.field, cell)) {
+    let is_misplaced = |field, cell: &str| matches!(field, Field::Id | Field::BirthDate) && is_full_name(cell);
+    let has_misplaced = || data.clone().any(|(column, cell)| is_misplaced(column.of.field, cell) && !is_remark(cell));
+    // A company or a ship can have the name or the code of a country.
+    let has_other_name = || row.cells.iter().any(|cell| is_full_name(cell));
+    let is_no_name = is_other_value(&name) && (CountryCode::of_text(&name).is_none() || has_other_name());
+    if is_no_name || (!is_full_name(&name) && has_misplaced()) {
         return true;
     }
     let is_aligned = |last_name| data.any(|(column, cell)| column.at > last_name && fits(column.of.field, cell));

@@ -51,22 +51,37 @@ impl Headers for CustomerHeaders {
         }
         let known = filled().filter(|cell| is_known(cell)).count();
         let values = filled().filter(|cell| (is_number(cell) || is_other_value(cell)) && !is_known(cell)).count();
-        let is_plain = known > 1 && values == 0;
+        let (is_plain, all) = (known > 1 && values == 0, filled().count());
         match (present, is_sure) {
             (None, _) => is_sure || known > values,
-            (Some(_), true) if unknown.any(is_full_name) => is_plain,
+            (Some(_), true) if unknown.any(|cell| !cell.is_empty()) => is_plain && 2 * known >= all,
             (Some(_), true) => known > values,
-            (Some(_), false) => is_plain && 2 * known > filled().count(),
+            (Some(_), false) => is_plain && 2 * known > all,
         }
     }
 }
 
+/// Whether a customer's row may be the header of an appended table whose columns are not known.
+pub(super) fn may_be_header(cells: &[String], above: &[String]) -> bool {
+    let is_usual =
+        |cell: &String| !is_also_value(cell) && (PartyField::of_header(cell).is_some() || is_other_header(cell));
+    let is_name =
+        |cell: &String| !is_also_value(cell) && PartyField::of_header(cell).is_some_and(|it| it.field.is_name());
+    let has_digit = |cell: &String| cell.contains(char::is_numeric);
+    !cells.iter().any(|cell| has_digit(cell) || (is_other_value(cell) && !is_usual(cell)))
+        && cells.len() > 1
+        && (cells.iter().any(is_name)
+            || cells.iter().zip(above).any(|(cell, above)| has_digit(above) && is_usual(cell)))
+}
+
+/// Whether a header is only a role, such as `Joint holder`, or is found in cells for another reason.
 fn is_also_value(header: &str) -> bool {
     let key = header_key(header);
-    PartyField::is_role(&key) || ALSO_VALUES.contains(&key.as_str())
+    let is_role = !key.contains("name") && !key.contains("nom");
+    ALSO_VALUES.contains(&key.as_str()) || (is_role && PartyField::of_header(header).is_some_and(|it| it.is_party()))
 }
 
 /// A year can be a header.
 fn is_number(cell: &str) -> bool {
-    cell.len() != 4 && cell.contains(char::is_numeric) && !has_letters(cell)
+    !matches!(cell.parse(), Ok(2000..2100)) && cell.contains(char::is_numeric) && !has_letters(cell)
 }

@@ -5,12 +5,15 @@ use comity_import::spreadsheet::{self, ColumnField as _, Field};
 use comity_import::text::word;
 
 const ANSWERS: [&str; 10] = ["yes", "no", "y", "n", "true", "false", "ja", "nein", "oui", "non"];
-const DITTO_MARKS: [&str; 9] = ["ditto", "dito", "dto.", "do.", "idem", "same", "same as above", "as above", "s.o."];
-/// The last words of headers whose columns name nobody.
-const OTHER_HEADERS: &str = "account address amount balance branch category channel city code country county currency \
-    date department email fax iban industry language level mail mobile number occupation ort phone place plz postcode \
-    product profession province rating region risk salutation sector segment since state status street tel title town \
-    type url website zip";
+const DITTO_MARKS: [&str; 8] = ["ditto", "dito", "dto.", "do.", "idem", "same as above", "as above", "s.o."];
+/// The main words of headers whose columns name nobody.
+const OTHER_HEADERS: &str = "address amount balance branch category channel city code country county currency date \
+    department email fax iban industry language level location mail mobile no nr number occupation ort phone place plz \
+    postcode product profession province rating region risk salutation sector segment since state status strasse \
+    straße street tel terms title town type url website wohnort zip";
+/// Words that titles and remarks have, and names hardly.
+const REMARKS: &str = "applicable as available confidential created customer customers date export exported extract \
+    generated internal kunden kundenliste list liste no not page printed provided report same self stand unknown";
 
 /// Whether a cell is more than a number, an address of e-mail, an answer, a kind or a country.
 pub(super) fn may_be_name(text: &str) -> bool {
@@ -43,11 +46,19 @@ pub(super) fn is_ditto(text: &str) -> bool {
     (!marks.is_empty() && marks.chars().all(is_mark)) || DITTO_MARKS.iter().any(|it| it.eq_ignore_ascii_case(text))
 }
 
-/// Whether it is a usual header of a column that names nobody: `City`, `Opening date`, `Address line 2`.
+/// Whether it is a title, or says that there is no value: `Customer export`, `Not provided`.
+pub(super) fn is_remark(text: &str) -> bool {
+    text.ends_with(':') || word(text).split_whitespace().any(|word| REMARKS.split(' ').any(|it| it == word))
+}
+
+/// Whether it is a usual header of a column that names nobody: `City`, `Address line 2`, `Date of opening`.
 pub(super) fn is_other_header(text: &str) -> bool {
     use Field::{Address, BirthPlaces, City, Gender, Positions};
     let lower = word(text);
-    let mut words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !["", "line"].contains(word));
+    let words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| !["", "line", "name"].contains(word));
+    // `Name and address` has no main word.
+    let main = words.take_while(|word| !["of", "on", "at", "in", "and", "for", "und", "et"].contains(word)).last();
+    let has_name = lower.contains("name") && !lower.ends_with("name");
     matches!(Field::of_header(text), Some(Address | BirthPlaces | City | Gender | Positions))
-        || words.next_back().is_some_and(|last| OTHER_HEADERS.split(' ').any(|other| other == last))
+        || main.is_some_and(|main| !has_name && OTHER_HEADERS.split(' ').any(|other| other == main))
 }

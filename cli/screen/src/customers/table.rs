@@ -5,7 +5,7 @@ use comity_import::spreadsheet::{self, Column, known};
 use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
 use comity_names::Customer;
 
-use super::looks::may_be_name;
+use super::looks::{is_full_name, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
 use crate::customer_field::CustomerField as Field;
 use crate::party::{Party, PartyField, Role};
@@ -19,15 +19,19 @@ pub(super) struct Table {
     pub(super) data: Vec<DataColumn>,
     /// For each of `data`.
     day_orders: Vec<Option<DayOrder>>,
+    /// The columns that are not read, and may name people whose dates of birth the table has.
+    strangers: Vec<usize>,
 }
 
 impl Table {
     pub(super) fn new(sample: Grid, columns: &[Column<PartyField>], hints: &Hints) -> Self {
-        // `Customer` can have numbers, and `Director` answers.
+        // `Customer` can have codes, `Owner` the names of accounts, and `Director` answers.
         let is_as_named = |column: &ReadColumn| {
             let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(column.at)?));
+            let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
+            let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
             let is_guess = column.of.role.is_some() && column.of.field.is_name();
-            !is_guess || cells().filter(|cell| may_be_name(cell)).count() * 10 >= cells().count()
+            !is_guess || cells().filter(is_name).count() * 10 >= cells().count()
         };
         let (parties, mut data) =
             parties::assign(columns.iter().filter_map(ReadColumn::of).filter(is_as_named).collect());
@@ -35,7 +39,13 @@ impl Table {
         let order =
             |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
         let day_orders = data.iter().map(|it| order(it).flatten()).collect();
-        Self { sample, parties, data, day_orders }
+        let mut table = Self { sample, parties, data, day_orders, strangers: Vec::new() };
+        let has_people = |column: &&Column<PartyField>| {
+            let mut cells = table.sample.rows.iter().filter_map(|row| row.cells.get(column.at));
+            column.field.is_none() && !is_other_header(&column.header) && cells.any(|cell| is_full_name(cell))
+        };
+        table.strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
+        table
     }
 
     pub(super) fn names(&self) -> impl Iterator<Item = &ReadColumn> {
@@ -68,8 +78,13 @@ impl Table {
             let own = self.data.iter().filter(|it| it.column.of.role.is_some() && it.parties == [at]);
             cells(row, own.map(|it| &it.column), Field::Identifier).any(|cell| known(cell).is_some())
         };
+        // Under `Owner`, people also write `100%` and `Self`.
+        let is_named = |at: usize, name: &str| match at {
+            0 => !name.is_empty(),
+            _ => name.contains(char::is_alphabetic) && !["same", "self"].contains(&name.to_lowercase().as_str()),
+        };
         let all = self.parties.iter().enumerate().map(|(at, party)| (at, party, name(row, party)));
-        let mut present: Vec<_> = all.clone().filter(|(at, _, name)| !name.is_empty() || has_number(*at)).collect();
+        let mut present: Vec<_> = all.clone().filter(|(at, _, name)| is_named(*at, name) || has_number(*at)).collect();
         if present.is_empty() {
             present.extend(all.take(1));
         }
@@ -85,6 +100,13 @@ impl Table {
             Party { role: party.role, customer }
         };
         present.into_iter().map(read).collect()
+    }
+
+    /// Whether the nearest name before a column without a role is in a column that is not read.
+    fn follows_stranger(&self, column: &ReadColumn) -> bool {
+        let before = |at: &usize| *at < column.at;
+        let name = self.names().map(|it| it.at).filter(before).max();
+        column.of.role.is_none() && self.strangers.iter().copied().filter(before).max() > name
     }
 
     /// What the row says of one of the parties that are `present`.
@@ -103,7 +125,7 @@ impl Table {
             // Semicolons and line breaks separate the values in a cell.
             let values = row.cells.get(column.at).filter(|_| is_given).into_iter().flat_map(|it| it.split([';', '\n']));
             for value in values.filter_map(known) {
-                customer.shares_dates |= owners > 1 && field == Field::BirthDate;
+                customer.shares_dates |= field == Field::BirthDate && (owners > 1 || self.follows_stranger(column));
                 texts.push((field, *order, value));
             }
         }

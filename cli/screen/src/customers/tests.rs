@@ -109,6 +109,8 @@ fn each_party_has_only_the_data_that_is_surely_its_own() {
         ("Name,Type,Country,Director", "A B,company,DE,C D", "holder A B organization DE, director C D"),
         ("Name,Director,Type,Country,DOB", "A B,C D,company,DE,1964", "holder A B 1964?, director C D 1964?"),
         ("Name,Beneficial Owner,Owner DOB,DOB", "A B,C D,1964,1971", "holder A B 1971, owner C D 1964"),
+        ("Name,Agent,DOB", "A B,Ada Tern,1964", "holder A B 1964?"),
+        ("Name,Customer,Owner,Ship-to", "A B,C-ABC1,jsmith,Same", "holder A B"),
         ("Name,Owner DOB", "A B,1964", "holder A B"),
         ("Company,Director First Name,Director Last Name,DOB", "A B,C,D,1964", "company A B, director C D 1964"),
         ("Ship-to Name,Ship-to Country,End User,Customer", "A B,SY,C D,4711", "consignee A B SY, end_user C D"),
@@ -132,7 +134,7 @@ fn cells_that_may_be_one_name_or_several_are_screened_in_both_ways() {
 
 #[test]
 fn a_row_whose_shape_is_in_doubt_is_marked_and_none_is_lost() {
-    let cases: [(&str, &[&str]); 9] = [
+    let cases: [(&str, &[&str]); 11] = [
         (
             "a,Ali Nour,,\nb,Halden, Ivo,,\nc,\"Mira Orlante,,SY\nd,Ada\0 Tern,,SY",
             &["Ali Nour", "Halden?", "?", "Ada\0 Tern"],
@@ -144,11 +146,18 @@ fn a_row_whose_shape_is_in_doubt_is_marked_and_none_is_lost() {
         ("a,Ali Nour,\",SY\nb,Ivo Halden,\",SY\nc,Ada Tern,,SY", &["?", "Ali Nour?", "Ada Tern"]),
         ("a,Ali Nour,,SY\nid,name,city,country\nb,Ivo Halden,,", &["Ali Nour", "Ivo Halden"]),
         ("a,Ali Nour,,SY\nid,city,Kunde,country\nb,Homs,Ivo Halden,SY", &["Ali Nour", "Homs?"]),
+        ("1,Ali Nour,,\nNr,Wohnort,Kunde,Land\n2,Bad Homburg,Ivo Halden,", &["Ali Nour", "Bad Homburg?"]),
+        (
+            "1001,GE,,US\n1002,Siemens,Co-Owner,Federal Republic of Germany\nc,Ada Tern,Co-CEO,Risk",
+            &["GE", "Siemens", "Ada Tern"],
+        ),
         ("a,Target,Company,US\nb,Ivo Halden,Director,ID\nc,Tern,Legal name,", &["Target", "Ivo Halden", "Tern"]),
     ];
     for (rows, expected) in cases {
         assert_eq!(names(&read(&format!("id,name,city,country\n{rows}"))), expected, "{rows}");
     }
+    let roles = read("First Name,Last Name,Role,DOB\nAda,Tern,Joint Holder,\nIvo,Halden,Holder 2,Not Provided");
+    assert_eq!(names(&roles), ["Ada Tern", "Ivo Halden"]);
     assert_eq!(names(&read("name\nHalden, Ivo\n")), ["Halden, Ivo"]);
     let joined = read_with(b"id,name,country\na,\"Ali Nour,SY\nb,Ivo Halden\n", &[], &[]).unwrap_err().to_string();
     assert!(joined.contains("line 2: a quote is not closed"), "{joined}");
@@ -194,6 +203,9 @@ fn unread_columns_and_rows_are_left_out_if_they_may_hold_names() {
     assert_eq!(left_out(&late, &[("name", "name")]), ["column H (Agent)"]);
     assert_eq!(left_out(&late, &[("name", "name"), ("agent", "ignore")]), ["column H (Agent)!"]);
     assert_eq!(left_out("name,Apellido\nAda Tern,Halden\nAda Tern,Nour", &[]), ["column B (Apellido)"]);
+    let wide = "name,Name on Account,Contact at branch,Branch Name\nAda Tern,Ali Nour,Ali Nour,Bad Homburg";
+    assert_eq!(left_out(wide, &[]), ["column B (Name on Account)", "column C (Contact at branch)"]);
+    assert_eq!(left_out("Kunde\nAli Nour\n\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
     assert_eq!(left_out("Nr,Kunde\n1,Ali Nour\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
 }
 

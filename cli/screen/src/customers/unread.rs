@@ -5,15 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_import::spreadsheet::{Column, ColumnField as _, known};
 use comity_import::{GridRow, letters};
 
-use super::looks::{is_full_name, is_other_header, may_be_name};
+use super::looks::{is_full_name, is_other_header, is_remark, may_be_name};
 use super::table::Table;
 use crate::left_out::FilePart;
 use crate::party::PartyField;
 
 /// So many different words in a column are no choice of a status or a class.
 const WORDS_MAX: usize = 50;
-/// So many rows of one cell above a header are titles.
-const TITLES_MAX: usize = 4;
 
 /// The columns of a table that are not read.
 #[derive(Default)]
@@ -75,25 +73,24 @@ fn is_word(text: &str) -> bool {
 #[derive(Default)]
 pub(super) struct UnreadRows {
     range: Option<(u64, u64)>,
-    /// How many have one cell, which may be a name.
-    titles: usize,
     has_names: bool,
 }
 
 impl UnreadRows {
     pub(super) fn add(&mut self, row: &GridRow) {
+        let is_first = self.range.is_none();
         self.range = Some((self.range.map_or(row.number, |(first, _)| first), row.number));
         let cells: Vec<&str> = row.cells.iter().filter_map(|cell| known(cell)).collect();
-        match cells.as_slice() {
-            [title] => self.titles += usize::from(may_be_name(title)),
-            [label, ..] if label.ends_with(':') => {}
-            cells => self.has_names |= cells.iter().any(|cell| may_be_name(cell)),
-        }
+        self.has_names |= match cells.as_slice() {
+            [title, ..] if is_remark(title) => false,
+            [title] => !is_first && may_be_name(title) && !title.contains(char::is_numeric),
+            cells => cells.iter().any(|cell| may_be_name(cell)),
+        };
     }
 
     /// `None` if they are titles, or have no names.
     pub(super) fn finish(self) -> Option<FilePart> {
-        let (first, last) = self.range.filter(|_| self.has_names || self.titles > TITLES_MAX)?;
+        let (first, last) = self.range.filter(|_| self.has_names)?;
         Some(FilePart::Rows { first, last })
     }
 }
