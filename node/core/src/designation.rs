@@ -1,9 +1,11 @@
 //! Designations: subjects on the official lists of states and international bodies. Ballots of the members do not change them.
 
 mod legal_basis;
+mod shrinking;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::shrinking::{LostSource, has_shrunk};
 use crate::edtf::PartialDate;
 use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
@@ -42,6 +44,9 @@ impl Designation {
     pub const MAX_BYTES: usize = 512 * 1024;
     /// The longest statement of reasons.
     pub const REASONS_MAX_CHARS: usize = 50_000;
+
+    /// The note of a subject whose list gives no type. It is stored as an organisation.
+    pub const KIND_NOT_SAID: &str = "type: not said; may be a person";
 
     /// A designation with only a subject. Its record is put before the other records of the subject.
     pub fn new(record: SourceRecord, mut subject: Subject) -> Self {

@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, LostSource, has_shrunk};
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 use comity_core::{canonical, sha256};
@@ -17,10 +17,6 @@ use crate::error::StoreError;
 use crate::official::types::{ImportError, Imported, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
 use crate::sql::{Value, insert_rows, query};
 
-/// Fewer removals than this are always accepted, even if most of the list is removed.
-const SHRINK_FROM: u64 = 50;
-/// A source with fewer rows can become empty by ordinary delistings.
-const SOURCE_FROM: u64 = 5;
 /// How many rows are read at a time.
 const STEP_ROWS: i64 = 10_000;
 const INSERT: &str = "INSERT INTO designation (list, record, snapshot, digest, document)";
@@ -183,21 +179,13 @@ fn ensure_follows(new: &NewSnapshot, removed: u64, last: &Snapshot) -> Result<()
         (None, Some(current)) => return Err(ImportError::Undated { current }),
         _ => {}
     }
-    // A source that only got another name removes nobody. Older clients send no sources.
-    for (name, before) in last.sources.iter().filter(|_| removed > 0 && !new.sources.is_empty()) {
-        let (rows, before) = (new.sources.get(name).copied().unwrap_or(0), *before);
-        if (rows <= before / 10 && before >= SOURCE_FROM) || has_shrunk(before.saturating_sub(rows), before) {
-            return Err(ImportError::SourceGone { name: name.clone(), rows, before });
-        }
+    if let Some(LostSource { name, rows, before }) = LostSource::between(&last.sources, &new.sources, removed) {
+        return Err(ImportError::SourceGone { name, rows, before });
     }
     if has_shrunk(removed, last.records) {
         return Err(ImportError::Shrunk { removed, records: last.records });
     }
     Ok(())
-}
-
-fn has_shrunk(removed: u64, before: u64) -> bool {
-    removed >= SHRINK_FROM && removed > before / 2
 }
 
 /// Whether a date is certainly before another. A date can lack its day or month.
