@@ -57,6 +57,9 @@ pub(crate) struct ScreenOptions {
     #[arg(long, value_name = "ADDRESS", num_args = 0..=1, default_missing_value = "127.0.0.1:8000", group = "whom")]
     #[arg(conflicts_with_all = ["strict", "receipts", "key", "NameOptions", "FileOptions"])]
     serve: Option<SocketAddr>,
+    /// With --serve, answer only requests for this host, such as localhost; may be repeated [default: any]
+    #[arg(long, value_name = "HOST", conflicts_with_all = ["name", "text", "customers"])]
+    allow_host: Vec<String>,
     #[command(flatten)]
     customers: CustomerOptions,
     #[command(flatten)]
@@ -89,7 +92,9 @@ pub(crate) async fn run(options: &ScreenOptions, session: &mut Session<'_>) -> R
         (Some(Verb::Key { file }), _) => key::create(file, session.output),
         (Some(Verb::Verify(options)), _) => verify::run(options, session),
         (Some(Verb::Dismiss(options)), _) => dismiss::run(options, session.output),
-        (None, Some(address)) => Box::pin(serve::run(address, &options.lists, options.min_score, session)).await,
+        (None, Some(address)) => {
+            Box::pin(serve::run(address, &options.allow_host, &options.lists, options.min_score, session)).await
+        }
         (None, None) => screen(options, session),
     }
 }

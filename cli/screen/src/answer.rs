@@ -2,7 +2,8 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::subject::Subject;
+use comity_core::edtf::DateRange;
+use comity_core::subject::{Slug, Subject};
 use comity_names::{NotChecked, Reason, Verdict};
 use serde::Serialize;
 
@@ -35,11 +36,22 @@ pub struct Answer<'a> {
     /// False alarms. They do not count for the verdict.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dismissed: Vec<ListHit<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub namesakes: Vec<ListNamesake<'a>>,
     /// Whether `id` is the bank's own.
     #[serde(skip)]
     pub has_id: bool,
     #[serde(skip)]
     pub(crate) parties: Vec<Party>,
+}
+
+/// A listed person who would be a hit, but for another date of birth.
+#[derive(Debug, Serialize)]
+pub struct ListNamesake<'a> {
+    pub list: &'a Slug,
+    pub record: &'a str,
+    pub primary_name: &'a str,
+    pub born: DateRange,
 }
 
 /// Who in a row is meant.

@@ -22,11 +22,13 @@ pub enum CustomerField {
     BirthDate,
     Country,
     Identifier,
+    /// Any text in which names may stand, such as the reference of a payment.
+    Text,
     Ignore,
 }
 
 impl CustomerField {
-    pub(crate) const ALL: [Self; 10] = [
+    pub(crate) const ALL: [Self; 11] = [
         Self::Id,
         Self::Name,
         Self::GivenNames,
@@ -36,6 +38,7 @@ impl CustomerField {
         Self::BirthDate,
         Self::Country,
         Self::Identifier,
+        Self::Text,
         Self::Ignore,
     ];
 
@@ -45,7 +48,7 @@ impl CustomerField {
     }
 
     pub(crate) fn may_hold_names(self) -> bool {
-        self.is_name() || self == Self::Aliases
+        self.is_name() || matches!(self, Self::Aliases | Self::Text)
     }
 
     /// The text in a map.
@@ -60,13 +63,14 @@ impl CustomerField {
             Self::BirthDate => "birth_date",
             Self::Country => "country",
             Self::Identifier => "identifier",
+            Self::Text => "text",
             Self::Ignore => "ignore",
         }
     }
 }
 
 /// Each field, the fields of a coalition's spreadsheet whose headers mean it, and the headers that only banks use.
-const HEADERS: [(CustomerField, &[Field], &str); 9] = [
+const HEADERS: [(CustomerField, &[Field], &str); 10] = [
     (
         CustomerField::Id,
         &[Field::Reference],
@@ -83,6 +87,11 @@ const HEADERS: [(CustomerField, &[Field], &str); 9] = [
         CustomerField::Identifier,
         &[Field::Passports, Field::NationalIds, Field::RegistrationNumbers, Field::ImoNumber],
         "identifier|identifiers|document number|tax id|lei",
+    ),
+    (
+        CustomerField::Text,
+        &[],
+        "text|payment text|payment reference|payment details|remittance information|narrative|verwendungszweck",
     ),
 ];
 

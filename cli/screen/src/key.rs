@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::subject::SourceRecord;
 use comity_names::Customer;
 use hmac::{Hmac, Mac as _};
 use serde::Serialize;
@@ -66,7 +67,10 @@ impl ReceiptKey {
     pub(crate) fn alerts<'a>(&'a self, customer: Hex32, hits: &'a [ListHit<'_>]) -> impl Iterator<Item = Alert> {
         hits.iter().map(move |hit| {
             let (entry, party) = (hit.entry, &hit.party);
-            let listed = (&entry.list, &entry.record, entry.former, entry.other_text, hit.subject);
+            // The notes of an official record are in `other_text`.
+            let mut subject = hit.subject.clone();
+            subject.notes.retain(|_| entry.list.as_str() == SourceRecord::AGREED);
+            let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
             let is_only = hits.iter().filter(|other| std::ptr::eq(other.entry, entry)).count() == 1;
             Alert::of(match party.position == 0 && is_only {
                 true => self.hash("alert", &(customer, listed, hit.verdict)),

@@ -20,7 +20,7 @@ mod words;
 pub mod yente;
 
 pub use self::alert::{Alert, InvalidAlert};
-pub use self::answer::{Answer, ListHit, PartyName, Unchecked};
+pub use self::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
 pub use self::dismissals::{Dismissal, Dismissals, DismissalsError};

@@ -2,18 +2,18 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, LostSource};
 use comity_core::edtf::PartialDate;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, Timestamp};
-use comity_import::{Format, Hints, ImportError, Progress, TakenOut, UnknownFormat};
+use comity_import::{Format, Hints, ImportError, Progress, TakenOut, Tally, UnknownFormat};
 use comity_publish::{Index, VerifiedFolder};
 use serde::Serialize;
 
@@ -41,6 +41,9 @@ pub struct ListInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<&'static str>,
     pub content: Content,
+    /// The rows of each list that it is made of, if it is a consolidated one.
+    #[serde(skip)]
+    sources: BTreeMap<String, u64>,
 }
 
 /// What a hit says of a listed subject.
@@ -94,8 +97,9 @@ impl FromStr for ListFile {
 
 impl ListInfo {
     fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
-        let (list, taken_out) = (list.to_owned(), TakenOut::default());
-        let mut info = Self { list, date, is_old: false, entries, left_out: 0, taken_out, ended: None, content };
+        let (list, taken_out, sources) = (list.to_owned(), TakenOut::default(), BTreeMap::new());
+        let mut info =
+            Self { list, date, is_old: false, entries, left_out: 0, taken_out, ended: None, content, sources };
         info.update_age(now);
         info
     }
@@ -155,7 +159,10 @@ impl List {
         let hints = Hints { as_of: now.to_jiff().strftime("%F").to_string().parse().ok(), ..Hints::default() };
         let tally = comity_import::read_with(&hints, *format, slug, files, &Progress::default(), &mut |designation| {
             let entry = Entry::official(&designation, format.member(), now);
-            entries.push((entry, Subject { notes: Vec::new(), ..designation.subject }));
+            let mut subject = designation.subject;
+            subject.notes.retain(|note| note == Designation::KIND_NOT_SAID);
+            subject.notes.shrink_to_fit();
+            entries.push((entry, subject));
             Ok(())
         })?;
         let content = Content::of_files(*format, &all_files)?;
@@ -164,10 +171,15 @@ impl List {
             return Err(ImportError::Read { file: path.clone(), source });
         }
         let info = ListInfo::new(name, tally.published, entries.len(), content, now);
-        Ok(Self {
-            info: ListInfo { left_out: tally.left_out, taken_out: tally.taken_out, ended: format.ended(), ..info },
-            entries,
-        })
+        let Tally { left_out, taken_out, sources, .. } = tally;
+        Ok(Self { info: ListInfo { left_out, taken_out, ended: format.ended(), sources, ..info }, entries })
+    }
+
+    /// A source of an older file that this one has lost.
+    pub fn lost_source(&self, older: &Self) -> Option<LostSource> {
+        let records: BTreeSet<&str> = self.entries.iter().map(|(entry, _)| entry.record.as_str()).collect();
+        let removed = older.entries.iter().filter(|(entry, _)| !records.contains(entry.record.as_str())).count();
+        LostSource::between(&older.info.sources, &self.info.sources, removed as u64)
     }
 }
 

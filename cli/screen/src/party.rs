@@ -24,6 +24,8 @@ pub enum Role {
     Director,
     Consignee,
     EndUser,
+    /// Whoever a text names.
+    Text,
 }
 
 /// Each role, its text in a map, and the keys of the headers that name such a party.
@@ -62,7 +64,7 @@ const HEADER_MAX_BYTES: usize = 80;
 impl Role {
     /// The text in a map.
     pub fn as_str(self) -> &'static str {
-        ROLES.iter().find(|(role, ..)| *role == self).map_or("", |(_, text, _)| text)
+        ROLES.iter().find(|(role, ..)| *role == self).map_or(CustomerField::Text.as_str(), |(_, text, _)| text)
     }
 }
 
@@ -71,6 +73,13 @@ impl Role {
 pub struct Party {
     pub role: Role,
     pub customer: Customer,
+}
+
+impl Party {
+    /// A text in which names may stand.
+    pub fn text(text: String) -> Self {
+        Self { role: Role::Text, customer: Customer { name: text, is_text: true, ..Customer::default() } }
+    }
 }
 
 /// What a column contains, and of whom. A map writes it as `name`, `director` or `owner2.birth_date`.
@@ -152,7 +161,8 @@ impl FromStr for PartyField {
         let (role, number) =
             ROLES.iter().find_map(|(role, text, _)| Some((*role, party.strip_prefix(text)?))).ok_or(InvalidField)?;
         let number = (!number.is_empty()).then(|| number.parse().map_err(|_| InvalidField)).transpose()?;
-        let field = field(named).filter(|it| !matches!(it, CustomerField::Id | CustomerField::Ignore));
+        let field =
+            field(named).filter(|it| !matches!(it, CustomerField::Id | CustomerField::Text | CustomerField::Ignore));
         Ok(Self { role: Some(role), word: "", number, field: field.ok_or(InvalidField)? })
     }
 }

@@ -4,10 +4,10 @@ use std::convert::Infallible;
 
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
-use comity_names::{Hit, Screener, Verdict};
+use comity_names::{Hit, Namesake, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
-use crate::answer::{Answer, ListHit, PartyName, Unchecked};
+use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerRow, FileRow};
 use crate::lists::{Entry, List, ListInfo};
@@ -56,6 +56,7 @@ impl Screening {
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
         let CustomerRow { id, sheet, row, mut parties, mut unread, doubt } = row;
         let (mut hits, mut not_checked, mut not_checked_party) = (Vec::new(), doubt, None);
+        let mut namesakes = Vec::new();
         for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
@@ -66,6 +67,10 @@ impl Screening {
             if let Some(cause) = finding.not_checked.filter(|_| not_checked.is_none()) {
                 (not_checked, not_checked_party) = (Some(Unchecked::Name(cause)), (position > 0).then(|| party(None)));
             }
+            namesakes.extend(finding.namesakes.into_iter().filter_map(|Namesake { subject, born }| {
+                let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
+                Some(ListNamesake { list, record, primary_name, born })
+            }));
             hits.extend(finding.hits.into_iter().filter_map(|hit| self.list_hit(party(hit.holder()), hit)));
         }
         hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
@@ -88,6 +93,7 @@ impl Screening {
             unread,
             hits,
             dismissed,
+            namesakes,
             has_id,
             parties,
         }

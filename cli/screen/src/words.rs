@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use comity_core::subject::{Name, Slug};
 use comity_names::list_age::FRESH_DAYS;
-use comity_names::{NotChecked, Reason, Verdict};
+use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
-use crate::answer::{Answer, ListHit, PartyName, Unchecked};
+use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
 use crate::lists::{Entry, ListInfo};
 
 impl ListInfo {
@@ -43,7 +43,10 @@ impl Unchecked {
             Self::DoubtfulRow => "the cells may be in other columns: check the row's length, ditto marks and header",
             Self::Name(NotChecked::NoName) => "no name, or only initials or numbers: give the whole name",
             Self::Name(NotChecked::TooLong) => {
-                return format!("too many words, or more than {} characters: give only the name", Name::MAX_CHARS);
+                return format!(
+                    "too many words, or more than {} characters ({TEXT_MAX_CHARS} for a text): give only the name",
+                    Name::MAX_CHARS
+                );
             }
             Self::Name(NotChecked::UnknownLetters) => {
                 "letters that are garbled or cannot be compared: give the Latin spelling"
@@ -69,7 +72,13 @@ impl ListHit<'_> {
     /// Which party it is about, and what speaks for and against it.
     pub fn reasons_in_words(&self) -> String {
         let party = (self.party.position > 0).then(|| self.party.in_words());
-        party.into_iter().chain(self.reasons.iter().map(reason)).collect::<Vec<_>>().join("; ")
+        let is_said = |reason: &&Reason| party.is_some() && matches!(reason, Reason::PartOfName { .. });
+        party
+            .iter()
+            .cloned()
+            .chain(self.reasons.iter().filter(|it| !is_said(it)).map(reason))
+            .collect::<Vec<_>>()
+            .join("; ")
     }
 }
 
@@ -78,6 +87,15 @@ impl Answer<'_> {
     pub fn not_checked_in_words(&self) -> Option<String> {
         let party = self.not_checked_party.as_ref().map(|party| party.in_words() + ": ").unwrap_or_default();
         self.not_checked.map(|cause| party + &cause.in_words())
+    }
+
+    /// The listed people whom its date of birth has excluded.
+    pub fn namesakes_in_words(&self) -> Option<String> {
+        let namesakes = self.namesakes.iter().map(|ListNamesake { list, record, primary_name, born }| {
+            format!("{list}:{record} ({primary_name}, born {})", born.in_words())
+        });
+        let namesakes: Vec<String> = namesakes.collect();
+        (!namesakes.is_empty()).then(|| format!("only the date of birth excludes {}", namesakes.join(", ")))
     }
 }
 

@@ -1,18 +1,23 @@
 //! Answers requests in the form of yente 5 (<https://github.com/opensanctions/yente>), whose clients many banks have.
 
 mod entities;
+mod example;
 mod request;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::ftm;
-use comity_names::{MATCHER_VERSION, Reason};
+use comity_names::{MATCHER_VERSION, NotChecked, Reason};
 use serde_json::{Map, Value, json};
 
+use self::example::{Example, Weight};
+use self::request::{ALL_LISTS, Parameters, Request};
 pub use self::request::{BODY_MAX_BYTES, Refusal};
-use self::request::{Example, Parameters, Request};
-use crate::answer::{Answer, ListHit};
+use crate::answer::{Answer, ListHit, Unchecked};
 use crate::screening::Screening;
+
+/// The name of the only way of scoring.
+const ALGORITHM: &str = "comity";
 
 /// Lists that answer requests.
 pub struct Service {
@@ -42,6 +47,29 @@ impl Service {
         json!({"status": "ok", "matcher": MATCHER_VERSION, "lists": self.screening.lists(), "warnings": warnings})
     }
 
+    /// `GET /catalog`.
+    pub fn catalog(&self) -> Value {
+        let lists = self.screening.lists();
+        let dataset = |name: &str, count: usize, date: Option<String>, children: Vec<&str>| {
+            json!({
+                "name": name, "title": name, "entity_count": count, "children": children, "load": true,
+                "version": date, "index_version": date, "index_current": true,
+            })
+        };
+        let names = || Vec::from_iter(lists.iter().map(|info| info.list.as_str()));
+        let all = ALL_LISTS.map(|name| dataset(name, self.screening.entries.len(), None, names()));
+        let each = lists.iter().map(|it| dataset(&it.list, it.entries, it.date.map(|it| it.to_string()), Vec::new()));
+        let datasets: Vec<Value> = all.into_iter().chain(each).collect();
+        json!({"datasets": datasets, "current": ([&ALL_LISTS[..], &names()].concat()), "outdated": [], "index_stale": false})
+    }
+
+    /// `GET /algorithms`.
+    pub fn algorithms() -> Value {
+        let description = format!("comity's matcher, version {MATCHER_VERSION}");
+        let algorithm = json!({"name": ALGORITHM, "description": description, "features": {}, "docs": {}});
+        json!({"algorithms": [algorithm], "default": ALGORITHM, "best": ALGORITHM})
+    }
+
     /// `GET /entities/{id}?{query}`.
     pub fn entity(&self, id: &str, query: &str) -> Result<Fetched, Refusal> {
         let (entry, subject) = self.by_id.get(id).and_then(|at| self.screening.entry(*at)).ok_or(Refusal::NoEntity)?;
@@ -65,30 +93,50 @@ impl Service {
         };
         let (mut responses, mut not_checked) = (Map::new(), BTreeMap::new());
         for (key, example) in request.queries {
-            let answers = example.customers(&key)?.into_iter().map(|row| self.screening.answer_down_to(row, cutoff));
-            let Some(mut answer) = answers.reduce(joined) else { continue };
+            let Some((mut answer, is_checked)) = self.answer(&key, &example, cutoff)? else { continue };
             // One result for each entry.
             let mut seen = BTreeSet::new();
             answer.hits.retain(|hit| is_wanted(hit) && seen.insert(entities::id(hit.entry)));
-            match answer.not_checked.filter(|_| !answer.hits.iter().any(|hit| is_match(hit, threshold))) {
+            match answer.not_checked.filter(|_| !is_checked && !answer.hits.iter().any(|hit| is_match(hit, threshold)))
+            {
                 Some(cause) => not_checked.extend([(key, cause)]),
                 None => responses.extend([(key, response(example, answer, threshold, limit))]),
             }
         }
-        // INVARIANT: no results always means that the name was checked. Clients do not read the status of a single query.
+        // INVARIANT: no results always means that a name was checked. Clients do not read the status of one query.
         if !not_checked.is_empty() {
-            return Err(Refusal::NotChecked(not_checked));
+            return Err(Refusal::NotChecked { causes: not_checked, responses });
         }
         Ok(Value::from_iter([("responses", Value::from(responses)), ("limit", limit.into())]))
     }
-}
 
-/// The answer for two names of one customer, with the best hits first.
-fn joined<'a>(mut answer: Answer<'a>, other: Answer<'a>) -> Answer<'a> {
-    answer.not_checked = answer.not_checked.or(other.not_checked);
-    answer.hits.extend(other.hits);
-    answer.hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
-    answer
+    /// The answer for all names of a query, with the best hits first, and whether any of them could be checked.
+    fn answer(&self, key: &str, example: &Example, cutoff: u8) -> Result<Option<(Answer<'_>, bool)>, Refusal> {
+        let (mut all, mut is_checked) = (None::<Answer<'_>>, false);
+        for (row, weight) in example.customers(key)? {
+            let has_kind = row.parties.iter().any(|party| party.customer.kind.is_some());
+            let mut answer = self.screening.answer_down_to(row, cutoff);
+            // One word is too little for a person, but it was compared with all other kinds.
+            let is_firm = !has_kind && answer.not_checked == Some(Unchecked::Name(NotChecked::OneWord));
+            is_checked |=
+                weight == Weight::Number || (weight != Weight::Hint && (answer.not_checked.is_none() || is_firm));
+            answer.not_checked = answer.not_checked.filter(|_| weight == Weight::Name);
+            match &mut all {
+                None => all = Some(answer),
+                Some(all) => {
+                    all.not_checked = all.not_checked.or(answer.not_checked);
+                    all.hits.extend(answer.hits);
+                    all.namesakes.extend(answer.namesakes);
+                }
+            }
+        }
+        Ok(all.map(|mut all| {
+            all.hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
+            let mut seen = BTreeSet::from_iter(all.hits.iter().map(|hit| (&hit.entry.list, hit.entry.record.as_str())));
+            all.namesakes.retain(|it| seen.insert((it.list, it.record)));
+            (all, is_checked)
+        }))
+    }
 }
 
 fn response(example: Example, mut answer: Answer<'_>, threshold: u8, limit: usize) -> Value {
@@ -100,7 +148,8 @@ fn response(example: Example, mut answer: Answer<'_>, threshold: u8, limit: usiz
         ("results", answer.hits.iter().take(limit).map(|hit| result(hit, threshold)).collect()),
         ("total", json!({"value": total, "relation": "eq"})),
         ("query", json!(example)),
-        ("unread", json!(answer.unread)),
+        ("unread", answer.unread.iter().map(|field| field.as_str()).chain(example.ignored()).collect()),
+        ("namesakes", json!(answer.namesakes)),
         ("not_checked", json!(answer.not_checked)),
     ])
 }
@@ -115,7 +164,7 @@ fn result(hit: &ListHit<'_>, threshold: u8) -> Value {
     let fields = [
         ("score", json!(hit.score)),
         ("match", json!(is_match(hit, threshold))),
-        ("explanations", json!({"comity": explanation})),
+        ("explanations", json!({ALGORITHM: explanation})),
         ("verdict", json!(hit.verdict)),
         ("reasons", json!(hit.reasons)),
     ];

@@ -8,7 +8,7 @@ use comity_core::Timestamp;
 use comity_core::subject::SubjectKind;
 use comity_import::{Grid, Hints};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
-use comity_screen::{List, ListFile, Screening};
+use comity_screen::{CustomerRow, List, ListFile, Party, Screening};
 use comity_system::parallel::map_in_parallel;
 use comity_testkit::{Need, need};
 
@@ -78,5 +78,39 @@ fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
     {
         let (right, all) = (results[group].iter().filter(|is_right| **is_right).count(), results[group].len());
         assert!(right * 100 >= all * percent, "{group}: {right} of {all} are right");
+    }
+}
+
+/// The texts are model-written. The names in them are those of the cases.
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn listed_names_are_found_in_the_texts_of_payments() {
+    const TEXTS: [&str; 6] = [
+        "Invoice 48211 steel pipes for {}",
+        "/RFB/99213 {} medical equipment",
+        "ON BEHALF OF {}, SEA FREIGHT, ROTTERDAM",
+        "Rechnung 7731 vom 3. Mai {} Ersatzteile",
+        "{} school fees second instalment",
+        "Refund of security deposit by order of {} ref 2026/114",
+    ];
+    let cases = need(Need::Data("data/screening/cases.csv"));
+    let cases = Grid::read(Path::new(&cases), &Hints::default(), &|header| header == "name").unwrap();
+    let files = files(&need(Need::Data("data/lists")), &[US, UN, AU]);
+    let lists = map_in_parallel(&files, |file| List::official(file, Timestamp::MAX)).unwrap();
+    let screening = Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX);
+    let mut results = BTreeMap::<&str, Vec<bool>>::new();
+    for (row, text) in cases.rows.iter().zip(TEXTS.iter().cycle()) {
+        let cell = |header| row.cells[cases.header.iter().position(|it| it == header).unwrap()].as_str();
+        let parties = vec![Party::text(text.replace("{}", cell("name")))];
+        let hits = screening.answer(CustomerRow { parties, ..CustomerRow::default() }).hits;
+        let is_found = hits.iter().any(|hit| format!("{}:{}", hit.entry.list, hit.entry.record) == cell("record"));
+        let is_typo = cell("variant").ends_with("-letter") || cell("variant").ends_with("-typo");
+        let is_right = if cell("group") == "clean" { hits.is_empty() } else { is_found };
+        results.entry(if is_typo { "typo" } else { cell("group") }).or_default().push(is_right);
+    }
+    for (group, percent) in [("exact", 90), ("typo", 80), ("clean", 99)] {
+        let (right, all) = (results[group].iter().filter(|is_right| **is_right).count(), results[group].len());
+        println!("{group}: {right} of {all} are right");
+        assert!(right * 100 >= all * percent, "{group}");
     }
 }

@@ -9,7 +9,7 @@ use comity_import::text::CodePage;
 use comity_import::{DayOrder, Grid, Hints, Progress, spreadsheet};
 use comity_names::{Customer, Screener};
 use comity_screen::{
-    Answer, CustomerField, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Screening,
+    Answer, CustomerField, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, Party, Screening,
 };
 use indicatif::ProgressBar;
 
@@ -26,6 +26,9 @@ pub(super) struct CustomerOptions {
     /// The name of one customer
     #[arg(long, group = "whom")]
     name: Option<String>,
+    /// A text in which names may stand, such as the reference of a payment
+    #[arg(long, group = "whom", conflicts_with_all = ["kind", "birth_date", "country", "identifier"])]
+    text: Option<String>,
     /// CSV or a workbook with the column name, and any of id, kind, birth_date, country and identifier
     #[arg(long, value_name = "FILE", group = "whom")]
     customers: Option<PathBuf>,
@@ -73,7 +76,7 @@ fn country(text: &str) -> Result<Country, &'static str> {
 
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "With --customers")]
-#[group(conflicts_with = "name", multiple = true)]
+#[group(conflicts_with_all = ["name", "text"], multiple = true)]
 pub(super) struct FileOptions {
     /// A file that says which column has which field, in lines such as "Kunde" = "name" [default: the usual headers]
     #[arg(long, value_name = "FILE")]
@@ -119,7 +122,11 @@ impl CustomerOptions {
         let countries = country.into_iter().map(|country| country.0).collect();
         let customer = Customer { name, kind, birth_dates, countries, identifiers, ..Customer::default() };
         let id = id.as_deref().and_then(spreadsheet::known).map(str::to_owned);
-        Ok(Customers::One(CustomerRow { id, unread, ..customer.into() }))
+        let party = match &self.text {
+            Some(text) => Party::text(Grid::as_read(text)),
+            None => Party { customer, ..Party::default() },
+        };
+        Ok(Customers::One(CustomerRow { id, unread, parties: vec![party], ..CustomerRow::default() }))
     }
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use comity_core::Timestamp;
+use comity_core::designation::LostSource;
 use comity_core::genesis::Genesis;
 use comity_publish::{INDEX, VerifiedFolder};
 use comity_screen::{Content, FileTimes, List, ListFile};
@@ -86,7 +87,7 @@ impl Source {
 
     /// INVARIANT: a served list is never replaced by an earlier position, or by a file of an earlier date.
     async fn read(&self, served: Option<&List>, now: Timestamp, session: &mut Session<'_>) -> Result<List, Failure> {
-        let refused = |path: &PathBuf, problem| {
+        let refused = |path: &PathBuf, problem: &str| {
             Failure::error(format!("{} {problem}", path.display()))
                 .next("fetch it again; if it is right, restart this service")
         };
@@ -103,6 +104,12 @@ impl Source {
             Self::Official(file) => {
                 let path = file.path.clone();
                 let list = off_thread(move || lists::official(&file, now)).await??;
+                if let Some(LostSource { name, rows, before }) = served.and_then(|served| list.lost_source(served)) {
+                    return Err(refused(
+                        &path,
+                        &format!("has only {rows} of the {before} rows of its source `{name}`"),
+                    ));
+                }
                 let new = &list.info;
                 match served.map(|served| &served.info) {
                     Some(old) if old.list != new.list => Err(refused(&path, "has another list now")),

@@ -34,6 +34,8 @@ pub(super) struct Report<'a> {
     /// The code of each hit in the table, with its customer and entry. They are not in the table, where a code could be wrapped.
     alerts: String,
     has_hits_without_id: bool,
+    /// How many customers have a listed namesake, and what is said of the first.
+    namesakes: Option<(u64, String)>,
     /// How many customers had a value that was left out, and the id of the first.
     unread: BTreeMap<CustomerField, (u64, String)>,
 }
@@ -97,6 +99,7 @@ impl<'a> Report<'a> {
             has_receipt,
             alerts: String::new(),
             has_hits_without_id: false,
+            namesakes: None,
             unread: BTreeMap::new(),
         })
     }
@@ -134,6 +137,9 @@ impl<'a> Report<'a> {
             (Verdict::None, None) => &mut self.counts.dismissed,
         } += 1;
         self.has_hits_without_id |= !answer.has_id && !answer.hits.is_empty();
+        if let Some(words) = answer.namesakes_in_words() {
+            self.namesakes.get_or_insert_with(|| (0, one_line(&format!("id {}, {words}", answer.id)))).0 += 1;
+        }
         for field in &answer.unread {
             self.unread.entry(*field).or_insert_with(|| (0, one_line(&answer.id))).0 += 1;
         }
@@ -164,8 +170,10 @@ impl<'a> Report<'a> {
 
     fn csv_rows(&self, answer: &Answer<'_>) -> impl Iterator<Item = String> {
         let is_clear = answer.hits.is_empty() && answer.dismissed.is_empty() && answer.not_checked.is_none();
-        let clear =
-            is_clear.then(|| without_hit("nothing found", &format!("in {}; owners are not checked", self.lists)));
+        let clear = is_clear.then(|| {
+            let namesakes = answer.namesakes_in_words().map(|words| format!("; {words}")).unwrap_or_default();
+            without_hit("nothing found", &format!("in {}; owners are not checked{namesakes}", self.lists))
+        });
         let dismissed = answer.dismissed.iter().map(with_cells);
         results(answer).chain(dismissed).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
             let duties: BTreeSet<String> = hit.iter().flat_map(|hit| hit.entry.duties()).collect();
@@ -199,7 +207,10 @@ impl<'a> Report<'a> {
         let left_out = file.left_out.iter().map(|part| {
             format!("\n{}: {}.", if part.chosen { "Left out" } else { "NOT SCREENED" }, one_line(&part.to_string()))
         });
-        let left_out: String = left_out.collect();
+        let namesakes = self.namesakes.iter().map(|(count, first)| {
+            format!("\nNamesakes: {} with a listed name. For {first}.", counted(count, "customer"))
+        });
+        let left_out: String = left_out.chain(namesakes).collect();
         let summary = format!(
             "{}{}.{left_out}\nLists: {}.\n{OWNERS}{}",
             counted(customers, "customer"),

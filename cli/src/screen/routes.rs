@@ -4,8 +4,10 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::body::{Body, to_bytes};
-use axum::extract::{Path, RawQuery, State};
+use axum::extract::{Path, RawQuery, Request, State};
+use axum::http::uri::Authority;
 use axum::http::{StatusCode, header};
+use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
 use comity_screen::yente::{BODY_MAX_BYTES, Fetched, Refusal, Service};
@@ -20,19 +22,42 @@ pub(super) struct Served {
 
 type Current = State<watch::Receiver<Served>>;
 
-pub(super) fn router(served: watch::Receiver<Served>) -> Router {
+/// With `hosts`, it answers only requests for one of these.
+pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Router {
     let known = |status| {
-        let detail = "the routes are POST /match/default, GET /entities/ID, GET /healthz and GET /readyz";
+        let detail =
+            "the routes are POST /match/default, and GET /entities/ID, /catalog, /algorithms, /healthz, /readyz";
         move || async move { answer(status, &json!({"detail": detail})) }
     };
     Router::new()
         .route("/healthz", get(status))
         .route("/readyz", get(status))
+        .route("/catalog", get(catalog))
+        .route("/algorithms", get(async || answer(StatusCode::OK, &Service::algorithms())))
         .route("/match/{dataset}", post(matches))
         .route("/entities/{id}", get(entity))
         .fallback(known(StatusCode::NOT_FOUND))
         .method_not_allowed_fallback(known(StatusCode::METHOD_NOT_ALLOWED))
+        .layer(from_fn_with_state(Arc::from(hosts), check_host))
         .with_state(served)
+}
+
+/// A web page can reach a loopback address under its own name (DNS rebinding). That name is then the `Host`.
+async fn check_host(State(hosts): State<Arc<[String]>>, request: Request, next: Next) -> Response {
+    let asked = request.headers().get(header::HOST).and_then(|host| host.to_str().ok()?.parse::<Authority>().ok());
+    let is_it = |host: &String| {
+        asked
+            .as_ref()
+            .is_some_and(|asked| [asked.as_str(), asked.host()].iter().any(|it| it.eq_ignore_ascii_case(host)))
+    };
+    if hosts.is_empty() || hosts.iter().any(is_it) {
+        return next.run(request).await;
+    }
+    answer(StatusCode::MISDIRECTED_REQUEST, &json!({"detail": "the header Host is none of those in --allow-host"}))
+}
+
+async fn catalog(State(served): Current) -> Response {
+    answer(StatusCode::OK, &served.borrow().service.catalog())
 }
 
 async fn status(State(served): Current) -> Response {
@@ -69,8 +94,9 @@ async fn entity(State(served): Current, Path(id): Path<String>, RawQuery(query):
 fn refused(refusal: &Refusal) -> Response {
     let detail = refusal.to_string();
     let status = match refusal {
-        Refusal::NotChecked(causes) => {
-            return answer(StatusCode::BAD_REQUEST, &json!({"detail": detail, "not_checked": causes}));
+        Refusal::NotChecked { causes, responses } => {
+            let body = json!({"detail": detail, "not_checked": causes, "responses": responses});
+            return answer(StatusCode::BAD_REQUEST, &body);
         }
         Refusal::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
         Refusal::Malformed(_) | Refusal::Score(_) | Refusal::Limit => StatusCode::UNPROCESSABLE_ENTITY,

@@ -21,6 +21,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(
     address: SocketAddr,
+    hosts: &[String],
     options: &ListOptions,
     min_score: u8,
     session: &mut Session<'_>,
@@ -45,7 +46,7 @@ pub(super) async fn run(
     session.output.show(&BTreeMap::from([("address", &url)]), |_| format!("Serving at {url}. Ctrl-C stops it."))?;
     session.output.flush()?;
     tokio::select! {
-        ended = axum::serve(listener, router(served.subscribe())).into_future() => ended.map_err(failed),
+        ended = axum::serve(listener, router(served.subscribe(), hosts)).into_future() => ended.map_err(failed),
         ended = follow(lists, min_score, &served, session) => ended,
         _ = tokio::signal::ctrl_c() => Ok(()),
     }

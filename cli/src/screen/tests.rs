@@ -145,3 +145,18 @@ async fn strict_exits_with_11_if_there_is_no_hit_and_something_was_left_out_unas
         assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.err());
     }
 }
+
+#[tokio::test]
+async fn a_text_is_searched_for_names_and_an_excluded_namesake_is_named() {
+    let home = published();
+    for (customers, code, words) in [
+        ("id,Payment reference\n1,Rent of May for Oskar Dravenne (why?)\n", 10, "the part “Oskar Dravenne”"),
+        ("name,text\nAda Tern,/RFB/4711/DRAVENE OSKAR//RENT\n", 10, "text “DRAVENE OSKAR”"),
+        ("name,text\nAda Tern,4711\nAda Tern,\n", 0, "2 with nothing found"),
+        ("name,dob\nOskar Dravenne,1994\n", 0, "only the date of birth excludes agreed:"),
+    ] {
+        let (exit, said) = screen(&home, customers, "--strict -o csv").await;
+        assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.out());
+    }
+    assert_eq!(comity(&home, &format!("{FOLDER} --text Rent/May/Oskar/Dravenne")).await.0, Exit::Hit);
+}

@@ -13,14 +13,20 @@ pub(crate) enum Agreement {
     Fits,
     /// At most one year off, as when day and month are swapped.
     Near,
+    /// Two years off, or the same day and month in any year: 1994 is easily typed for 1944.
     Different,
     /// They belong to two people.
     FarApart,
 }
 
-/// The listed date that agrees best. `None` if either side has no date.
+/// The listed date that agrees best. `None` if either side has no date that counts.
 pub(crate) fn best(asked: &[DateRange], listed: &[DateRange]) -> Option<(Agreement, DateRange)> {
-    listed.iter().flat_map(|listed| asked.iter().map(|asked| (agreement(asked, listed), *listed))).min()
+    let pairs =
+        listed.iter().flat_map(|listed| asked.iter().map(move |asked| (agreement(asked, listed), asked, listed)));
+    // INVARIANT: a placeholder excludes nobody.
+    let pairs =
+        pairs.filter(|(agreement, a, b)| *agreement <= Agreement::Near || !(is_placeholder(a) || is_placeholder(b)));
+    pairs.map(|(agreement, _, listed)| (agreement, *listed)).min()
 }
 
 fn agreement(a: &DateRange, b: &DateRange) -> Agreement {
@@ -32,6 +38,7 @@ fn agreement(a: &DateRange, b: &DateRange) -> Agreement {
         _ if a_first <= b_last && b_first <= a_last => Agreement::Fits,
         ..=1 => Agreement::Near,
         2 => Agreement::Different,
+        _ if is_day(a) && is_day(b) && (a_first.1, a_first.2) == (b_first.1, b_first.2) => Agreement::Different,
         _ => Agreement::FarApart,
     }
 }
@@ -40,4 +47,13 @@ fn agreement(a: &DateRange, b: &DateRange) -> Agreement {
 fn is_day(date: &DateRange) -> bool {
     let is_exact = date.to.is_none() && !date.from.is_approximate();
     date.from.month().zip(date.from.day()).is_some_and(|day| is_exact && day != (1, 1))
+}
+
+/// Whether people type it, or programs store it, for an unknown date. Somebody may still be born on it.
+fn is_placeholder(date: &DateRange) -> bool {
+    const USUAL: [(i16, i8, i8); 7] =
+        [(1950, 1, 1), (1969, 12, 31), (1970, 1, 1), (1980, 1, 1), (1999, 9, 9), (1999, 12, 31), (2000, 1, 1)];
+    let (first @ (year, month, day), last) = date.span();
+    let is_repeated = month == day && year % 100 == i16::from(day);
+    last.0 < 1905 || (first == last && (is_repeated || USUAL.contains(&first)))
 }

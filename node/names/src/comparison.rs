@@ -2,6 +2,7 @@
 
 use smallvec::SmallVec;
 
+use crate::letters::Script;
 use crate::name::{Class, Name, Places, Term};
 use crate::verdict::Reason;
 use crate::word::Likeness;
@@ -45,6 +46,8 @@ const BRANCH_BITS: f32 = 9.0;
 const PERSON_CONFLICT: f32 = 11.0;
 const OTHER_CONFLICT: f32 = 4.0;
 
+/// So many names of this length sound alike that only their letters count.
+const SHORT_NAME_LETTERS: usize = 4;
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
 
@@ -124,6 +127,27 @@ impl<'a> Comparison<'a> {
         let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired;
         let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
         100u8.saturating_sub(lost.ceil() as u8)
+    }
+
+    /// What the differences cost, if each main word of either name is in the other one, and none is shortened.
+    pub(crate) fn cost_of_whole(&self) -> Option<f32> {
+        let is_whole = (self.extra & self.asked.main) | (self.missing & self.listed.core()) == 0
+            && self.pairs.iter().all(|pair| pair.likeness != Likeness::Shortened);
+        is_whole.then(|| self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost())
+    }
+
+    /// Whether they have only one very short word in common, which is not even spelled the same: `Dow` and `DOV`.
+    pub(crate) fn is_only_a_sound(&self) -> bool {
+        let is_short = |name: &Name, places| {
+            name.words(places).all(|term| term.word.script == Script::Latin)
+                && name.words(places).map(|term| term.word.letters.len()).sum::<usize>() <= SHORT_NAME_LETTERS
+        };
+        self.main_pairs().nth(1).is_none()
+            && self.main_pairs().all(|pair| {
+                pair.likeness != Likeness::Equal
+                    && is_short(self.asked, pair.asked)
+                    && is_short(self.listed, pair.listed)
+            })
     }
 
     /// Of the common words, in bits.

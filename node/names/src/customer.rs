@@ -9,6 +9,8 @@ use comity_core::subject::{CountryCode, SubjectKind};
 #[allow(missing_docs, reason = "a name that says everything needs no comment")]
 pub struct Customer {
     pub name: String,
+    /// Whether `name` is any text in which names may stand, such as the reference of a payment.
+    pub is_text: bool,
     pub aliases: Vec<String>,
     /// The cells and lines that the name was made of, or that stand beside it. They may name different parties.
     pub parts: Vec<String>,
@@ -23,8 +25,8 @@ pub struct Customer {
 }
 
 impl Customer {
-    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person. Returns whether
-    /// there were any.
+    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person.
+    /// Returns whether there were any.
     pub fn remove_false_dates(&mut self, now: Timestamp) -> bool {
         let is_false = |date: &mut DateRange| {
             let (first, last) = date.span();

@@ -11,10 +11,12 @@ use crate::comparison::SCORE_AT_ALLOWANCE;
 use crate::customer::Customer;
 use crate::holders;
 use crate::name::Class;
-use crate::verdict::{Hit, Reason, Verdict};
+use crate::verdict::{Hit, Namesake, Reason, Verdict};
 
 /// The lowest score of a name that the day of birth makes certain.
 const CERTAIN_MIN_SCORE: u8 = 90;
+/// A name with this score has no room for a second party.
+const WHOLE_MIN_SCORE: u8 = 92;
 /// The score of an equal identifier under another name.
 const IDENTIFIER_SCORE: u8 = 95;
 
@@ -27,10 +29,20 @@ const OTHER_KIND: i8 = -10;
 /// What a customer has in common with one subject.
 #[derive(Default)]
 pub(crate) struct Evidence {
-    /// By the holder whose name it is. `None` is the customer as a whole.
-    names: BTreeMap<Option<String>, Vec<NameMatch>>,
+    names: BTreeMap<Whose, Vec<NameMatch>>,
     /// Positions among the subject's.
     pub(crate) identifiers: Vec<usize>,
+}
+
+/// Which of the customer's words are like a listed name.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Whose {
+    /// A name of the customer as a whole.
+    Customer,
+    /// One of several parties.
+    Holder(String),
+    /// Some words of a longer text, and whether the other words are enough to name another party.
+    Run(String, bool),
 }
 
 pub(crate) struct NameMatch {
@@ -53,26 +65,37 @@ struct Pair<'a> {
 }
 
 impl Evidence {
-    pub(crate) fn add(&mut self, holder: Option<&str>, name: NameMatch) {
-        self.names.entry(holder.map(str::to_owned)).or_default().push(name);
+    pub(crate) fn add(&mut self, whose: Whose, name: NameMatch) {
+        self.names.entry(whose).or_default().push(name);
     }
 
-    /// One hit at most for each party in the customer's name.
+    /// One hit at most for each party in the customer's name. Without any, the subject may be a namesake.
     pub(crate) fn hits(
         mut self,
         customer: &Customer,
         at: usize,
         (subject, is_former): &(Subject, bool),
         min_score: u8,
-    ) -> Vec<Hit> {
+    ) -> (Vec<Hit>, Option<Namesake>) {
         let identifiers = self.identifiers.iter().filter_map(|at| subject.identifiers.get(*at)).collect();
         // A company is founded, registered and renamed on different days.
         let birth =
             birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
         let pair = Pair { customer, subject, is_former: *is_former, identifiers, birth };
-        self.names.entry(None).or_default();
-        let found = self.names.into_iter().filter_map(|(holder, names)| pair.hit(at, holder, names, min_score));
-        let mut found: Vec<Hit> = found.collect();
+        let is_whole = self.names.entry(Whose::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
+        let mut found = Vec::new();
+        for (whose, names) in &self.names {
+            // A run says nothing new of a name that is a hit as a whole.
+            let is_known = |hit: &Hit| hit.holder().is_none() && hit.name.is_some();
+            if !(matches!(whose, Whose::Run(..)) && (is_whole || found.iter().any(is_known))) {
+                found.extend(pair.hit(at, whose, names, min_score));
+            }
+        }
+        if found.is_empty() {
+            let undated = Pair { birth: None, ..pair };
+            let is_hit = || self.names.iter().any(|(whose, names)| undated.hit(at, whose, names, min_score).is_some());
+            return (found, birth.filter(|_| is_hit()).map(|(_, born)| Namesake { subject: at, born }));
+        }
         // Of two texts that overlap, the shorter one says better who is meant.
         found.sort_by_key(|hit| {
             (Reverse((hit.verdict, hit.score, hit.name.is_some())), hit.holder().map_or(usize::MAX, str::len))
@@ -86,24 +109,35 @@ impl Evidence {
                 hits.push(hit);
             }
         }
-        hits
+        (hits, None)
     }
 }
 
 impl Pair<'_> {
-    fn hit(&self, at: usize, holder: Option<String>, names: Vec<NameMatch>, min_score: u8) -> Option<Hit> {
+    fn hit(&self, at: usize, whose: &Whose, names: &[NameMatch], min_score: u8) -> Option<Hit> {
         let Self { customer, subject, identifiers, .. } = self;
         let agreement = self.birth.map(|(agreement, _)| agreement);
         let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !identifiers.is_empty());
         // INVARIANT: what may be another party's never counts against a hit.
-        let has_own_dates = holder.is_none() && !customer.shares_dates;
+        let (part, is_alone) = match whose {
+            Whose::Customer => (None, true),
+            Whose::Holder(holder) => (Some(holder), false),
+            Whose::Run(run, has_other_party) => (Some(run), !has_other_party),
+        };
+        let has_own_dates = is_alone && !customer.shares_dates;
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
             return None;
         }
         let is_weak =
             |name: &NameMatch| subject.names.get(name.position).is_some_and(|it| it.quality == NameQuality::Weak);
+        let country = self.country(is_alone);
+        let is_local_body =
+            Class::of(subject.kind) == Class::Organization && matches!(country, Some((Reason::SameCountry { .. }, _)));
         // INVARIANT: a weak alias alone is never a hit.
-        let names = names.into_iter().filter(|name| !is_weak(name) || has_day || has_identifier);
+        let is_backed = |name: &NameMatch| {
+            has_day || has_identifier || (is_local_body && part.is_none() && name.reasons == [Reason::SameName])
+        };
+        let names = names.iter().filter(|name| !is_weak(name) || is_backed(name));
         let strong_score = |name: &NameMatch| if is_weak(name) { 0 } else { name.score };
         let best = names.max_by_key(|name| {
             let is_strong = strong_score(name) >= SCORE_AT_ALLOWANCE;
@@ -111,14 +145,14 @@ impl Pair<'_> {
         });
         let (best_strong, has_kind) = best.as_ref().map_or((0, true), |best| (strong_score(best), best.has_kind));
         let (name, mut score, mut reasons) = match best {
-            Some(mut best) => {
-                best.reasons.extend(is_weak(&best).then_some(Reason::WeakAlias));
-                (subject.names.get(best.position).map(|name| name.full.clone()), best.score, best.reasons)
+            Some(best) => {
+                let reasons = best.reasons.iter().cloned().chain(is_weak(best).then_some(Reason::WeakAlias));
+                (subject.names.get(best.position).map(|name| name.full.clone()), best.score, reasons.collect())
             }
-            None if has_identifier && holder.is_none() => (None, 0, vec![Reason::OtherName]),
+            None if has_identifier && part.is_none() => (None, 0, vec![Reason::OtherName]),
             None => return None,
         };
-        let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates), self.country(holder.is_none())];
+        let other_data = [self.kind().filter(|_| has_kind), self.date(has_own_dates), country];
         for (reason, points) in other_data.into_iter().flatten() {
             // Only an equal name has 100.
             score = score.saturating_add_signed(points).min(score.max(99));
@@ -143,12 +177,13 @@ impl Pair<'_> {
                     && has_day
                     && customer.birth_dates.len() == 1
                     && self.kind().is_none()
+                    && !matches!(whose, Whose::Run(..))
                     && !reasons.iter().any(is_doubtful)
             }
         };
         let is_certain = is_confirmed && !self.is_former && agreement < Some(Agreement::Different);
         let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
-        reasons.splice(..0, holder.map(|customer| Reason::PartOfName { customer }));
+        reasons.splice(..0, part.map(|part| Reason::PartOfName { customer: part.clone() }));
         (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
     }
 

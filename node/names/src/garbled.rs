@@ -2,13 +2,27 @@
 
 /// Whether letters are missing, or stand for others: `J?rgen`, `J#rgen`, `JÃ¼rgen`, `J&uuml;rgen`, `Èâàíîâ`.
 pub(crate) fn is_garbled(text: &str) -> bool {
-    let is_lost = |c: char| matches!(c, '?' | '\u{fffd}' | '\u{80}'..='\u{9f}' | '\u{2500}'..='\u{25a1}');
     // Without spaces, `_` and `|` separate words.
     let has_spaces = text.trim().contains(' ');
-    text.contains(is_lost) || text.split_whitespace().any(|word| is_garbled_word(word, has_spaces))
+    text.contains('?') || has_wrong_encoding(text) || text.split_whitespace().any(|it| has_sign(it, has_spaces))
 }
 
-fn is_garbled_word(word: &str, has_spaces: bool) -> bool {
+/// Like [`is_garbled`], for a text in which any punctuation is ordinary.
+pub(crate) fn has_wrong_encoding(text: &str) -> bool {
+    let is_lost = |c: char| matches!(c, '\u{fffd}' | '\u{80}'..='\u{9f}' | '\u{2500}'..='\u{25a1}');
+    let is_other_alphabet = |word: &str| {
+        word.chars().filter(|c| ('À'..='ÿ').contains(c)).count() > 2
+            && !word.contains(|c: char| c.is_ascii_alphabetic())
+    };
+    // The first byte of a letter in UTF-8, and a second one.
+    let mut pairs = text.chars().zip(text.chars().skip(1));
+    !text.is_ascii()
+        && (text.contains(is_lost)
+            || text.split_whitespace().any(is_other_alphabet)
+            || pairs.any(|pair| matches!(pair, ('Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', '¡'..='¿'))))
+}
+
+fn has_sign(word: &str, has_spaces: bool) -> bool {
     let is_sign = |c: char| match c {
         '#' | '*' | '%' | '^' | '~' | '{' | '}' | '\\' | '„' | '‚' | '†' | '‡' | '‰' | '™' | '€' => true,
         '_' | '|' => has_spaces,
@@ -21,14 +35,10 @@ fn is_garbled_word(word: &str, has_spaces: bool) -> bool {
     let runs: Vec<&[char]> = chars.chunk_by(|_, next| is_sign(*next)).collect();
     let has_sign = runs.windows(2).any(|pair| matches!(pair, [[_, _, ..], _]) && pair.iter().copied().all(is_inside));
     let has_edge = matches!(chars.as_slice(), ['#', next, ..] | [.., _, next, '#'] if next.is_alphabetic());
-    // The first byte of a letter in UTF-8, and a second one.
-    let has_bytes = chars.windows(2).any(|pair| matches!(pair, ['Ã' | 'Ð' | 'Ñ' | 'Ø' | 'Ù', next] if is_sign(*next)));
     let has_entity = word.split_once('&').and_then(|(_, rest)| rest.split_once(';')).is_some_and(|(name, _)| {
         name.len() > 2 && name.chars().skip(1).all(|c| c.is_ascii_lowercase() || c.is_ascii_digit())
     });
-    let accented = chars.iter().filter(|c| ('À'..='ÿ').contains(*c)).count();
-    let is_other_alphabet = accented > 2 && !chars.iter().any(char::is_ascii_alphabetic);
-    has_sign || has_edge || has_bytes || has_entity || is_other_alphabet
+    has_sign || has_edge || has_entity
 }
 
 #[cfg(test)]

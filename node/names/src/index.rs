@@ -67,6 +67,8 @@ struct Alike {
     is_rare: bool,
     /// See [`Word::is_close`].
     is_close: bool,
+    /// Whether it is neighbours written together.
+    is_joined: bool,
 }
 
 /// Which of the asked words a name has.
@@ -75,6 +77,8 @@ pub(crate) struct Common {
     pub(crate) alike: Places,
     pub(crate) close: Places,
     has_rare: bool,
+    /// Whether one of them may stand for two of the name's words.
+    pub(crate) has_joined: bool,
 }
 
 /// The flag says whether the listed word is joined. Such words are many, and like few others.
@@ -171,6 +175,7 @@ impl Index {
                     common.alike |= term.places;
                     common.close |= if word.is_close { term.places } else { 0 };
                     common.has_rare |= word.is_rare;
+                    common.has_joined |= word.is_joined;
                 };
                 let with_word = self.by_word.get(word.position);
                 if holders <= holders_max.max(fewest) {
@@ -240,6 +245,7 @@ impl Index {
             Some(Alike {
                 position,
                 is_rare,
+                is_joined: listed.is_joined,
                 is_close: term.word.is_close(&word, cost, term.is_joined() || listed.is_joined),
             })
         };

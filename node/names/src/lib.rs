@@ -4,8 +4,8 @@
 //!
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`). The `index` chooses the few names that are worth comparing, and
-//! the `evidence` adds dates of birth, countries and identifiers. A `search` and the `pairs` of records that may be one subject use the
-//! same index.
+//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text. A
+//! `search` and the `pairs` of records that may be one subject use the same index.
 
 mod arabic;
 mod birth;
@@ -16,6 +16,7 @@ mod evidence;
 mod garbled;
 mod holders;
 mod index;
+mod inside;
 mod letters;
 pub mod list_age;
 mod listed;
@@ -24,6 +25,7 @@ mod name;
 mod number;
 mod pairs;
 mod rarity;
+mod remarks;
 mod respelling;
 mod screener;
 mod search;
@@ -36,9 +38,9 @@ mod word_counts;
 pub use self::customer::Customer;
 pub use self::listed::NameIndex;
 pub use self::pairs::candidates;
-pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, add_merged};
+pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, add_merged};
 pub use self::search::{Found, NameSearch};
-pub use self::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
+pub use self::verdict::{Finding, Hit, Namesake, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`.

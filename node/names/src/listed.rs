@@ -5,14 +5,15 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher as _;
 use std::sync::OnceLock;
 
+use comity_core::designation::Designation;
 use comity_core::subject::{Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
 use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
-use crate::name::{Class, Name};
-use crate::number;
+use crate::name::{Class, Name, Term};
 use crate::table::Table;
+use crate::{number, remarks};
 
 /// The position of a subject, and that of one of its names or identifiers.
 pub(crate) type Place = (usize, usize);
@@ -24,6 +25,8 @@ pub struct NameIndex {
     /// Keeps every name ready for comparisons: faster, in several times the memory.
     pub(crate) keeps_names: bool,
     subjects: u32,
+    /// The subjects whose list does not say whether they are people.
+    without_kind: BTreeSet<usize>,
     /// In the order of [`Class::ALL`].
     classes: [Texts; 3],
     /// Each with its subject, and its position there if a screening compares it.
@@ -44,6 +47,8 @@ struct Texts {
 struct Text {
     subject: u32,
     position: u32,
+    /// Whether it is the name without its remarks, or under another class than the subject's.
+    is_derived: bool,
     written_end: usize,
     lower_case_end: usize,
 }
@@ -65,20 +70,36 @@ impl NameIndex {
             let position = (is_own && number::comparable(&identifier.value).is_some()).then_some(position);
             self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
         }
+        let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
+        self.without_kind.extend(may_be_person.then_some(self.subjects as usize));
+        for (name, position) in subject.names.iter().zip(0..) {
+            let plain = remarks::names_in(&name.full);
+            plain.iter().for_each(|plain| self.add_text(Class::of(subject.kind), plain, position, true));
+            for text in plain.iter().chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text)) {
+                self.add_text(Class::Person, text, position, true);
+            }
+        }
         self.add_names(subject.kind, subject.names.iter().map(|name| &name.full));
     }
 
     pub(crate) fn add_names<'a>(&mut self, kind: SubjectKind, names: impl Iterator<Item = &'a String>) {
-        if let Some(texts) = self.classes.get_mut(Class::of(kind) as usize) {
-            texts.indexed.take();
-            for (name, position) in names.zip(0..) {
-                texts.written.push_str(name);
-                texts.lower_case.extend([&name.to_lowercase(), "\n"]);
-                let (written_end, lower_case_end) = (texts.written.len(), texts.lower_case.len());
-                texts.names.push(Text { subject: self.subjects, position, written_end, lower_case_end });
-            }
-        }
+        names.zip(0..).for_each(|(name, position)| self.add_text(Class::of(kind), name, position, false));
         self.subjects += 1;
+    }
+
+    fn add_text(&mut self, class: Class, name: &str, position: u32, is_derived: bool) {
+        if let Some(texts) = self.classes.get_mut(class as usize) {
+            texts.indexed.take();
+            texts.written.push_str(name);
+            texts.lower_case.extend([&name.to_lowercase(), "\n"]);
+            let (written_end, lower_case_end) = (texts.written.len(), texts.lower_case.len());
+            texts.names.push(Text { subject: self.subjects, position, is_derived, written_end, lower_case_end });
+        }
+    }
+
+    /// Whether a subject's list says its kind.
+    pub(crate) fn has_kind(&self, subject: usize) -> bool {
+        !self.without_kind.contains(&subject)
     }
 
     pub(crate) fn classes(&self) -> impl Iterator<Item = Names<'_>> {
@@ -115,6 +136,11 @@ impl<'a> Names<'a> {
         self.texts.names.get(at).map(|name| (name.subject as usize, name.position as usize))
     }
 
+    /// Whether the list does not have it in this form.
+    pub(crate) fn is_derived(self, at: usize) -> bool {
+        self.texts.names.get(at).is_some_and(|name| name.is_derived)
+    }
+
     pub(crate) fn written(self, at: usize) -> &'a str {
         self.texts.written(at)
     }
@@ -137,6 +163,16 @@ impl<'a> Names<'a> {
         let found = memchr::memmem::find_iter(self.texts.lower_case.as_bytes(), text);
         found.map(move |start| self.texts.names.partition_point(|name| name.lower_case_end <= start))
     }
+}
+
+/// Read as a person's, a company's name could lack its rare words at little cost.
+fn may_be_of_person(text: &str) -> bool {
+    let name = Name::new(tokens(text), Class::Organization);
+    let is_of_firms = |term: &&Term| {
+        let letters = &term.word.letters;
+        letters.len() > 4 && term.word.is_frequent && !Class::Person.counts().is_frequent(letters)
+    };
+    name.written.len() > 1 && name.words(name.all()).filter(is_of_firms).count() < 2
 }
 
 /// All letters of a name: as it is written, and with what stands before a comma at the end.

@@ -144,7 +144,7 @@ impl Name {
 }
 
 /// Makes one word of `Abd al` and of `S.A.`.
-fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
+pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
     let mut words: Vec<Token> = Vec::with_capacity(tokens.len());
     let mut follows_letter = false;
     for token in tokens {

@@ -79,7 +79,8 @@ fn forms(written: &str, class: Class) -> Vec<Form<'_>> {
 fn near<'a>(names: Names<'_>, asked: &'a [Form<'a>]) -> BTreeMap<usize, Vec<(&'a Form<'a>, usize)>> {
     let mut near = BTreeMap::<_, Vec<_>>::new();
     for form in asked {
-        for (at, (subject, _)) in names.index.near(&form.1).into_iter().filter_map(|at| Some((at, names.place(at)?))) {
+        let found = names.index.near(&form.1).into_iter().filter(|at| !names.is_derived(*at));
+        for (at, (subject, _)) in found.filter_map(|at| Some((at, names.place(at)?))) {
             near.entry(subject).or_default().push((form, at));
         }
     }

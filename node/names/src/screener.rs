@@ -7,19 +7,23 @@ use comity_core::subject::{self, Subject};
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
-use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY};
-use crate::garbled::is_garbled;
+use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
+use crate::garbled::{has_wrong_encoding, is_garbled};
 use crate::holders::{self, Asked};
 use crate::letters::{Script, tokens};
 use crate::listed::{NameIndex, Place};
 use crate::name::{Class, Name, WORDS_MAX};
-use crate::verdict::{Finding, Hit, NotChecked, Reason};
-use crate::{minor_words, number};
+use crate::verdict::{Finding, NotChecked, Reason};
+use crate::{inside, minor_words, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
 /// The score of an equal name with other spaces.
 const OTHER_SPACES_SCORE: u8 = 97;
+/// The longest text that is searched for names.
+pub const TEXT_MAX_CHARS: usize = 2_000;
+/// A text of so many words may be a name as a whole.
+const NAME_WORDS_MAX: usize = 6;
 /// An organisation's name needs a word of this rarity, or three words.
 const DISTINCTIVE_BITS: f32 = 6.0;
 
@@ -81,6 +85,13 @@ impl NameIndex {
         }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
         let whole = Asked::own(&customer.name, customer.kind.map(Class::of));
+        for text in [&customer.name].into_iter().chain(&customer.aliases) {
+            self.find_inside(text, whole.class, least, &mut found);
+        }
+        if customer.is_text {
+            let not_checked = self.find_text(&whole, least, &mut found);
+            return Leads { found, min_score, not_checked };
+        }
         let not_checked = self.find_name(&whole, least, &mut found);
         for other in holders::other_names(customer) {
             self.find_name(&other, least, &mut found);
@@ -90,14 +101,45 @@ impl NameIndex {
         Leads { found, min_score, not_checked }
     }
 
+    /// Unlike a name, a text may have any words, or none.
+    fn find_text(&self, whole: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
+        if whole.text.chars().count() > TEXT_MAX_CHARS {
+            return Some(NotChecked::TooLong);
+        }
+        let tokens = tokens(&whole.text);
+        if (2..=NAME_WORDS_MAX).contains(&tokens.len()) || whole.text.len() > 8 && tokens.len() == 1 {
+            self.find_name(whole, least, found);
+        }
+        let is_unknown = has_wrong_encoding(&whole.text) || tokens.iter().any(|token| token.script == Script::Other);
+        is_unknown.then_some(NotChecked::UnknownLetters)
+    }
+
+    fn find_inside(&self, text: &str, class: Option<Class>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
+        let end = text.char_indices().nth(TEXT_MAX_CHARS).map_or(text.len(), |(at, _)| at);
+        let tokens = tokens(text.get(..end).unwrap_or_default());
+        // In a few words there is no party of another kind, and a person is found as well by comparing all of them.
+        let may_be_there = |other: Class| match tokens.len() {
+            0 | 1 => false,
+            2 | 3 => other != Class::Person && class.is_none_or(|class| class == other),
+            _ => true,
+        };
+        let classes = self.classes().filter(|names| may_be_there(names.index.class));
+        for inside in classes.flat_map(|names| inside::find(names, &tokens)).filter(|it| it.score >= least) {
+            let inside::Inside { place: (subject, position), score, reasons, run, other_words } = inside;
+            let name = NameMatch { position, score, reasons, has_kind: false };
+            found.entry(subject).or_default().add(Whose::Run(run, other_words > 1), name);
+        }
+    }
+
     fn find_name(&self, name: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
         let (text, class) = (&*name.text, name.class);
         if text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
         let mut add = |(subject, position): Place, score, reasons| {
-            let found_name = NameMatch { position, score, reasons, has_kind: name.has_kind };
-            found.entry(subject).or_default().add(name.is_holder.then_some(text), found_name);
+            let has_kind = name.has_kind && self.has_kind(subject);
+            let whose = if name.is_holder { Whose::Holder(text.to_owned()) } else { Whose::Customer };
+            found.entry(subject).or_default().add(whose, NameMatch { position, score, reasons, has_kind });
         };
         let tokens = tokens(text);
         // An equal name is found under any kind, because banks and authorities can have that wrong.
@@ -126,7 +168,7 @@ impl NameIndex {
             for (listed, place) in candidates.into_iter().filter_map(|at| Some((names.name(at), names.place(at)?))) {
                 let comparison = Comparison::new(&asked, &listed);
                 let score = comparison.score();
-                if score >= least {
+                if score >= least && !comparison.is_only_a_sound() {
                     add(place, score, comparison.reasons());
                 }
             }
@@ -147,11 +189,15 @@ impl Leads {
         customer: &Customer,
         subject_at: impl Fn(usize) -> Option<&'a (Subject, bool)>,
     ) -> Finding {
-        let hits =
-            |(at, evidence): (usize, Evidence)| Some(evidence.hits(customer, at, subject_at(at)?, self.min_score));
-        let mut hits: Vec<Hit> = self.found.into_iter().filter_map(hits).flatten().collect();
+        let (mut hits, mut namesakes) = (Vec::new(), Vec::new());
+        for (at, evidence) in self.found {
+            let Some(subject) = subject_at(at) else { continue };
+            let (found, namesake) = evidence.hits(customer, at, subject, self.min_score);
+            hits.extend(found);
+            namesakes.extend(namesake);
+        }
         hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
-        Finding { hits, not_checked: self.not_checked }
+        Finding { hits, namesakes, not_checked: self.not_checked }
     }
 }
 

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 pub struct Finding {
     /// The best first.
     pub hits: Vec<Hit>,
+    pub namesakes: Vec<Namesake>,
     /// Why other hits may be missing. Identifiers and equal names are found all the same.
     pub not_checked: Option<NotChecked>,
 }
@@ -44,6 +45,15 @@ pub struct Hit {
     pub reasons: Vec<Reason>,
 }
 
+/// A listed person who would be a hit, but for another date of birth.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Namesake {
+    /// As in a [`Hit`].
+    pub subject: usize,
+    /// The listed date that is nearest.
+    pub born: DateRange,
+}
+
 impl Hit {
     /// The part of the customer's name that is like the listed one, if it is not the whole name.
     pub fn holder(&self) -> Option<&str> {
@@ -73,7 +83,7 @@ pub enum NotChecked {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "code", rename_all = "snake_case")]
 pub enum Reason {
-    /// One holder of a joint account, or one line of several. It is the first reason.
+    /// One holder of a joint account, one line of several, or some words of a longer text. It is the first reason.
     PartOfName {
         customer: String,
     },

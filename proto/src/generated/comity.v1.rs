@@ -13551,6 +13551,9 @@ pub struct ScreenNameResponse {
     /// Entries that were not compared, because the node lacks their texts.
     #[prost(uint64, tag = "5")]
     pub entries_left_out: u64,
+    /// Listed people with this name who are no hit, because they have another date of birth.
+    #[prost(uint64, tag = "6")]
+    pub namesakes: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ScreeningHit {

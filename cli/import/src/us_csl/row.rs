@@ -1,5 +1,6 @@
 //! Reads a subject from its rows.
 
+use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
 use jiff::civil::Date;
@@ -31,7 +32,7 @@ impl Entry {
         let kind = stated.and_then(ofac::kind);
         let mut profile = Profile::new(kind.unwrap_or(SubjectKind::Organization));
         if kind.is_none() {
-            profile.note("type", format!("type: {}", stated.unwrap_or("not said; may be a person")));
+            profile.note("type", stated.map_or(Designation::KIND_NOT_SAID.to_owned(), |it| format!("type: {it}")));
         }
         let name = row.child_text("name").map(str::to_owned);
         profile.subject.names.extend(name.map(|name| ofac::name(name, NameKind::Primary, NameQuality::Strong)));

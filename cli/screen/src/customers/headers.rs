@@ -8,14 +8,15 @@ use crate::customer_field::CustomerField;
 use crate::party::PartyField;
 
 /// Headers of names that are also found in cells, as a company's name or as the type of a name.
-const ALSO_VALUES: [&str; 5] = ["subject", "target", "primaryname", "legalname", "fullname"];
+const ALSO_VALUES: [&str; 6] = ["subject", "target", "text", "primaryname", "legalname", "fullname"];
 
 /// The headers of a map, and the usual ones.
 pub(super) struct CustomerHeaders(pub(super) ColumnMap<PartyField>);
 
 impl CustomerHeaders {
     fn has_names(&self, header: &str) -> bool {
-        self.0.field(header).is_some_and(|it| matches!(it.field, CustomerField::Name | CustomerField::FamilyName))
+        use CustomerField::{FamilyName, Name, Text};
+        self.0.field(header).is_some_and(|it| matches!(it.field, Name | FamilyName | Text))
     }
 }
 

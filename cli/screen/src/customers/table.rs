@@ -17,6 +17,7 @@ pub(super) struct Table {
     pub(super) sample: Grid,
     pub(super) parties: Vec<PartyColumns>,
     pub(super) data: Vec<DataColumn>,
+    texts: Vec<ReadColumn>,
     /// For each of `data`.
     day_orders: Vec<Option<DayOrder>>,
     /// The columns that are not read, and may name people whose dates of birth the table has.
@@ -33,13 +34,14 @@ impl Table {
             let is_guess = column.of.role.is_some() && column.of.field.is_name();
             !is_guess || cells().filter(is_name).count() * 10 >= cells().count()
         };
-        let (parties, mut data) =
-            parties::assign(columns.iter().filter_map(ReadColumn::of).filter(is_as_named).collect());
-        data.retain(|it| !it.parties.is_empty());
+        let read = columns.iter().filter_map(ReadColumn::of).filter(is_as_named);
+        let (texts, read) = read.partition(|column| column.of.field == Field::Text);
+        let (parties, mut data) = parties::assign(read);
+        data.retain(|it| !it.parties.is_empty() || (it.column.of.field == Field::Id && it.column.of.role.is_none()));
         let order =
             |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
         let day_orders = data.iter().map(|it| order(it).flatten()).collect();
-        let mut table = Self { sample, parties, data, day_orders, strangers: Vec::new() };
+        let mut table = Self { sample, parties, data, texts, day_orders, strangers: Vec::new() };
         let has_people = |column: &&Column<PartyField>| {
             let mut cells = table.sample.rows.iter().filter_map(|row| row.cells.get(column.at));
             column.field.is_none() && !is_other_header(&column.header) && cells.any(|cell| is_full_name(cell))
@@ -53,15 +55,16 @@ impl Table {
     }
 
     pub(super) fn reads(&self, column: usize) -> bool {
-        self.names().chain(self.data.iter().map(|it| &it.column)).any(|it| it.at == column)
+        self.names().chain(&self.texts).chain(self.data.iter().map(|it| &it.column)).any(|it| it.at == column)
     }
 
     /// Whether enough of the first rows have a name. A few rows can all be wrong by chance. Each is then reported.
     pub(super) fn has_names(&self) -> bool {
         let has_name = |row: &&GridRow| self.parties.iter().any(|party| may_be_name(&name(row, party)));
         let count = self.sample.rows.len();
-        self.names().any(|it| it.of.field != Field::GivenNames)
-            && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count)
+        let has_names = self.names().any(|it| it.of.field != Field::GivenNames)
+            && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count);
+        has_names || (self.parties.is_empty() && !self.texts.is_empty())
     }
 
     /// The bank's own number.
@@ -72,7 +75,7 @@ impl Table {
         cells(row, own.chain(of_first), Field::Id).next().and_then(known).map(str::to_owned)
     }
 
-    /// Those with a name or a number, and at least one.
+    /// Those with a name or a number, and at least one if the table has names. Then come its texts.
     pub(super) fn parties(&self, row: &GridRow, unread: &mut Vec<Field>) -> Vec<Party> {
         let has_number = |at: usize| {
             let own = self.data.iter().filter(|it| it.column.of.role.is_some() && it.parties == [at]);
@@ -99,7 +102,9 @@ impl Table {
             }
             Party { role: party.role, customer }
         };
-        present.into_iter().map(read).collect()
+        let mut parties: Vec<Party> = present.into_iter().map(read).collect();
+        parties.extend(cells(row, &self.texts, Field::Text).map(|text| Party::text(text.to_owned())));
+        parties
     }
 
     /// Whether the nearest name before a column without a role is in a column that is not read.

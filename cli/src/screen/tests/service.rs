@@ -6,13 +6,13 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use super::*;
 
 /// Runs a test with the address of a service, and with what the service prints.
-async fn serving(home: &TempDir, test: impl AsyncFnOnce(&str, &Captured)) {
+async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &Captured)) {
     let (mut output, said) = Output::captured();
     let tested = async {
         let shown: Value = wait_until("the address", async || serde_json::from_str(&said.out())).await;
         test(shown["address"].as_str().unwrap().trim_start_matches("http://"), &said).await;
     };
-    let arguments = arguments(home, &format!("--serve 127.0.0.1:0 {FOLDER} -o json"));
+    let arguments = arguments(home, &format!("--serve 127.0.0.1:0 {FOLDER} {options} -o json"));
     tokio::select! {
         _ = crate::run(arguments, &mut output, no_demonstration) => panic!("{}", said.err()),
         () = tested => {}
@@ -21,7 +21,7 @@ async fn serving(home: &TempDir, test: impl AsyncFnOnce(&str, &Captured)) {
 
 async fn ask(address: &str, request: &str, body: &str) -> (u16, Value) {
     let (mut stream, mut answer) = (tokio::net::TcpStream::connect(address).await.unwrap(), String::new());
-    let request = format!("{request} HTTP/1.0\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    let request = format!("{request} HTTP/1.0\r\nHost: {address}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
     stream.write_all(request.as_bytes()).await.unwrap();
     stream.read_to_string(&mut answer).await.unwrap();
     (answer[9..12].parse().unwrap(), serde_json::from_str(answer.split_once("\r\n\r\n").unwrap().1).unwrap())
@@ -35,10 +35,11 @@ fn query(schema: &str, properties: Value) -> String {
 async fn a_request_is_answered_as_the_command_would_or_refused() {
     let home = published();
     assert_eq!(comity(&home, &format!("--serve 0.0.0.0:0 {FOLDER}")).await.0, Exit::Usage);
-    serving(&home, async |address, _| {
+    serving(&home, "", async |address, _| {
         let named = |name: &str| query("Person", json!({"name": name}));
         let parts =
             json!({"firstName": ["Ada", "Oskar"], "lastName": "Dravenne", "birthDate": ["1961-03-04T00:00:00"]});
+        let with_mother = json!({"firstName": "Oscar", "lastName": "Dravene", "motherName": "Ada Maria Tern"});
         for (route, body, expected) in [
             ("default", query("Person", parts), json!(["certain", true, true])),
             (
@@ -47,7 +48,11 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
                 json!(["possible", true, true]),
             ),
             ("default?threshold=1&cutoff=0.5", named("Oscar Dravene"), json!(["possible", false, true])),
-            ("default", named("Ivo Halden"), json!(["possible", true, false])),
+            ("sanctions", named("Ivo Halden"), json!(["possible", true, false])),
+            ("default", query("Person", with_mother), json!(["possible", true, true])),
+            ("default", query("Thing", json!({"text": "Rent for Oskar Dravenne, May"})), json!(["possible", true, true])),
+            ("default", query("LegalEntity", json!({"name": "Dravenne"})), json!([null, null, null])),
+            ("default", query("Person", json!({"name": ["Ada Tern", "สมชาย ใจดี"]})), json!([null, null, null])),
             ("default", named("Mira Orlante"), json!([null, null, null])),
             ("default?exclude_schema=Person", named("Ivo Halden"), json!([null, null, null])),
         ] {
@@ -57,7 +62,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         }
         let many: Value = (0..101).map(|n| (n.to_string(), json!({"schema": "Person", "properties": {}}))).collect();
         for (route, body, expected, words) in [
-            ("default", query("Person", json!({"name": ["Ada Tern", "O??ar Tern"]})), 400, "NOT CHECKED: q"),
+            ("default", query("Person", json!({"name": "O??ar Tern", "weakAlias": "Abu Tern"})), 400, "NOT CHECKED: q"),
             ("default", named("Ada"), 400, "NOT CHECKED: q"),
             ("default", query("Address", json!({})), 400, "schema"),
             ("default", query("Person", json!({"firstName": vec!["A"; 8], "lastName": vec!["B"; 8]})), 400, "50 names"),
@@ -67,11 +72,16 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             ("default?threshold=NaN", named("Ada Tern"), 422, "threshold"),
             ("default?limit=0", named("Ada Tern"), 422, "limit"),
             ("default?topics=role.pep", named("Ada Tern"), 400, "no list"),
-            ("default?include_dataset=un-sc", named("Ada Tern"), 404, "default, agreed"),
+            ("default?include_dataset=un-sc", named("Ada Tern"), 404, "default, sanctions, agreed"),
         ] {
             let (status, answer) = ask(address, &format!("POST /match/{route}"), &body).await;
             assert!(status == expected && answer["detail"].as_str().unwrap().contains(words), "{words}: {answer}");
         }
+        let good = json!({"schema": "Person", "properties": {"name": "Oskar Dravenne", "birthDate": "1994", "gender": "male"}});
+        let batch = json!({"queries": {"bad": {"schema": "Person", "properties": {}}, "good": good}}).to_string();
+        let (status, answer) = ask(address, "POST /match/default", &batch).await;
+        let good = &answer["responses"]["good"];
+        assert_eq!((status, &good["unread"], &good["namesakes"][0]["born"]), (400, &json!(["gender"]), &json!("1961-03-04")));
     })
     .await;
 }
@@ -80,7 +90,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
 async fn only_a_proven_and_newer_folder_replaces_the_served_one() {
     let (home, mut history) = published_with_history();
     let rename = |from, to| fs::rename(home.path().join(from), home.path().join(to)).unwrap();
-    serving(&home, async |address, said| {
+    serving(&home, "", async |address, said| {
         let fetch = format!("GET /entities/{}", list_person(&mut history, "TERN, Ada"));
         rename("list", "old");
         republish(&home, &history);
@@ -101,6 +111,43 @@ async fn only_a_proven_and_newer_folder_replaces_the_served_one() {
     .await;
 }
 
+#[tokio::test]
+async fn a_request_for_another_host_is_refused() {
+    for (hosts, expected) in [("--allow-host bank.example", 421), ("--allow-host a --allow-host 127.0.0.1", 200)] {
+        serving(&published(), hosts, async |address, _| assert_eq!(ask(address, "GET /catalog", "").await.0, expected))
+            .await;
+    }
+}
+
+#[tokio::test]
+async fn a_file_that_has_lost_a_source_is_not_served_and_a_wallet_needs_no_name() {
+    const WALLET: &str = "12QtD5BFwRsdNsAZY76UVE1xyCGNTojH9h";
+    let home = published();
+    let header = include_str!("../../../import/samples/us-csl/consolidated.csv").lines().next().unwrap();
+    let row = |source: &str, n: u8| {
+        let cell = |column| match column {
+            "_id" => format!("{}{n}", source.len()),
+            "source" => format!("{source} - Bureau of Industry and Security"),
+            "name" => format!("Tern {source} {n}"),
+            "ids" if n == 0 => format!("\"Digital Currency Address - XBT, {WALLET}\""),
+            _ => String::new(),
+        };
+        header.split(',').map(cell).collect::<Vec<_>>().join(",") + "\n"
+    };
+    let kept: String = (1..20).map(|n| row("Unverified List (UVL)", n)).collect();
+    let lost: String = (0..6).map(|n| row("Entity List (EL)", n)).collect();
+    let file = home.path().join("csl.csv");
+    fs::write(&file, format!("{header}\n{kept}{lost}")).unwrap();
+    serving(&home, "--list us-csl:~/csl.csv", async |address, _| {
+        fs::write(&file, format!("{header}\n{kept}")).unwrap();
+        let health = async || ask(address, "GET /readyz", "").await.1.to_string();
+        wait_until("a warning", async || health().await.contains("0 of the 6 rows of its source `Entity List")).await;
+        let answer = ask(address, "POST /match/default", &query("CryptoWallet", json!({"publicKey": WALLET}))).await.1;
+        assert_eq!(answer["responses"]["q"]["results"][0]["caption"], "Tern Entity List (EL) 0", "{answer}");
+    })
+    .await;
+}
+
 const YENTE_CLIENT: &str = "
 import sys
 from yente_client import Client, Person
@@ -110,16 +157,21 @@ person = Person(firstName='Oskar', lastName='Dravenne', birthDate='1961-03-04')
 merged = client.fetch(hit.referents[0])
 print(client.healthz().status, client.readyz().status, hit.caption, hit.score, merged.id == hit.id)
 print(sorted(it.caption for it in merged.properties['sanctions']), client.match(person, exclude_entities=[hit.id]).results)
+print(client.datasets().current, client.algorithms().best)
 ";
 
 #[tokio::test]
 #[ignore = "needs Python"]
 async fn yentes_own_client_matches_and_fetches() {
     let python = need(Need::Python);
-    serving(&published(), async |address, _| {
+    serving(&published(), "--allow-host 127.0.0.1", async |address, _| {
         let ran = tokio::process::Command::new(python).args(["-c", YENTE_CLIENT, address]).output().await.unwrap();
         let printed = String::from_utf8([ran.stdout, ran.stderr].concat()).unwrap();
-        assert_eq!(printed, "ok ok DRAVENNE, Oskar 1.0 True\n['CA', 'DE', 'FR'] []\n");
+        assert_eq!(
+            printed,
+            "ok ok DRAVENNE, Oskar 1.0 True\n['CA', 'DE', 'FR'] []\n\
+            ['default', 'sanctions', 'agreed'] comity\n"
+        );
     })
     .await;
 }

@@ -68,5 +68,6 @@ pub(crate) fn screened(screened: Screened, unread: Vec<String>) -> v1::ScreenNam
         not_checked: not_checked.map(Into::into),
         unread,
         entries_left_out: screened.left_out as u64,
+        namesakes: screened.namesakes as u64,
     }
 }

@@ -19,6 +19,8 @@ use crate::official_lists::kept::ImportedRecords;
 pub struct Screened {
     /// The best first.
     pub hits: Vec<ScreenedHit>,
+    /// How many listed people only their date of birth has excluded.
+    pub namesakes: usize,
     /// Why other hits may be missing.
     pub not_checked: Option<NotChecked>,
     /// Entries that were not compared, because this node lacks their texts.
@@ -94,6 +96,7 @@ impl Screened {
     fn add(&mut self, customer: &Customer, listed: &Listed, leads: Leads) {
         let finding = leads.finding(customer, |at| listed.get(&at).map(|(_, subject)| subject));
         self.not_checked = self.not_checked.or(finding.not_checked);
+        self.namesakes += finding.namesakes.len();
         self.hits.extend(finding.hits.into_iter().filter_map(|hit| {
             let (record, (subject, is_former)) = listed.get(&hit.subject)?;
             let primary_name = subject.primary_name().to_owned();

@@ -18,6 +18,8 @@ pub struct Screening {
     pub is_identifier_unread: bool,
     /// Entries whose texts the node lacks.
     pub entries_left_out: u64,
+    /// Listed people whom only their date of birth has excluded.
+    pub namesakes: u64,
 }
 
 #[derive(Debug, Clone)]
@@ -62,6 +64,7 @@ impl Screening {
             hits: found.hits.into_iter().map(ScreeningHit::read).collect::<Result<_, _>>()?,
             more_hits: found.more_hits,
             entries_left_out: found.entries_left_out,
+            namesakes: found.namesakes,
         })
     }
 }

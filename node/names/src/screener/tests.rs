@@ -58,7 +58,11 @@ fn only_the_same_day_of_birth_makes_a_name_certain() {
         ("1961-03-04", "1961-04-03", Verdict::Possible),
         ("1961-03-04", "1961-04-03 1961-03-04", Verdict::Possible),
         ("1961-03-04", "1962-11-30", Verdict::Possible),
-        ("1961-03-04", "1971-03-04", Verdict::None),
+        ("1944-03-04", "1994-03-04", Verdict::Possible),
+        ("1961-03-04", "1971-03-05", Verdict::None),
+        ("1961-01-01", "1971-01-01", Verdict::None),
+        ("1961-03-04", "1911-11-11", Verdict::Possible),
+        ("1900-01-01", "1971-03-04", Verdict::Possible),
         ("1961-01-01", "1961-01-01", Verdict::Possible),
         ("1961", "1961-06-17", Verdict::Possible),
         ("1961", "1965", Verdict::None),
@@ -124,6 +128,65 @@ fn a_date_or_kind_excludes_only_its_own_party() {
 }
 
 #[test]
+fn a_whole_listed_name_is_found_inside_a_longer_text() {
+    let screener = Screener::new(vec![
+        (oskar("1961-03-04"), false),
+        (listed(SubjectKind::Organization, &["Zarvand Solvents FZE", "General Trading Company", "Khimvolna"]), false),
+        (listed(SubjectKind::Vessel, &["Horizon"]), false),
+        (listed(SubjectKind::Person, &["ABBAS, Yusuf"]), false),
+    ]);
+    let long = format!("{}Oskar Dravenne{}", "of rent ".repeat(31), " in May".repeat(40));
+    for (text, expected) in [
+        ("Nordlicht GmbH trading as Zarvand Solvents FZE", "Zarvand Solvents FZE"),
+        ("Suedwind AG (formerly Zarvand Solvnets)", "Zarvand Solvnets"),
+        ("Estate of DRAVENNE, Oscar, 4 Quay Street", "DRAVENNE Oscar"),
+        ("Helga Brandt oder Оскар Дравенне", "Оскар Дравенне"),
+        ("Helga Brandt, Oskar Dravenne", "Oskar Dravenne"),
+        ("Invoice 4711 of Khimvolna for May", "Khimvolna"),
+        ("Silver Tern (ex Horizon)", "Horizon"),
+        ("Freight for M/V Horizon in May", "Horizon"),
+        ("Rent for Yusuf Abbas in May", "Yusuf Abbas"),
+        (&long, "Oskar Dravenne"),
+        ("Horizon project of a general trading company", ""),
+        ("Rent for Ibrahim Yusuf Abbas in May", ""),
+        ("Rent from Oskar Brandt to Helga Dravenne", ""),
+        ("Rent for Ivo Halden in May", ""),
+    ] {
+        for is_text in [false, true] {
+            let hits = screener.screen(&Customer { is_text, ..customer(text, "1994", "") }, DEFAULT_MIN_SCORE).hits;
+            assert_eq!(hits.iter().map(|hit| hit.holder().unwrap_or(text)).collect::<String>(), expected, "{text}");
+        }
+    }
+    let born_then = screener.screen(&customer("Estate of the late Oskar Dravenne of Homs", "1961-03-04", ""), 90);
+    assert_eq!(born_then.verdict(), Verdict::Possible);
+}
+
+#[test]
+fn a_record_without_a_kind_is_a_person_too_and_a_remark_hides_no_name() {
+    let asked = |name, kind| Customer { kind: Some(kind), countries: Vec::new(), ..customer(name, "", "") };
+    let mut subject = listed(SubjectKind::Organization, &["Tolan Emir Verikadze"]);
+    assert_eq!(screen(subject.clone(), &asked("Verikadze, Tolan", SubjectKind::Person)).hits, []);
+    subject.notes.push(comity_core::designation::Designation::KIND_NOT_SAID.to_owned());
+    assert!(screen(subject, &asked("Verikadze, Tolan", SubjectKind::Person)).hits[0].score > 90);
+    let remarked = listed(SubjectKind::Organization, &["Tern Aviation Group.  Affiliated Entity: Halden Optics Ltd"]);
+    assert_eq!(screen(remarked, &asked("Halden Optics", SubjectKind::Organization)).verdict(), Verdict::Possible);
+}
+
+#[test]
+fn an_equal_name_is_not_dropped_unseen_and_a_short_one_needs_its_letters() {
+    let mut body = listed(SubjectKind::Organization, &["DOV", "~SSRC"]);
+    body.nationalities.push("SY".parse().unwrap());
+    for (name, country, hits) in
+        [("SSRC", "SY", 1), ("SSRC", "DE", 0), ("SSRK", "SY", 0), ("Dow Inc.", "SY", 0), ("Dov Inc.", "SY", 1)]
+    {
+        let customer = Customer { countries: vec![country.parse().unwrap()], ..customer(name, "", "") };
+        assert_eq!(screen(body.clone(), &customer).hits.len(), hits, "{name} {country}");
+    }
+    let namesakes = |name| screen(oskar("1961"), &customer(name, "1994", "")).namesakes.len();
+    assert_eq!(["Oskar Dravenne", "Mr Oscar Dravene", "Ivo Halden", "Ada Dravenne"].map(namesakes), [1, 1, 0, 0]);
+}
+
+#[test]
 fn a_former_entry_is_never_certain() {
     let screener = Screener::new(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
     let hits = screener.screen(&customer("Oskar Dravenne", "1961-03-04", "N482177"), DEFAULT_MIN_SCORE).hits;
@@ -163,7 +226,7 @@ fn a_name_that_cannot_be_compared_is_not_cleared() {
         ("Khimvolna", None),
     ] {
         let found = screener.screen(&customer(name, "", ""), DEFAULT_MIN_SCORE);
-        assert_eq!(found, Finding { hits: Vec::new(), not_checked }, "{name}");
+        assert_eq!(found, Finding { hits: Vec::new(), namesakes: Vec::new(), not_checked }, "{name}");
     }
 }
 

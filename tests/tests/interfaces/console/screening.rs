@@ -96,7 +96,9 @@ async fn the_verdicts_are_those_of_the_command_and_follow_imports_merges_and_ann
         ("1961-03-04", "certain", ">Certain match<"),
         ("1961", "possible", ">Possible match<"),
         ("1970-01-01", "possible", ">Possible match<"),
+        ("1994-03-04", "possible", ">Possible match<"),
         ("1990", "none", ">No match<"),
+        ("1990", "none", "another date of birth: 1"),
     ] {
         let command = ["screen", "--name", "Oscar Dravenne", "--birth-date", born, "--list", &list, "-o", "jsonl"];
         let printed = setup.run("FR", Operator, &command).await.out;

@@ -35,6 +35,8 @@ texts! { struct Words {
     date_unread: "The date of birth was left out: it is in the future, or often stands for an unknown date.", "La date de naissance a été ignorée : elle est future ou tient souvent lieu de date inconnue.";
     number_unread: "A number was left out: it is too short, or does not identify anybody.", "Un numéro a été ignoré : il est trop court ou n’identifie personne.";
     left_out: "Entries that were not compared, because your node does not have their text: {}. Tell your administrator.", "Inscriptions non comparées, faute de texte sur votre nœud : {}. Prévenez votre administrateur.";
+    namesakes: "Listed people with this name but another date of birth: {}. Remove the date to see them.",
+        "Personnes inscrites sous ce nom avec une autre date de naissance : {}. Retirez la date pour les afficher.";
     more: "Weaker matches that are not shown: {}. Add a date of birth or a country.", "Correspondances plus faibles non affichées : {}. Ajoutez une date de naissance ou un pays.";
     part: "only “{}” was compared", "seul « {} » a été comparé";
     same_name: "same name", "même nom";
@@ -92,7 +94,8 @@ pub(super) fn warnings(language: Language, found: &Screening) -> Vec<String> {
         found.is_date_unread.then_some(words.date_unread),
         found.is_identifier_unread.then_some(words.number_unread),
     ];
-    let counted = [(words.left_out, found.entries_left_out), (words.more, found.more_hits)];
+    let counted =
+        [(words.left_out, found.entries_left_out), (words.more, found.more_hits), (words.namesakes, found.namesakes)];
     let counted =
         counted.into_iter().filter(|(_, count)| *count > 0).map(|(text, count)| fill(text, &[&count.to_string()]));
     plain.into_iter().flatten().map(str::to_owned).chain(counted).collect()

@@ -1,0 +1,139 @@
+//! Reads a customer in the terms of FollowTheMoney.
+
+use std::collections::BTreeMap;
+
+use comity_core::ftm;
+use comity_core::subject::CountryCode;
+use comity_import::{Grid, spreadsheet};
+use comity_names::Customer;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::request::Refusal;
+use crate::customer_field::CustomerField;
+use crate::customers::CustomerRow;
+use crate::party::Party;
+use crate::typed::{VALUES_MAX, birth_dates, identifier, usable};
+
+const NAME_PARTS: [&str; 6] = ["firstName", "secondName", "middleName", "fatherName", "lastName", "motherName"];
+const ALIASES: [&str; 2] = ["alias", "previousName"];
+const WEAK_ALIASES: [&str; 2] = ["weakAlias", "abbreviation"];
+const COUNTRIES: [&str; 7] =
+    ["country", "nationality", "citizenship", "birthCountry", "jurisdiction", "mainCountry", "flag"];
+const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
+/// `text` is comity's own.
+const OTHERS: [&str; 3] = ["name", "birthDate", "text"];
+
+/// A query.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Example {
+    id: Option<String>,
+    schema: String,
+    properties: BTreeMap<String, Value>,
+}
+
+/// What a part of a query means for whether the query was checked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Weight {
+    /// It is enough if it can be checked, and reported if not.
+    Name,
+    /// It is enough if it can be checked.
+    Alias,
+    /// It can only add hits.
+    Hint,
+    /// A wallet's number, which needs no name.
+    Number,
+}
+
+impl Example {
+    /// One customer for each of its names, so that each is checked as fully as the first.
+    pub(super) fn customers(&self, key: &str) -> Result<Vec<(CustomerRow, Weight)>, Refusal> {
+        let kind = match self.schema.as_str() {
+            "Thing" | "LegalEntity" | "Vehicle" | "CryptoWallet" => None,
+            schema => Some(ftm::kind_of(schema).ok_or_else(|| Refusal::Schema(key.to_owned()))?),
+        };
+        let mut unread = Vec::new();
+        let numbers = self.properties.keys().map(String::as_str).filter(|it| is_number(it));
+        let customer = Customer {
+            kind,
+            birth_dates: usable(&self.texts(["birthDate"]), CustomerField::BirthDate, &mut unread, birth_dates)
+                .concat(),
+            countries: usable(&self.texts(COUNTRIES), CustomerField::Country, &mut unread, CountryCode::of_text),
+            identifiers: usable(&self.texts(numbers), CustomerField::Identifier, &mut unread, identifier),
+            ..Customer::default()
+        };
+        let too_many = || Refusal::NameCount(key.to_owned());
+        let kinds = [
+            (self.names().ok_or_else(too_many)?, Weight::Name),
+            (self.texts(ALIASES), Weight::Alias),
+            (self.texts(WEAK_ALIASES), Weight::Hint),
+        ];
+        let named = |name| Party { customer: Customer { name, ..customer.clone() }, ..Party::default() };
+        let names = kinds.into_iter().flat_map(|(names, weight)| names.into_iter().map(move |name| (name, weight)));
+        let mut parties: Vec<(Party, Weight)> =
+            names.take(VALUES_MAX + 1).map(|(it, weight)| (named(it), weight)).collect();
+        let texts = self.texts(["text"]);
+        if parties.is_empty() && (texts.is_empty() || !customer.identifiers.is_empty()) {
+            let is_wallet = self.texts(WALLETS).iter().any(|text| identifier(text).is_some());
+            parties.push((named(String::new()), if is_wallet { Weight::Number } else { Weight::Name }));
+        }
+        parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Hint)));
+        if parties.len() > VALUES_MAX {
+            return Err(too_many());
+        }
+        // Without a name, whatever comes first must be checked.
+        parties
+            .first_mut()
+            .filter(|(_, weight)| *weight != Weight::Number)
+            .into_iter()
+            .for_each(|it| it.1 = Weight::Name);
+        let row = |party| CustomerRow { parties: vec![party], unread: unread.clone(), ..CustomerRow::default() };
+        Ok(parties.into_iter().map(|(party, weight)| (row(party), weight)).collect())
+    }
+
+    /// The properties that are not compared.
+    pub(super) fn ignored(&self) -> impl Iterator<Item = &str> {
+        let read = [&NAME_PARTS[..], &ALIASES, &WEAK_ALIASES, &COUNTRIES, &OTHERS];
+        let is_read = move |name: &str| is_number(name) || read.iter().any(|names| names.contains(&name));
+        self.properties.keys().map(String::as_str).filter(move |name| !is_read(name))
+    }
+
+    /// The whole names, and each combination of the parts. `None` if those are too many.
+    fn names(&self) -> Option<Vec<String>> {
+        let mut combined = vec![String::new()];
+        for property in NAME_PARTS {
+            let mut parts = self.texts([property]);
+            // A parent's name can be a part of the customer's, or stand beside it.
+            let is_beside =
+                property == "motherName" || (property == "fatherName" && parts.iter().any(|it| it.contains(' ')));
+            if is_beside || parts.is_empty() {
+                parts.retain(|part| property != "motherName" || !part.contains(' '));
+                parts.insert(0, String::new());
+            }
+            if combined.len() * parts.len() > VALUES_MAX {
+                return None;
+            }
+            let joined = combined.iter().flat_map(|a| parts.iter().map(move |b| format!("{a} {b}").trim().to_owned()));
+            combined = joined.collect();
+        }
+        let whole = self.texts(["name"]);
+        // Beside a whole name, a family name alone is not a further name.
+        combined.retain(|name| !name.is_empty() && (whole.is_empty() || name.contains(' ')));
+        Some([whole, combined].concat())
+    }
+
+    /// A property has one value or a list of them.
+    fn texts<'a>(&self, properties: impl IntoIterator<Item = &'a str>) -> Vec<String> {
+        let values = properties.into_iter().filter_map(|property| self.properties.get(property));
+        let values = values.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice));
+        let text = |value: &Value| match value {
+            Value::String(text) => spreadsheet::known(&Grid::as_read(text)).map(str::to_owned),
+            value => value.as_number().map(ToString::to_string),
+        };
+        values.filter_map(text).collect()
+    }
+}
+
+fn is_number(property: &str) -> bool {
+    ftm::is_identifier(property) || WALLETS.contains(&property)
+}

@@ -1,0 +1,179 @@
+//! Finds whole listed names inside a longer text: `Nordlicht GmbH trading as Zarvand Solvents`.
+//!
+//! The index says which words of the text each listed name has. Where they stand together, that run of words is
+//! compared like a customer's name. It must have all of the listed name, and be rare enough not to occur by chance.
+
+use rustc_hash::FxHashMap;
+
+use crate::comparison::Comparison;
+use crate::letters::{Script, Token};
+use crate::listed::{Names, Place};
+use crate::name::{Class, Name, Places, WORDS_MAX, merged};
+use crate::verdict::Reason;
+
+/// A long text is read in pieces of [`WORDS_MAX`] words, which begin so far apart.
+const STEP_WORDS: usize = 36;
+/// The longest name that is always within one piece.
+const NAME_WORDS_MAX: u32 = (WORDS_MAX - STEP_WORDS) as u32;
+/// What the other words of the text take from the score.
+const OTHER_WORDS: u8 = 5;
+
+// How rare the words of a run must be, in bits.
+const PERSON_BITS: f32 = 11.0;
+const OTHER_BITS: f32 = 12.0;
+/// Added if the run may be a part of another person's name.
+const CONTINUED_BITS: f32 = 8.0;
+/// Added for the cost of differences above [`SPELLING_COST`].
+const BITS_PER_COST: f32 = 1.5;
+const SPELLING_COST: f32 = 0.75;
+const ONE_WORD_BITS: f32 = 9.0;
+
+// The fewest letters of a name of one word: if it is equal, and if it is only similar.
+const MARKED_WORD_LETTERS: [usize; 2] = [4, 7];
+const PLAIN_WORD_LETTERS: [usize; 2] = [7, 10];
+/// Most ships have an ordinary word as their name.
+const PLAIN_CRAFT_LETTERS: [usize; 2] = [11, 11];
+
+/// A listed name in a text.
+pub(crate) struct Inside {
+    pub(crate) place: Place,
+    pub(crate) score: u8,
+    pub(crate) reasons: Vec<Reason>,
+    /// The words of the text that are the name.
+    pub(crate) run: String,
+    /// How many main words the text has beside them.
+    pub(crate) other_words: u32,
+}
+
+/// A part of a text that is short enough to be a [`Name`].
+struct Piece<'a> {
+    words: &'a [Token],
+    name: Name,
+    /// Whether the whole text has lower-case letters, so that a word in capitals stands out.
+    has_lower_case: bool,
+    /// By their first and last places.
+    runs: FxHashMap<(usize, usize), Name>,
+}
+
+/// The names of one class in a text.
+pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
+    let class = names.index.class;
+    let words = merged(text.iter().map(|word| Token { follows_comma: false, ..word.clone() }).collect(), class);
+    let has_lower_case = words.iter().any(|word| word.written.contains(char::is_lowercase));
+    let mut found = Vec::new();
+    for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
+        let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
+        let mut piece = Piece { words, name: unbracketed(words, class), has_lower_case, runs: FxHashMap::default() };
+        let common: Vec<_> = names.index.common_words(&piece.name, usize::MAX).collect();
+        for (at, common) in common {
+            let length = names.index.length(at);
+            if common.alike.count_ones() + u32::from(common.has_joined) >= length
+                && let Some(place) = names.place(at)
+            {
+                found.extend(piece.best_run(place, &names.name(at), common.alike));
+            }
+        }
+    }
+    found
+}
+
+fn places(first: usize, last: usize) -> Places {
+    (Places::MAX >> (WORDS_MAX - last)) & (Places::MAX << first)
+}
+
+fn unbracketed(words: &[Token], class: Class) -> Name {
+    Name::new(words.iter().map(|word| Token { is_bracketed: false, ..word.clone() }).collect(), class)
+}
+
+impl Piece<'_> {
+    /// `alike` are the words of the text that are like one of the listed name.
+    fn best_run(&mut self, place: Place, listed: &Name, alike: Places) -> Option<Inside> {
+        let length = Some(listed.core().count_ones()).filter(|_| listed.all().count_ones() <= NAME_WORDS_MAX)?;
+        let is_alike = |at: &usize| alike & (1 << at) != 0;
+        let mut best: Option<Inside> = None;
+        for first in (0..self.words.len()).filter(is_alike) {
+            let main = self.name.main;
+            let together = (first..self.words.len()).take_while(|at| is_alike(at) || main & (1 << at) == 0);
+            for last in together.take(listed.written.len() + 3).filter(is_alike) {
+                // Words can be written together or apart.
+                let count = (main & places(first, last)).count_ones();
+                if count + 2 < length || count > listed.main.count_ones() + 2 {
+                    continue;
+                }
+                let found = self.compare(place, listed, first, last);
+                best = best.into_iter().chain(found).max_by_key(|it| it.score);
+            }
+        }
+        best
+    }
+
+    fn compare(&mut self, place: Place, listed: &Name, first: usize, last: usize) -> Option<Inside> {
+        // A legal form or a particle beside the run belongs to it, if the listed name has it, too.
+        let is_listed = |at: &usize| {
+            let letters = self.words.get(*at).filter(|_| self.name.main & (1 << at) == 0).map(|word| &word.letters);
+            listed.words(listed.all()).any(|term| Some(&term.word.letters) == letters)
+        };
+        let first = (0..first).rev().take_while(is_listed).last().unwrap_or(first);
+        let last = (last + 1..self.words.len()).take_while(is_listed).last().unwrap_or(last);
+        let words = self.words.get(first..=last)?;
+        let other_words = (self.name.main & !places(first, last)).count_ones();
+        if other_words == 0 {
+            return None;
+        }
+        let run = self.runs.entry((first, last)).or_insert_with(|| unbracketed(words, listed.class));
+        let comparison = Comparison::new(run, listed);
+        let cost = comparison.cost_of_whole()?;
+        let before = first.checked_sub(1).and_then(|at| self.words.get(at));
+        // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
+        let is_continued = before.into_iter().chain(self.words.get(last + 1)).any(is_of_people);
+        let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
+            (Class::Person, ..=1) => false,
+            (_, ..=1) => {
+                // People write their family name in capitals, too.
+                let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
+                let is_in_capitals = may_stand_out && !words.iter().any(|it| it.written.contains(char::is_lowercase));
+                is_name_alone(run, words, before, cost, is_in_capitals)
+            }
+            (class, _) => {
+                let is_person = class == Class::Person;
+                let is_doubtful = (is_continued || other_words == 1) && (is_person || words.iter().all(is_of_people));
+                let bits = if is_person { PERSON_BITS } else { OTHER_BITS };
+                let bits = bits + if is_doubtful { CONTINUED_BITS } else { 0.0 };
+                comparison.rarity() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
+            }
+        };
+        is_enough.then(|| Inside {
+            place,
+            score: comparison.score().saturating_sub(OTHER_WORDS),
+            reasons: comparison.reasons(),
+            run: run.text(run.all()),
+            other_words,
+        })
+    }
+}
+
+/// Whether it is a usual word in the names of people.
+fn is_of_people(word: &Token) -> bool {
+    let is_usual = word.letters.len() > 2 && Class::Person.counts().is_frequent(&word.letters);
+    is_usual || matches!(word.script, Script::Han | Script::Hangul)
+}
+
+/// Whether a listed name of one main word is surely meant, and not an ordinary word of the text.
+fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32, is_in_capitals: bool) -> bool {
+    let main = || run.words(run.main).map(|term| &term.word);
+    let letters = main().flat_map(|word| &word.letters).filter(|letter| !letter.is_ascii_digit()).count();
+    // As in `M/V Tern` and `(ex Tern)`. A word alone in brackets is mostly a place.
+    let is_quoted = before.is_some_and(|before| {
+        let is_ship = matches!(before.letters.as_slice(), b"mv" | b"mt" | b"vessel" | b"tanker");
+        (is_ship && run.class == Class::Craft) || (before.is_bracketed && words.iter().all(|word| word.is_bracketed))
+    });
+    let is_of_person = words.iter().any(is_of_people);
+    let has_legal_form = run.main != run.all() && !is_of_person;
+    let [equal, similar] = match run.class {
+        _ if is_quoted || is_in_capitals || has_legal_form => MARKED_WORD_LETTERS,
+        _ if is_of_person => return false,
+        Class::Craft => PLAIN_CRAFT_LETTERS,
+        Class::Person | Class::Organization => PLAIN_WORD_LETTERS,
+    };
+    letters >= if cost == 0.0 { equal } else { similar } && (is_quoted || main().any(|it| it.rarity >= ONE_WORD_BITS))
+}

@@ -1,0 +1,101 @@
+//! Finds the names in a listed name that also has a remark: `Tern Ltd and any successor thereof`.
+
+/// What stands between two names.
+const BEFORE_NAME: [&str; 14] = [
+    "and subordinate entity",
+    "affiliated entity",
+    "subordinate entity",
+    "subordinate institution",
+    "also known as",
+    "formerly known as",
+    "doing business as",
+    "trading as",
+    "formerly",
+    "aka",
+    "fka",
+    "nka",
+    "dba",
+    "entity:",
+];
+/// What begins a remark that names nobody.
+const BEFORE_REMARK: [&str; 3] = ["and any successor", "and its subsidiaries", "including"];
+/// So many words in brackets are a remark, which would count too much against the name outside.
+const BRACKETED_WORDS_MIN: usize = 4;
+
+/// The names in a text, without their remarks. Empty if it is only a name.
+pub(crate) fn names_in(text: &str) -> Vec<String> {
+    if !text.contains(' ') {
+        return Vec::new();
+    }
+    let (mut outside, mut inside, mut depth) = (String::new(), String::new(), 0_u32);
+    for c in text.chars() {
+        match c {
+            '(' | '[' => depth += 1,
+            ')' | ']' => {
+                depth = depth.saturating_sub(1);
+                inside.push(if depth == 0 { '\n' } else { ' ' });
+            }
+            _ if depth > 0 => inside.push(c),
+            _ => outside.push(c),
+        }
+    }
+    let others = inside.lines().flat_map(|bracketed| pieces(bracketed).into_iter().skip(1));
+    let (mut names, others) = (pieces(&outside), Vec::from_iter(others));
+    if names.len() == 1 && others.is_empty() && inside.split_whitespace().count() < BRACKETED_WORDS_MIN {
+        return Vec::new();
+    }
+    names.extend(others);
+    names.retain(|name| name.contains(char::is_alphabetic));
+    names
+}
+
+/// The texts between remarks. There is one more than there are remarks, even if it is empty.
+fn pieces(text: &str) -> Vec<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let (mut pieces, mut piece, mut rest) = (Vec::new(), Vec::new(), words.as_slice());
+    while let [word, after @ ..] = rest {
+        if BEFORE_REMARK.iter().any(|phrase| after_phrase(rest, phrase).is_some()) {
+            pieces.push(std::mem::take(&mut piece));
+            break;
+        }
+        let next = BEFORE_NAME.iter().find_map(|phrase| after_phrase(rest, phrase));
+        piece.extend(next.is_none().then_some(*word));
+        if next.is_some() || word.ends_with(':') {
+            pieces.push(std::mem::take(&mut piece));
+        }
+        rest = next.unwrap_or(after);
+    }
+    pieces.push(piece);
+    pieces.iter().map(|words| words.join(" ").trim_matches([' ', ',', ':', '-']).to_owned()).collect()
+}
+
+/// The words after a phrase with which these begin. Letter case and punctuation do not matter.
+fn after_phrase<'a, 'b>(words: &'a [&'b str], phrase: &str) -> Option<&'a [&'b str]> {
+    phrase.split(' ').try_fold(words, |words, expected| {
+        let (word, rest) = words.split_first()?;
+        let kept = word.bytes().filter(|c| !c.is_ascii_punctuation() || expected.as_bytes().ends_with(&[*c]));
+        // `Aka` is a name, too.
+        (*word != "Aka" && kept.map(|c| c.to_ascii_lowercase()).eq(expected.bytes())).then_some(rest)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_remark_does_not_hide_a_name() {
+        for (text, expected) in [
+            ("Tern Co., Ltd. (Tern).  Affiliated Entity:  Halden Optics", "Tern Co., Ltd. .|Halden Optics"),
+            ("Tern Academy.  Subordinate Institution - 284 Factory", "Tern Academy.|284 Factory"),
+            ("Tern LLC and any successor, sub-unit, or subsidiary thereof", "Tern LLC"),
+            ("Tern, OOO (f.k.a., Halden OAO)", "Tern, OOO|Halden OAO"),
+            ("Department of Energy entity: Halden Earths", "Department of Energy|Halden Earths"),
+            ("Ivo Halden [Industry Department (ID) Official] (individual)", "Ivo Halden"),
+            ("Tern Optics (Shanghai) Co., Ltd.", ""),
+            ("Ivo Aka Halden", ""),
+        ] {
+            assert_eq!(names_in(text).join("|"), expected);
+        }
+    }
+}
