@@ -37,7 +37,7 @@ const ROLES: [(Role, &str, &[&str]); 6] = [
     (Role::Consignee, "consignee", &["ultimateconsignee", "intermediateconsignee", "consignee", "shipto", "deliverto"]),
     (Role::EndUser, "end_user", &["enduser", "endcustomer", "endverwender", "utilisateurfinal"]),
 ];
-const HOLDERS: [&str; 14] = [
+const HOLDERS: [&str; 16] = [
     "accountholder",
     "holder",
     "customer",
@@ -52,6 +52,8 @@ const HOLDERS: [&str; 14] = [
     "counterparty",
     "payee",
     "payer",
+    "beneficiary",
+    "empfänger",
 ];
 /// So many of [`HOLDERS`] mean the party whose columns need no such word.
 const PLAIN_HOLDERS: usize = 6;

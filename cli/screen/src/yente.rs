@@ -119,8 +119,8 @@ impl Service {
             // One word is too little for a person, but it was compared with all other kinds.
             let is_firm = !has_kind && answer.not_checked == Some(Unchecked::Name(NotChecked::OneWord));
             is_checked |=
-                weight == Weight::Number || (weight != Weight::Hint && (answer.not_checked.is_none() || is_firm));
-            answer.not_checked = answer.not_checked.filter(|_| weight == Weight::Name);
+                weight == Weight::Number || (weight == Weight::Name && (answer.not_checked.is_none() || is_firm));
+            answer.not_checked = answer.not_checked.filter(|_| matches!(weight, Weight::Name | Weight::Text));
             match &mut all {
                 None => all = Some(answer),
                 Some(all) => {

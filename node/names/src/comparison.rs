@@ -129,11 +129,16 @@ impl<'a> Comparison<'a> {
         100u8.saturating_sub(lost.ceil() as u8)
     }
 
-    /// What the differences cost, if each main word of either name is in the other one, and none is shortened.
-    pub(crate) fn cost_of_whole(&self) -> Option<f32> {
-        let is_whole = (self.extra & self.asked.main) | (self.missing & self.listed.core()) == 0
-            && self.pairs.iter().all(|pair| pair.likeness != Likeness::Shortened);
-        is_whole.then(|| self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost())
+    /// What the differences cost, if the listed name has each main word of the asked one, and none is shortened. Also
+    /// returns whether the asked one has all of the listed name.
+    pub(crate) fn cost_of_common_words(&self) -> Option<(f32, bool)> {
+        let is_within =
+            self.extra & self.asked.main == 0 && self.pairs.iter().all(|pair| pair.likeness != Likeness::Shortened);
+        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost();
+        let missing = self.missing & self.listed.core();
+        // Relatives differ in the first word.
+        let has_first = missing.trailing_zeros() > self.listed.core().trailing_zeros();
+        (is_within && has_first).then_some((cost, missing == 0))
     }
 
     /// Whether they have only one very short word in common, which is not even spelled the same: `Dow` and `DOV`.

@@ -76,7 +76,7 @@ struct Alike {
 pub(crate) struct Common {
     pub(crate) alike: Places,
     pub(crate) close: Places,
-    has_rare: bool,
+    pub(crate) has_rare: bool,
     /// Whether one of them may stand for two of the name's words.
     pub(crate) has_joined: bool,
 }

@@ -1,7 +1,8 @@
 //! Finds whole listed names inside a longer text: `Nordlicht GmbH trading as Zarvand Solvents`.
 //!
 //! The index says which words of the text each listed name has. Where they stand together, that run of words is
-//! compared like a customer's name. It must have all of the listed name, and be rare enough not to occur by chance.
+//! compared like a customer's name. It must be rare enough not to occur by chance, and have all of the listed
+//! name. Only a person may lack a patronymic or a second surname.
 
 use rustc_hash::FxHashMap;
 
@@ -23,6 +24,8 @@ const PERSON_BITS: f32 = 11.0;
 const OTHER_BITS: f32 = 12.0;
 /// Added if the run may be a part of another person's name.
 const CONTINUED_BITS: f32 = 8.0;
+/// Added if it lacks a word of the listed name.
+const PARTIAL_BITS: f32 = 4.0;
 /// Added for the cost of differences above [`SPELLING_COST`].
 const BITS_PER_COST: f32 = 1.5;
 const SPELLING_COST: f32 = 0.75;
@@ -55,19 +58,32 @@ struct Piece<'a> {
     runs: FxHashMap<(usize, usize), Name>,
 }
 
+/// Puts a space between a long number and the letters beside it: `RE4471DRAVENNE`.
+pub(crate) fn apart_from_numbers(text: impl Iterator<Item = char>) -> String {
+    let (text, mut apart) = (Vec::from_iter(text), String::new());
+    for run in text.chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
+        let space = (run.len() > 3 && run.iter().all(char::is_ascii_digit)).then_some(&' ');
+        apart.extend(space.into_iter().chain(run).chain(space));
+    }
+    apart
+}
+
 /// The names of one class in a text.
 pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
     let class = names.index.class;
-    let words = merged(text.iter().map(|word| Token { follows_comma: false, ..word.clone() }).collect(), class);
+    // A comma must not keep apart what a name without commas has as one word.
+    let word = |word: &Token| Token { follows_comma: word.follows_comma && word.letters.len() > 2, ..word.clone() };
+    let words = merged(text.iter().map(word).collect(), class);
     let has_lower_case = words.iter().any(|word| word.written.contains(char::is_lowercase));
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
-        let mut piece = Piece { words, name: unbracketed(words, class), has_lower_case, runs: FxHashMap::default() };
+        let mut piece = Piece { words, name: plain(words, class), has_lower_case, runs: FxHashMap::default() };
         let common: Vec<_> = names.index.common_words(&piece.name, usize::MAX).collect();
         for (at, common) in common {
             let length = names.index.length(at);
-            if common.alike.count_ones() + u32::from(common.has_joined) >= length
+            let (count, may_lack_words) = (common.alike.count_ones(), class == Class::Person && common.has_rare);
+            if (count + u32::from(common.has_joined) >= length || (may_lack_words && count > 1))
                 && let Some(place) = names.place(at)
             {
                 found.extend(piece.best_run(place, &names.name(at), common.alike));
@@ -81,8 +97,11 @@ fn places(first: usize, last: usize) -> Places {
     (Places::MAX >> (WORDS_MAX - last)) & (Places::MAX << first)
 }
 
-fn unbracketed(words: &[Token], class: Class) -> Name {
-    Name::new(words.iter().map(|word| Token { is_bracketed: false, ..word.clone() }).collect(), class)
+fn plain(words: &[Token], class: Class) -> Name {
+    Name::new(
+        words.iter().map(|word| Token { is_bracketed: false, follows_comma: false, ..word.clone() }).collect(),
+        class,
+    )
 }
 
 impl Piece<'_> {
@@ -120,25 +139,40 @@ impl Piece<'_> {
         if other_words == 0 {
             return None;
         }
-        let run = self.runs.entry((first, last)).or_insert_with(|| unbracketed(words, listed.class));
+        let run = self.runs.entry((first, last)).or_insert_with(|| plain(words, listed.class));
         let comparison = Comparison::new(run, listed);
-        let cost = comparison.cost_of_whole()?;
+        let (cost, is_whole) = comparison.cost_of_common_words()?;
         let before = first.checked_sub(1).and_then(|at| self.words.get(at));
         // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
-        let is_continued = before.into_iter().chain(self.words.get(last + 1)).any(is_of_people);
+        let after = self.words.get(last + 1).filter(|word| !word.follows_comma);
+        let before = before.filter(|_| words.first().is_some_and(|word| !word.follows_comma));
+        let is_continued = before.into_iter().chain(after).any(is_of_people);
+        let has_own_word =
+            || run.words(run.main).any(|it| it.word.letters.len() > 5 && it.word.rarity >= ONE_WORD_BITS);
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
+            (class, _)
+                if !is_whole && (class != Class::Person || is_continued || other_words < 2 || !has_own_word()) =>
+            {
+                false
+            }
             (Class::Person, ..=1) => false,
-            (_, ..=1) => {
+            (class, ..=1) => {
+                let is_lower = |word: &Token| word.written.starts_with(char::is_lowercase);
                 // People write their family name in capitals, too.
                 let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
                 let is_in_capitals = may_stand_out && !words.iter().any(|it| it.written.contains(char::is_lowercase));
-                is_name_alone(run, words, before, cost, is_in_capitals)
+                let is_proper_noun = class == Class::Organization
+                    && before.is_some_and(is_lower)
+                    && after.is_none_or(is_lower)
+                    && !words.iter().any(|word| is_lower(word) || is_of_people(word));
+                is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun)
             }
             (class, _) => {
                 let is_person = class == Class::Person;
                 let is_doubtful = (is_continued || other_words == 1) && (is_person || words.iter().all(is_of_people));
-                let bits = if is_person { PERSON_BITS } else { OTHER_BITS };
-                let bits = bits + if is_doubtful { CONTINUED_BITS } else { 0.0 };
+                let added = [(is_doubtful, CONTINUED_BITS), (!is_whole, PARTIAL_BITS)];
+                let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
+                let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
                 comparison.rarity() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
             }
         };
@@ -159,21 +193,22 @@ fn is_of_people(word: &Token) -> bool {
 }
 
 /// Whether a listed name of one main word is surely meant, and not an ordinary word of the text.
-fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32, is_in_capitals: bool) -> bool {
+fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32, stands_out: bool) -> bool {
     let main = || run.words(run.main).map(|term| &term.word);
     let letters = main().flat_map(|word| &word.letters).filter(|letter| !letter.is_ascii_digit()).count();
     // As in `M/V Tern` and `(ex Tern)`. A word alone in brackets is mostly a place.
     let is_quoted = before.is_some_and(|before| {
-        let is_ship = matches!(before.letters.as_slice(), b"mv" | b"mt" | b"vessel" | b"tanker");
+        let is_ship = matches!(before.letters.as_slice(), b"ex" | b"mv" | b"mt" | b"vessel" | b"tanker");
         (is_ship && run.class == Class::Craft) || (before.is_bracketed && words.iter().all(|word| word.is_bracketed))
     });
     let is_of_person = words.iter().any(is_of_people);
     let has_legal_form = run.main != run.all() && !is_of_person;
     let [equal, similar] = match run.class {
-        _ if is_quoted || is_in_capitals || has_legal_form => MARKED_WORD_LETTERS,
+        _ if is_quoted || stands_out || has_legal_form => MARKED_WORD_LETTERS,
         _ if is_of_person => return false,
         Class::Craft => PLAIN_CRAFT_LETTERS,
         Class::Person | Class::Organization => PLAIN_WORD_LETTERS,
     };
-    letters >= if cost == 0.0 { equal } else { similar } && (is_quoted || main().any(|it| it.rarity >= ONE_WORD_BITS))
+    letters >= if cost == 0.0 { equal } else { similar }
+        && (is_quoted || has_legal_form || stands_out || main().any(|it| it.rarity >= ONE_WORD_BITS))
 }

@@ -168,11 +168,11 @@ impl<'a> Names<'a> {
 /// Read as a person's, a company's name could lack its rare words at little cost.
 fn may_be_of_person(text: &str) -> bool {
     let name = Name::new(tokens(text), Class::Organization);
-    let is_of_firms = |term: &&Term| {
-        let letters = &term.word.letters;
-        letters.len() > 4 && term.word.is_frequent && !Class::Person.counts().is_frequent(letters)
-    };
-    name.written.len() > 1 && name.words(name.all()).filter(is_of_firms).count() < 2
+    let is_of_firms =
+        |term: &&Term| term.word.letters.len() > 2 && !Class::Person.counts().is_frequent(&term.word.letters);
+    let usual = name.words(name.main).filter(is_of_firms).filter(|it| it.word.letters.len() > 4 && it.word.is_frequent);
+    let has_legal_form = name.words(!name.main).any(|term| is_of_firms(&term));
+    name.written.len() > 1 && !has_legal_form && usual.count() < 2
 }
 
 /// All letters of a name: as it is written, and with what stands before a comma at the end.

@@ -60,7 +60,7 @@ fn pieces(text: &str) -> Vec<String> {
         }
         let next = BEFORE_NAME.iter().find_map(|phrase| after_phrase(rest, phrase));
         piece.extend(next.is_none().then_some(*word));
-        if next.is_some() || word.ends_with(':') {
+        if next.is_some() {
             pieces.push(std::mem::take(&mut piece));
         }
         rest = next.unwrap_or(after);
@@ -93,6 +93,7 @@ mod tests {
             ("Department of Energy entity: Halden Earths", "Department of Energy|Halden Earths"),
             ("Ivo Halden [Industry Department (ID) Official] (individual)", "Ivo Halden"),
             ("Tern Optics (Shanghai) Co., Ltd.", ""),
+            ("Tern Foundation: Kenya Branch", ""),
             ("Ivo Aka Halden", ""),
         ] {
             assert_eq!(names_in(text).join("|"), expected);

@@ -107,16 +107,16 @@ impl NameIndex {
             return Some(NotChecked::TooLong);
         }
         let tokens = tokens(&whole.text);
-        if (2..=NAME_WORDS_MAX).contains(&tokens.len()) || whole.text.len() > 8 && tokens.len() == 1 {
-            self.find_name(whole, least, found);
+        if tokens.len() <= NAME_WORDS_MAX {
+            // One word, such as `Rent`, is like too many names.
+            self.find_name(whole, if tokens.len() == 1 { OTHER_SPACES_SCORE } else { least }, found);
         }
         let is_unknown = has_wrong_encoding(&whole.text) || tokens.iter().any(|token| token.script == Script::Other);
         is_unknown.then_some(NotChecked::UnknownLetters)
     }
 
     fn find_inside(&self, text: &str, class: Option<Class>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
-        let end = text.char_indices().nth(TEXT_MAX_CHARS).map_or(text.len(), |(at, _)| at);
-        let tokens = tokens(text.get(..end).unwrap_or_default());
+        let tokens = tokens(&inside::apart_from_numbers(text.chars().take(TEXT_MAX_CHARS)));
         // In a few words there is no party of another kind, and a person is found as well by comparing all of them.
         let may_be_there = |other: Class| match tokens.len() {
             0 | 1 => false,

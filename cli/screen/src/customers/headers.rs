@@ -69,10 +69,11 @@ pub(super) fn may_be_header(cells: &[String], above: &[String]) -> bool {
     let is_name =
         |cell: &String| !is_also_value(cell) && PartyField::of_header(cell).is_some_and(|it| it.field.is_name());
     let has_digit = |cell: &String| cell.contains(char::is_numeric);
-    !cells.iter().any(|cell| has_digit(cell) || (is_other_value(cell) && !is_usual(cell)))
+    let is_value = |cell: &String| (is_full_name(cell) || is_other_value(cell)) && !is_usual(cell);
+    !cells.iter().any(|cell| has_digit(cell) || is_value(cell))
         && cells.len() > 1
         && (cells.iter().any(is_name)
-            || cells.iter().zip(above).any(|(cell, above)| has_digit(above) && is_usual(cell)))
+            || cells.iter().zip(above).any(|(cell, above)| has_digit(above) && !above.contains(' ') && is_usual(cell)))
 }
 
 /// Whether a header is only a role, such as `Joint holder`, or is found in cells for another reason.

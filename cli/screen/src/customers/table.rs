@@ -64,7 +64,7 @@ impl Table {
         let count = self.sample.rows.len();
         let has_names = self.names().any(|it| it.of.field != Field::GivenNames)
             && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count);
-        has_names || (self.parties.is_empty() && !self.texts.is_empty())
+        has_names || (self.parties.is_empty() && !self.texts.is_empty() && self.strangers.is_empty())
     }
 
     /// The bank's own number.

@@ -158,6 +158,10 @@ fn a_row_whose_shape_is_in_doubt_is_marked_and_none_is_lost() {
     }
     let roles = read("First Name,Last Name,Role,DOB\nAda,Tern,Joint Holder,\nIvo,Halden,Holder 2,Not Provided");
     assert_eq!(names(&roles), ["Ada Tern", "Ivo Halden"]);
+    assert_eq!(
+        names(&read("name,address\nAda Tern,12 High Street\nIvo Halden,Church Street")),
+        ["Ada Tern", "Ivo Halden"]
+    );
     assert_eq!(names(&read("name\nHalden, Ivo\n")), ["Halden, Ivo"]);
     let joined = read_with(b"id,name,country\na,\"Ali Nour,SY\nb,Ivo Halden\n", &[], &[]).unwrap_err().to_string();
     assert!(joined.contains("line 2: a quote is not closed"), "{joined}");
@@ -216,7 +220,7 @@ fn a_column_without_names_is_refused_and_a_map_chooses_another() {
         assert_eq!(read_with(file.as_bytes(), &[], &[]).unwrap_err().to_string(), "column A (name) holds no names");
         assert_eq!(names(&read_with(file.as_bytes(), &[], &[("kunde", "name")]).unwrap().0)[2], "Ivo Halden");
     }
-    let unknown = read_with(b"id,Kunde\n1,Ivo Halden\n", &[], &[]);
+    let unknown = read_with(b"id,Kunde,Verwendungszweck\n1,Ivo Halden,Miete\n", &[], &[]);
     assert!(matches!(unknown, Err(CustomersError::Table(SpreadsheetError::NoNames))));
 }
 

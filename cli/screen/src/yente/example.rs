@@ -16,8 +16,7 @@ use crate::party::Party;
 use crate::typed::{VALUES_MAX, birth_dates, identifier, usable};
 
 const NAME_PARTS: [&str; 6] = ["firstName", "secondName", "middleName", "fatherName", "lastName", "motherName"];
-const ALIASES: [&str; 2] = ["alias", "previousName"];
-const WEAK_ALIASES: [&str; 2] = ["weakAlias", "abbreviation"];
+const ALIASES: [&str; 4] = ["alias", "previousName", "weakAlias", "abbreviation"];
 const COUNTRIES: [&str; 7] =
     ["country", "nationality", "citizenship", "birthCountry", "jurisdiction", "mainCountry", "flag"];
 const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
@@ -37,8 +36,8 @@ pub(super) struct Example {
 pub(super) enum Weight {
     /// It is enough if it can be checked, and reported if not.
     Name,
-    /// It is enough if it can be checked.
-    Alias,
+    /// It is reported if it cannot be checked.
+    Text,
     /// It can only add hits.
     Hint,
     /// A wallet's number, which needs no name.
@@ -63,11 +62,7 @@ impl Example {
             ..Customer::default()
         };
         let too_many = || Refusal::NameCount(key.to_owned());
-        let kinds = [
-            (self.names().ok_or_else(too_many)?, Weight::Name),
-            (self.texts(ALIASES), Weight::Alias),
-            (self.texts(WEAK_ALIASES), Weight::Hint),
-        ];
+        let kinds = [(self.names().ok_or_else(too_many)?, Weight::Name), (self.texts(ALIASES), Weight::Hint)];
         let named = |name| Party { customer: Customer { name, ..customer.clone() }, ..Party::default() };
         let names = kinds.into_iter().flat_map(|(names, weight)| names.into_iter().map(move |name| (name, weight)));
         let mut parties: Vec<(Party, Weight)> =
@@ -77,7 +72,7 @@ impl Example {
             let is_wallet = self.texts(WALLETS).iter().any(|text| identifier(text).is_some());
             parties.push((named(String::new()), if is_wallet { Weight::Number } else { Weight::Name }));
         }
-        parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Hint)));
+        parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Text)));
         if parties.len() > VALUES_MAX {
             return Err(too_many());
         }
@@ -93,9 +88,15 @@ impl Example {
 
     /// The properties that are not compared.
     pub(super) fn ignored(&self) -> impl Iterator<Item = &str> {
-        let read = [&NAME_PARTS[..], &ALIASES, &WEAK_ALIASES, &COUNTRIES, &OTHERS];
+        let read = [&NAME_PARTS[..], &ALIASES, &COUNTRIES, &OTHERS];
         let is_read = move |name: &str| is_number(name) || read.iter().any(|names| names.contains(&name));
-        self.properties.keys().map(String::as_str).filter(move |name| !is_read(name))
+        let is_mother = |name: &str| name == "motherName" && !self.texts([name]).iter().all(|it| self.is_own_part(it));
+        self.properties.keys().map(String::as_str).filter(move |name| !is_read(name) || is_mother(name))
+    }
+
+    /// Whether a mother's name may be the customer's second surname.
+    fn is_own_part(&self, mother: &str) -> bool {
+        !mother.contains(' ') && self.properties.contains_key("firstName")
     }
 
     /// The whole names, and each combination of the parts. `None` if those are too many.
@@ -107,7 +108,7 @@ impl Example {
             let is_beside =
                 property == "motherName" || (property == "fatherName" && parts.iter().any(|it| it.contains(' ')));
             if is_beside || parts.is_empty() {
-                parts.retain(|part| property != "motherName" || !part.contains(' '));
+                parts.retain(|part| property != "motherName" || self.is_own_part(part));
                 parts.insert(0, String::new());
             }
             if combined.len() * parts.len() > VALUES_MAX {

@@ -62,7 +62,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         }
         let many: Value = (0..101).map(|n| (n.to_string(), json!({"schema": "Person", "properties": {}}))).collect();
         for (route, body, expected, words) in [
-            ("default", query("Person", json!({"name": "O??ar Tern", "weakAlias": "Abu Tern"})), 400, "NOT CHECKED: q"),
+            ("default", query("Person", json!({"name": "O??ar Tern", "alias": "Abu Tern"})), 400, "NOT CHECKED: q"),
             ("default", named("Ada"), 400, "NOT CHECKED: q"),
             ("default", query("Address", json!({})), 400, "schema"),
             ("default", query("Person", json!({"firstName": vec!["A"; 8], "lastName": vec!["B"; 8]})), 400, "50 names"),

@@ -133,7 +133,7 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         (oskar("1961-03-04"), false),
         (listed(SubjectKind::Organization, &["Zarvand Solvents FZE", "General Trading Company", "Khimvolna"]), false),
         (listed(SubjectKind::Vessel, &["Horizon"]), false),
-        (listed(SubjectKind::Person, &["ABBAS, Yusuf"]), false),
+        (listed(SubjectKind::Person, &["ABBAS, Yusuf", "VERIKADZE, Tolan Emirovich"]), false),
     ]);
     let long = format!("{}Oskar Dravenne{}", "of rent ".repeat(31), " in May".repeat(40));
     for (text, expected) in [
@@ -146,6 +146,10 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("Silver Tern (ex Horizon)", "Horizon"),
         ("Freight for M/V Horizon in May", "Horizon"),
         ("Rent for Yusuf Abbas in May", "Yusuf Abbas"),
+        ("Rent from Maria Garcia, Yusuf Abbas, in May", "Yusuf Abbas"),
+        ("Estate of Tolan Verikadze", "Tolan Verikadze"),
+        ("SILVER TERN EX HORIZON", "HORIZON"),
+        ("SVWZ+RE4471OSKAR DRAVENNE", "OSKAR DRAVENNE"),
         (&long, "Oskar Dravenne"),
         ("Horizon project of a general trading company", ""),
         ("Rent for Ibrahim Yusuf Abbas in May", ""),
