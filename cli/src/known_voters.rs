@@ -1,10 +1,16 @@
 //! Whose cosignatures a command asks for in a list or an invitation, and what it says if they are too few.
 
-use clap::Args;
-use comity_client::known_lists::VerifiedPositions;
-use comity_core::export::{Known, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
-use comity_core::genesis::Genesis;
+use std::path::Path;
 
+use clap::Args;
+use comity_client::known_lists::{StartingPoint, VerifiedPositions};
+use comity_core::export::{Known, KnownAs, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
+use comity_core::genesis::Genesis;
+use comity_publish::INDEX;
+
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::output::Output;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Default, Args)]
@@ -15,33 +21,93 @@ pub(crate) struct ComparedOption {
     compared: Vec<ListDigest>,
 }
 
+#[derive(Debug, Clone, Copy, Default, Args)]
+pub(crate) struct OlderOption {
+    /// Use the folder although this machine knows of a newer list
+    #[arg(long)]
+    allow_older: bool,
+}
+
 impl ComparedOption {
-    pub(crate) fn known(&self, session: &Session<'_>, genesis: &Genesis) -> Known {
-        if self.compared.is_empty() {
-            session.known(genesis)
-        } else {
-            Known::Compared(self.compared.iter().copied().collect())
+    /// What a reader knows of a file that has its own genesis.
+    pub(crate) fn with_memory(&self, session: &Session<'_>, genesis: &Genesis) -> Known {
+        let memory = session.state_folder().map(|state| VerifiedPositions::of(&state, genesis).read());
+        Known { memory: memory.unwrap_or_default(), ..Known::compared(self.compared.iter().copied()) }
+    }
+
+    /// What a reader knows of the file or folder `checked`. `genesis_file` may have a starting point beside it.
+    pub(crate) fn known(
+        &self,
+        session: &mut Session<'_>,
+        (genesis, genesis_file): (&Genesis, &Path),
+        checked: &Path,
+    ) -> Result<Known, Failure> {
+        let (mut known, file) = (self.with_memory(session, genesis), StartingPoint::file(genesis_file));
+        let shown = file.display();
+        if is_within(&file, checked) {
+            session.output.note(&format!("warning: {shown} is ignored, because it came with the list that is checked"));
+            return Ok(known);
         }
+        known.starting_point = StartingPoint::read(&file, genesis).map_err(|invalid| {
+            Failure::error(format!("{shown}: {invalid}")).next("get the file again from a member, or remove it")
+        })?;
+        if known.starting_point.is_some_and(|start| known.memory.has(start) == Some(false)) {
+            session.output.note(&format!(
+                "warning: {shown} is ignored, because it contradicts the list that this machine has verified. One of \
+                 the two is forged: ask a second member for its digest, and give that with --compared"
+            ));
+        }
+        Ok(known)
     }
 }
 
-/// The voters of this list are the known ones next time. Without a state folder this only warns, so that such a machine can still verify.
+/// Whether a file is in the folder that is checked, or in the published folder whose proof is.
+fn is_within(file: &Path, checked: &Path) -> bool {
+    let (Ok(file), Ok(checked)) = (file.canonicalize(), checked.canonicalize()) else { return false };
+    let published = checked.parent().filter(|dir| checked.ends_with("proof.json") && dir.join(INDEX).exists());
+    file.starts_with(published.unwrap_or(&checked))
+}
+
+impl OlderOption {
+    /// For whatever acts on a list as today's.
+    pub(crate) fn check(self, dir: &Path, list: &VerifiedList) -> Result<(), Failure> {
+        let Some(older) = list.older.as_ref().filter(|_| !self.allow_older) else { return Ok(()) };
+        Err(Failure::new(Exit::VerificationFailed, format!("{}: NOT TODAY'S LIST: {older}", dir.display()))
+            .next("fetch the folder from a member. To use this one all the same, add --allow-older"))
+    }
+}
+
+/// Says that a list is older, and what its proof rests on if that is little.
+pub(crate) fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
+    let (file, signers) = (file.display(), &list.known_signers);
+    if let Some(older) = &list.older {
+        output.note(&format!("warning: {file} is older: {older}. Its proof rests on {}", signers.share()));
+    } else if signers.known_as == KnownAs::Founders {
+        output.note(&format!(
+            "this rests on the founders alone, of whom {} can forge a list: ask a member for a starting point",
+            signers.needed
+        ));
+    }
+}
+
+/// The voters of this list are the known ones next time. Without a state folder this only warns, so that such a machine
+/// can still verify.
 pub(crate) fn remember(session: &mut Session<'_>, genesis: &Genesis, list: &VerifiedList) {
-    let problem = match session.state_folder().map(|state| VerifiedPositions::of(&state, genesis)) {
-        // INVARIANT: a list that fewer or older voters have proven never becomes what a newer list must continue.
-        Ok(positions) if let Some(newest) = positions.newer_than_unknown(list) => {
-            return session.output.note(&format!(
-                "warning: this machine has verified a newer list, at position {}, and cannot tell whether this one is a part of it: use the newer one",
-                newest.size
-            ));
+    let changed = session.state_folder().and_then(|state| {
+        let positions = VerifiedPositions::of(&state, genesis);
+        let changed = positions.change(|memory| memory.remember(list));
+        changed.map_err(|error| Failure::error(format!("{}: {error}", positions.folder().display())))
+    });
+    match (changed, list.overruled.last()) {
+        (Err(problem), _) => {
+            session.output.note(&format!("warning: the verified list cannot be remembered: {problem}"))
         }
-        Ok(positions) => {
-            positions.remember(list).err().map(|error| format!("{}: {error}", positions.folder().display()))
-        }
-        Err(failure) => Some(failure.to_string()),
-    };
-    if let Some(problem) = problem {
-        session.output.note(&format!("warning: the verified list cannot be remembered: {problem}"));
+        (Ok(true), Some(replaced)) => session.output.note(&format!(
+            "warning: the compared digest contradicts the list that this machine had verified, up to position {}. \
+             That list is forgotten: check what you did with it",
+            replaced.size
+        )),
+        (Ok(_), _) => {}
     }
 }
 
@@ -54,7 +120,10 @@ pub(crate) fn in_words(signers: &KnownSigners) -> String {
 pub(crate) fn needs_comparison(unproven: &UnprovenExport) -> bool {
     matches!(
         unproven,
-        UnprovenExport::TooFewKnown(_) | UnprovenExport::OtherThanVerified(_) | UnprovenExport::OtherThanCompared(_)
+        UnprovenExport::TooFewKnown(_)
+            | UnprovenExport::OtherThanVerified(_)
+            | UnprovenExport::OtherThanCompared(_)
+            | UnprovenExport::OtherThanStartingPoint(_)
     )
 }
 
@@ -62,7 +131,7 @@ pub(crate) fn needs_comparison(unproven: &UnprovenExport) -> bool {
 pub(crate) fn warn_if_too_few(session: &mut Session<'_>, signers: Option<&KnownSigners>) {
     if let Some(signers) = signers.filter(|signers| !signers.are_enough()) {
         session.output.note(&format!(
-            "warning: {signers}. Whoever knows only the genesis needs its digest from a second member, for --compared"
+            "warning: {signers}. Whoever knows only the genesis needs a starting point: comity list starting-point"
         ));
     }
 }

@@ -6,6 +6,7 @@ mod editions;
 mod entries;
 pub(crate) mod export;
 mod history;
+mod knowledge;
 mod network;
 mod proven;
 mod publication;
@@ -21,10 +22,9 @@ use comity_client::answer::{Entry, EntryFilter, ListStatus};
 use comity_core::list::{Command, EntryId, Ground, Motion};
 
 pub(crate) use self::entries::get as entry;
-pub(crate) use self::proven::proven_folder;
-pub(crate) use self::proven::{proven, proven_file};
+pub(crate) use self::proven::{ProvenEntries, proven, proven_file, proven_folder};
 pub(crate) use self::publish::stable_path;
-pub(crate) use self::verify::{accepted_folder, verified_folder};
+pub(crate) use self::verify::accept_as_current;
 
 use crate::failure::Failure;
 use crate::known_voters::ComparedOption;
@@ -228,6 +228,18 @@ pub(crate) enum ListCommand {
         #[command(flatten)]
         compared: ComparedOption,
     },
+    /// Write the current position of the list into a small file, to hand out with the genesis
+    ///
+    /// A new reader who keeps it beside the genesis asks for the cosignatures of today's members, and not only for those
+    /// of the founders.
+    #[command(after_long_help = "Examples:\n  comity list starting-point")]
+    StartingPoint(knowledge::StartingPointOptions),
+    /// Forget what this machine has verified after a position; needs no node
+    ///
+    /// Use it if this machine has taken a forged list, and now refuses the true one.
+    #[command(after_long_help = "Examples:\n  comity list forget --genesis genesis.json \\\n    \
+        --after 14:5d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a05d1e77a0")]
+    Forget(knowledge::ForgetOptions),
 }
 
 pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -264,6 +276,8 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Export { commands, out, force } => export::run(session, commands, out, force).await,
         ListCommand::Publish(options) => publish::run(session, options).await,
         ListCommand::Serve { dir, listen } => serve::run(session, &dir, listen).await,
+        ListCommand::StartingPoint(options) => knowledge::write(session, &options).await,
+        ListCommand::Forget(options) => knowledge::forget(session, &options),
         ListCommand::Verify { file, genesis, all, require_pages, compared } => {
             verify::run(session, &file, &genesis, &compared, all, require_pages)
         }

@@ -21,7 +21,8 @@ use self::customers::{CustomerOptions, FileOptions};
 use self::lists::ListOptions;
 use self::report::Report;
 use crate::failure::Failure;
-use crate::list::verified_folder;
+use crate::known_voters::OlderOption;
+use crate::list::accept_as_current;
 use crate::session::Session;
 
 pub(crate) const HELP: &str = "Examples:
@@ -32,7 +33,7 @@ pub(crate) const HELP: &str = "Examples:
 
 The table has hits, and customers that were not checked. -o csv and -o jsonl have every customer.
 Exit codes: 0 no hit among those that were checked, 10 a hit, 11 with --strict no hit but something was left out,
-8 the folder is not proven, 1 an error, or no customer could be checked";
+8 the folder is not proven or is older, 1 an error, or no customer could be checked";
 
 #[derive(Debug, Clone, Args)]
 #[command(subcommand_negates_reqs = true, args_conflicts_with_subcommands = true)]
@@ -41,6 +42,8 @@ pub(crate) struct ScreenOptions {
     verb: Option<Verb>,
     #[command(flatten)]
     lists: ListOptions,
+    #[command(flatten)]
+    older: OlderOption,
     /// The lowest score of a hit, from 50 to 100. A lower one finds more, and raises more false alarms
     #[arg(long, value_name = "SCORE", default_value_t = DEFAULT_MIN_SCORE, value_parser = clap::value_parser!(u8).range(i64::from(LOWEST_MIN_SCORE)..=100))]
     min_score: u8,
@@ -92,9 +95,7 @@ pub(crate) async fn run(options: &ScreenOptions, session: &mut Session<'_>) -> R
         (Some(Verb::Key { file }), _) => key::create(file, session.output),
         (Some(Verb::Verify(options)), _) => verify::run(options, session),
         (Some(Verb::Dismiss(options)), _) => dismiss::run(options, session.output),
-        (None, Some(address)) => {
-            Box::pin(serve::run(address, &options.allow_host, &options.lists, options.min_score, session)).await
-        }
+        (None, Some(address)) => Box::pin(serve::run(address, options, session)).await,
         (None, None) => screen(options, session),
     }
 }
@@ -103,8 +104,8 @@ fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Fail
     let (settings, now) = (options.file.settings()?, comity_system::now());
     let customers = options.customers.open(&settings, session.output)?;
     session.output.working("reading the lists");
-    let compared = &options.lists.compared;
-    let lists = options.lists.read(now, |dir, genesis| verified_folder(session, dir, genesis, compared, false))?;
+    let accept = |session: &mut Session<'_>, dir: &Path, it: &_| accept_as_current(session, dir, it, options.older);
+    let lists = options.lists.read(session, now, accept)?;
     let screening = Screening::new(lists, options.min_score, now);
     let folder = options.receipts.clone().unwrap_or_default();
     let mut receipt =

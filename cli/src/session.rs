@@ -6,10 +6,8 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use clap::Args;
-use comity_client::known_lists::VerifiedPositions;
+use comity_client::known_lists::known_at_desk;
 use comity_client::{Calling, Context, ContextError, ContextsFile, Freshness, Node};
-use comity_core::export::Known;
-use comity_core::genesis::Genesis;
 
 use crate::client_errors::issue_command;
 use crate::exit::Exit;
@@ -181,7 +179,7 @@ impl<'a> Session<'a> {
     async fn connect_within(&self, context: &Context, timeout: Duration) -> Result<Node, Failure> {
         let calling = Calling { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
         let node = Node::connect(context, calling, self.freshness.clone()).await?;
-        let known = self.known(node.genesis());
+        let known = known_at_desk(self.state_folder().ok().as_deref(), &context.genesis, node.genesis());
         let node = node.knowing(known);
         if let Some(ending) = node.ending() {
             let next = issue_command(&ending.holder, ending.member);
@@ -218,12 +216,6 @@ impl<'a> Session<'a> {
         })
     }
 
-    /// The positions of a list that this machine has verified.
-    pub(crate) fn known(&self, genesis: &Genesis) -> Known {
-        let positions = self.state_folder().map(|state| VerifiedPositions::of(&state, genesis).read());
-        Known::Verified(positions.unwrap_or_default())
-    }
-
     /// Asks the user to type `word` before an action that cannot be undone. Without a terminal, `--yes` is required.
     pub(crate) fn confirm(&mut self, what: &str, word: &str, is_yes: bool) -> Result<(), Failure> {
         if is_yes {
@@ -232,13 +224,18 @@ impl<'a> Session<'a> {
         if !self.output.can_ask() {
             return Err(Failure::usage(format!("{what}: nobody can be asked here; add --yes to confirm")));
         }
-        self.output.ask(&format!("{what}.\nType {word} to confirm: "));
-        let mut typed = String::new();
-        io::stdin().read_line(&mut typed).map_err(|e| Failure::error(format!("stdin cannot be read: {e}")))?;
-        if typed.trim() == word {
+        if self.ask(&format!("{what}.\nType {word} to confirm: "))?.trim() == word {
             return Ok(());
         }
         Err(Failure::new(Exit::Error, format!("not confirmed: `{word}` was not typed; nothing was changed")))
+    }
+
+    /// Reads a line that the user types.
+    pub(crate) fn ask(&mut self, question: &str) -> Result<String, Failure> {
+        self.output.ask(question);
+        let mut typed = String::new();
+        io::stdin().read_line(&mut typed).map_err(|e| Failure::error(format!("stdin cannot be read: {e}")))?;
+        Ok(typed)
     }
 
     /// Writes a file that the user named. An existing one is replaced only with `force`.

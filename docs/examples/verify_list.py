@@ -3,7 +3,7 @@
     python3 verify_list.py FOLDER genesis.json [SIZE:ROOT]
 
 SIZE:ROOT is a position of this list that you verified earlier, or compared with a second member. Its voters then take the place of the
-founders as the known voters.
+founders as the known voters. Without it, the starting point in genesis.json.start is taken, if that is outside FOLDER.
 
 Needs Python 3.10 and the package `cryptography`. Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
 line says why.
@@ -607,7 +607,10 @@ def main():
     folder, genesis = Path(sys.argv[1]), Path(sys.argv[2])
     try:
         proof = (folder / "proof.json").read_bytes()
-        proven, cosigned = prove(proof, genesis.read_bytes(), *sys.argv[3:])
+        start, digests = Path(f"{genesis}.start"), sys.argv[3:]
+        if not digests and start.exists() and folder.resolve() not in start.resolve().parents:
+            digests = [read_json(start.read_bytes())["digest"]]
+        proven, cosigned = prove(proof, genesis.read_bytes(), *digests)
         need(one_text(read_json(proof)).encode() == proof, "proof.json is not in its one text form")
         files = published_files.check(folder, proven, read_json, need)
     except (Unproven, OSError) as problem:

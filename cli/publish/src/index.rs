@@ -138,7 +138,6 @@ impl Index {
             }
         }
         let list = proven.list();
-        let cosigned = i64::try_from(list.latest_cosignature_seconds).ok().and_then(|s| s.checked_mul(1_000_000));
         Ok(Self {
             format: Self::FORMAT.to_owned(),
             edition: (proven.edition() > Edition::First).then_some(proven.edition().number()),
@@ -147,7 +146,7 @@ impl Index {
             size: list.size,
             root: list.root,
             updated: list.list.list_time(),
-            cosigned: cosigned.and_then(Timestamp::from_micros).unwrap_or(list.list.list_time()),
+            cosigned: proven.cosigned(),
             counts: Counts::of(proven),
             withheld: list.list.withheld().cloned().collect(),
             files,

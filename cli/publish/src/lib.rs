@@ -56,5 +56,5 @@ pub use self::part::stable_path;
 pub use self::proven::Proven;
 pub use self::site::duty;
 pub use self::text_workbook::{TextSheet, text_workbook};
-pub use self::verify::{UnprovenFolder, VerifiedFolder, verify};
+pub use self::verify::{UnprovenFolder, VerifiedFolder, verify, verify_proof};
 pub use self::workbook::CELL_MAX_UNITS;

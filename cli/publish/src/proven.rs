@@ -129,6 +129,12 @@ impl Proven {
         CheckedBefore::all_of(&self.export, &self.list)
     }
 
+    /// When the last member cosigned, as it claims.
+    pub fn cosigned(&self) -> Timestamp {
+        let micros = i64::try_from(self.list.latest_cosignature_seconds).ok().and_then(|it| it.checked_mul(1_000_000));
+        micros.and_then(Timestamp::from_micros).unwrap_or(self.list.list.list_time())
+    }
+
     /// The same list, to be written in another edition.
     pub(crate) fn with_edition(self, edition: Edition) -> Self {
         Self { edition, link_history: OnceLock::new(), ..self }

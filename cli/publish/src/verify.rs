@@ -104,15 +104,8 @@ pub struct VerifiedFolder {
 /// # Errors
 /// The first file that differs, with the first line that differs.
 pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, UnprovenFolder> {
-    let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
-    if let Some(file) = first_special_file(dir).map_err(failed)? {
-        return Err(UnprovenFolder::SpecialFile(file.display().to_string()));
-    }
-    let read = |file: &str, max_bytes| {
-        read(&dir.join(file), max_bytes).map_err(|source| UnprovenFolder::Io { file: file.to_owned(), source })
-    };
-    let proven = Proven::after(&read(PROOF, PROOF_MAX_BYTES)?, genesis, known, None)?;
-    let found = read(INDEX, INDEX_MAX_BYTES)?;
+    let proven = verify_proof(dir, genesis, known)?;
+    let found = read_in(dir, INDEX, INDEX_MAX_BYTES)?;
     let edition = edition_of(&found)?;
     let index: Index = canonical::from_slice(&found)?;
     let proven = proven.with_edition(edition);
@@ -131,6 +124,22 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Verif
     let pages = if has_site { verify_pages(dir, &proven)? } else { 0 };
     check_no_unknown_file(dir, &expected, pages > 0)?;
     Ok(VerifiedFolder { proven, index: expected, pages, pages_proven: has_site && edition == Edition::NEWEST })
+}
+
+/// Verifies only the export in a folder, whatever its edition. That proves the entries, and no other file.
+///
+/// # Errors
+/// It cannot be read, or is not proven.
+pub fn verify_proof(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Proven, UnprovenFolder> {
+    let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
+    if let Some(file) = first_special_file(dir).map_err(failed)? {
+        return Err(UnprovenFolder::SpecialFile(file.display().to_string()));
+    }
+    Ok(Proven::after(&read_in(dir, PROOF, PROOF_MAX_BYTES)?, genesis, known, None)?)
+}
+
+fn read_in(dir: &Path, file: &str, max_bytes: u64) -> Result<Vec<u8>, UnprovenFolder> {
+    read(&dir.join(file), max_bytes).map_err(|source| UnprovenFolder::Io { file: file.to_owned(), source })
 }
 
 /// The edition that an index names. Its other fields are ignored, because an unknown edition may have others.

@@ -27,7 +27,7 @@ pub use self::dismissals::{Dismissal, Dismissals, DismissalsError};
 pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
 pub use self::list_version::{Content, FileTimes, ListVersion};
-pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListInfo, StateMeasure};
+pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListInfo, Proof, StateMeasure};
 pub use self::party::{InvalidField, Party, PartyField, Role};
 pub use self::receipt::{Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, has_receipts};
 pub use self::screening::{LOWEST_MIN_SCORE, Screening};

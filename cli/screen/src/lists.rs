@@ -9,12 +9,12 @@ use std::str::FromStr;
 use comity_core::canonical::{self, Hex32};
 use comity_core::designation::{Designation, LostSource};
 use comity_core::edtf::PartialDate;
-use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::MeasureStanding;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, Timestamp};
 use comity_import::{Format, Hints, ImportError, Progress, TakenOut, Tally, UnknownFormat};
-use comity_publish::{Index, VerifiedFolder};
+use comity_publish::Proven;
 use serde::Serialize;
 
 use crate::list_version::{Content, FileTimes, ListVersion};
@@ -31,7 +31,10 @@ pub struct ListInfo {
     pub list: String,
     /// When it was published, or last cosigned. `None` if its file does not say.
     pub date: Option<PartialDate>,
+    /// For the agreed list, by [`Proof::fresh_as_of`].
     pub is_old: bool,
+    #[serde(flatten)]
+    pub proof: Option<Proof>,
     pub entries: usize,
     /// Records that could not be read.
     pub left_out: u64,
@@ -44,6 +47,16 @@ pub struct ListInfo {
     /// The rows of each list that it is made of, if it is a consolidated one.
     #[serde(skip)]
     sources: BTreeMap<String, u64>,
+}
+
+/// What the reader knows of the agreed list.
+#[derive(Debug, Clone, Serialize)]
+pub struct Proof {
+    /// Until when enough known voters say that it was current. `None` if their times are in the future.
+    pub fresh_as_of: Option<Timestamp>,
+    #[serde(flatten)]
+    pub known_as: KnownAs,
+    pub older: Option<Older>,
 }
 
 /// What a hit says of a listed subject.
@@ -98,14 +111,29 @@ impl FromStr for ListFile {
 impl ListInfo {
     fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
         let (list, taken_out, sources) = (list.to_owned(), TakenOut::default(), BTreeMap::new());
-        let mut info =
-            Self { list, date, is_old: false, entries, left_out: 0, taken_out, ended: None, content, sources };
+        let mut info = Self {
+            list,
+            date,
+            is_old: false,
+            proof: None,
+            entries,
+            left_out: 0,
+            taken_out,
+            ended: None,
+            content,
+            sources,
+        };
         info.update_age(now);
         info
     }
 
     pub fn update_age(&mut self, now: Timestamp) {
-        self.is_old = self.date.is_some_and(|date| comity_names::list_age::is_old(date, now));
+        self.is_old = self.fresh_on().map_or(self.proof.is_some(), |day| comity_names::list_age::is_old(day, now));
+    }
+
+    /// The day by which its age is judged.
+    pub(crate) fn fresh_on(&self) -> Option<PartialDate> {
+        self.proof.as_ref().map_or(self.date, |proof| day_of(proof.fresh_as_of?))
     }
 
     pub fn version(&self) -> ListVersion {
@@ -115,8 +143,8 @@ impl ListInfo {
 
 impl List {
     /// The agreed list. An entry has the names, dates and identifiers of those that were merged into it, too.
-    pub fn agreed(folder: &VerifiedFolder, now: Timestamp) -> Self {
-        let list = &folder.proven.list().list;
+    pub fn agreed(proven: &Proven, now: Timestamp) -> Self {
+        let verified @ VerifiedList { list, size, root, .. } = proven.list();
         let mut entries = BTreeMap::new();
         // INVARIANT: an annulled entry is never a hit, even if its text is not erased yet.
         for entry in list.entries().filter(|entry| !list.is_annulled(&entry.id)) {
@@ -135,13 +163,15 @@ impl List {
                 comity_names::add_merged(subject, &own.subject);
             }
         }
-        let day = folder.index.cosigned.to_jiff().strftime("%F").to_string().parse().ok();
-        let Index { federation, size, root, ref withheld, .. } = folder.index;
-        let content = Content::Agreed { federation, size, root, withheld: withheld.clone() };
-        Self {
-            info: ListInfo::new(SourceRecord::AGREED, day, entries.len(), content, now),
-            entries: entries.into_values().collect(),
-        }
+        let (federation, withheld) = (proven.genesis().federation(), list.withheld().cloned().collect());
+        let content = Content::Agreed { federation, size: *size, root: *root, withheld };
+        let (known_as, older) = (verified.known_signers.known_as, verified.older.clone());
+        let mut info = ListInfo {
+            proof: Some(Proof { fresh_as_of: verified.fresh_as_of(now), known_as, older }),
+            ..ListInfo::new(SourceRecord::AGREED, day_of(proven.cosigned()), entries.len(), content, now)
+        };
+        info.update_age(now);
+        Self { info, entries: entries.into_values().collect() }
     }
 
     /// Reads an official list.
@@ -211,6 +241,10 @@ impl Entry {
             (Vec::from_iter((!former).then_some(measure)), digest(&[&designation.reasons, &designation.subject.notes]));
         Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text }
     }
+}
+
+fn day_of(time: Timestamp) -> Option<PartialDate> {
+    time.to_jiff().strftime("%F").to_string().parse().ok()
 }
 
 fn digest(text: &impl Serialize) -> Hex32 {

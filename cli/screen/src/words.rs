@@ -12,7 +12,7 @@ use crate::lists::{Entry, ListInfo};
 impl ListInfo {
     /// Its name and date.
     pub fn in_words(&self) -> String {
-        match self.date {
+        match self.fresh_on() {
             Some(date) => format!("{} of {date}", self.list),
             None => format!("{} without a date", self.list),
         }
@@ -22,7 +22,10 @@ impl ListInfo {
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         let list = &self.list;
         let warnings = [
-            self.is_old.then(|| format!("{} is more than {} days old: fetch it again", self.in_words(), FRESH_DAYS)),
+            self.is_old.then(|| match self.fresh_on() {
+                Some(_) => format!("{} is more than {FRESH_DAYS} days old: fetch it again", self.in_words()),
+                None => format!("{list} was cosigned in the future, so its age is unknown: check this machine's clock"),
+            }),
             self.date.is_none().then(|| format!("{list} has no date in its file: make sure that it is the newest")),
             self.ended.map(|ended| format!("{list}: {ended}")),
             (self.left_out > 0).then(|| {

@@ -10,7 +10,7 @@ use crate::session::Session;
 pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result<(), Failure> {
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
-    let (heads, _) = TrustOptions::without_cosignatures().verified_heads(&node, &[], &remembered).await?;
+    let (heads, _) = TrustOptions::without_cosignatures().verified_heads(session, &node, &[], &remembered).await?;
     let note = heads.head;
     match out {
         None => session.output.bytes(&note.to_bytes()),

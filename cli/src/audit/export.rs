@@ -153,7 +153,8 @@ async fn fetch(
     let remembered = Remembered::for_node(session, &node)?;
     // Cosignatures are required when the bundle is verified, not when it is exported.
     let options = TrustOptions::without_cosignatures();
-    let (VerifiedHeads { trust, head, .. }, older) = options.verified_heads(&node, against, &remembered).await?;
+    let (VerifiedHeads { trust, head, .. }, older) =
+        options.verified_heads(session, &node, against, &remembered).await?;
     let sizes: Vec<u64> = older.iter().map(|older| older.checkpoint.size).collect();
     let asked = Asked::about("access log", "comity audit log");
     let is_one_leaf = matches!(selection, ExportSelection::Leaf(_));

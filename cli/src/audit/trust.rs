@@ -12,11 +12,14 @@ use comity_client::log_proof::Older;
 use comity_client::{Node, read_genesis};
 use comity_core::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::export::VerifiedList;
+use comity_core::genesis::Genesis;
 
 use super::heads::{fetch, read_note};
 use super::remembered::Remembered;
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::{self, ComparedOption};
 use crate::list::{proven, proven_file};
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -53,7 +56,7 @@ impl TrustOptions {
             .next("comity audit verify BUNDLE --genesis FILE"))
     }
 
-    pub(crate) fn read(&self, session: &Session<'_>) -> Result<Trust, Failure> {
+    pub(crate) fn read(&self, session: &mut Session<'_>) -> Result<Trust, Failure> {
         let path = match &self.genesis {
             Some(path) => path.clone(),
             None => {
@@ -64,7 +67,7 @@ impl TrustOptions {
         let genesis = Arc::new(read_genesis(&path)?);
         let roster = match &self.list {
             None => LogRoster::of_genesis(&genesis),
-            Some(list) => proven_file(list, &genesis, &session.known(&genesis))?.logs,
+            Some(list) => verified(session, list, &genesis, &path)?.logs,
         };
         Ok(Trust { federation: genesis.federation(), roster })
     }
@@ -81,6 +84,7 @@ impl TrustOptions {
     /// that order, and then the remembered one.
     pub(crate) async fn verified_heads(
         &self,
+        session: &mut Session<'_>,
         node: &Node,
         against: &[PathBuf],
         remembered: &Remembered,
@@ -90,7 +94,8 @@ impl TrustOptions {
         let heads = fetch(node).await?;
         let given = match &self.list {
             Some(list) => {
-                Some(Trust::of_list(proven_file(list, &Arc::new(node.genesis().clone()), node.known())?, node))
+                let genesis_file = session.context()?.1.genesis;
+                Some(Trust::of_list(verified(session, list, &Arc::new(node.genesis().clone()), &genesis_file)?, node))
             }
             None => None,
         };
@@ -170,4 +175,14 @@ pub(crate) fn not_continued(what: &str, problem: &NotContinued) -> Failure {
         }
         NotContinued::LeftOut { .. } => not_proven("access log: ").next("comity audit verify"),
     }
+}
+
+fn verified(
+    session: &mut Session<'_>,
+    list: &Path,
+    genesis: &Arc<Genesis>,
+    genesis_file: &Path,
+) -> Result<VerifiedList, Failure> {
+    let known = ComparedOption::default().known(session, (genesis, genesis_file), list)?;
+    proven_file(list, genesis, &known).inspect(|verified| known_voters::warn(session.output, list, verified))
 }

@@ -33,7 +33,7 @@ pub(crate) async fn run(
     let remembered = Remembered::for_node(session, &node)?;
     let mut has_retried = false;
     let (heads, older, proven) = loop {
-        let (heads, older) = options.verified_heads(&node, against, &remembered).await?;
+        let (heads, older) = options.verified_heads(session, &node, against, &remembered).await?;
         let bar = progress(session, heads.head.checkpoint.size);
         let proven = prove_whole_log(&node, &heads, older.clone(), |leaves| bar.set_position(leaves)).await;
         bar.finish_and_clear();

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use clap::Args;
 use comity_client::{read_bounded, read_genesis};
 use comity_core::canonical::Hex32;
-use comity_core::export::{KeyStanding, Known};
+use comity_core::export::{KeyStanding, Older};
 use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
@@ -19,8 +19,8 @@ use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
-use crate::list::{proven_file, verified_folder};
+use crate::known_voters::{self, ComparedOption, OlderOption};
+use crate::list::{ProvenEntries, accept_as_current, proven_file, proven_folder};
 use crate::page::{Page, Style};
 use crate::session::Session;
 use crate::{intake, when};
@@ -39,6 +39,8 @@ pub(crate) struct VerifyOptions {
     list: Option<PathBuf>,
     #[command(flatten)]
     compared: ComparedOption,
+    #[command(flatten)]
+    older: OlderOption,
 }
 
 #[derive(Serialize)]
@@ -51,6 +53,8 @@ struct View<'a> {
     cover: &'a Cover,
     files: usize,
     sha256: Hex32,
+    /// Set if this machine knows of a newer list than the dossier's own proof.
+    older: Option<&'a Older>,
     /// `None` if revocation and suspension are unchecked.
     newer_list: Option<NewerList>,
 }
@@ -58,18 +62,28 @@ struct View<'a> {
 #[derive(Serialize)]
 struct NewerList {
     cosigned: Timestamp,
+    /// Until when enough known voters say that it was current.
+    fresh_as_of: Option<Timestamp>,
+    older: Option<Older>,
     key: KeyStanding,
 }
 
 pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<(), Failure> {
-    let VerifyOptions { dir, genesis, list, compared } = options;
-    let genesis = Arc::new(read_genesis(genesis)?);
+    let VerifyOptions { dir, genesis: genesis_file, list, compared, older } = options;
+    let genesis = Arc::new(read_genesis(genesis_file)?);
     let (signed, files) = signed_files(session, dir, &genesis)?;
     session.output.working("verifying the list");
-    let newer = list.as_ref().map(|list| verified_folder(session, list, &genesis, compared, false)).transpose()?;
-    let (digest, mut known, mut newer_list) = (signed.list(), compared.known(session, &genesis), None);
+    let mut current = |list: &PathBuf| {
+        let known = compared.known(session, (&genesis, genesis_file), list)?;
+        let entries = ProvenEntries::Folder(Box::new(proven_folder(list, &genesis, &known)?));
+        accept_as_current(session, list, &entries, *older).map(|()| entries)
+    };
+    let newer = list.as_ref().map(&mut current).transpose()?;
+    let newer = newer.as_ref().map(ProvenEntries::proven);
+    let (digest, mut newer_list) = (signed.list(), None);
+    let mut known = compared.known(session, (&genesis, genesis_file), dir)?;
     if let Some(newer) = &newer {
-        match newer.proven.root_at(digest.size) {
+        match newer.root_at(digest.size) {
             None => {
                 return Err(unproven(dir, "the list is older than the dossier").next("fetch the published list again"));
             }
@@ -77,14 +91,18 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
                 return Err(unproven(dir, "its proof is not a part of the published list"));
             }
             // The newer list vouches for the voters of that time.
-            Some(_) => known = Known::Compared([digest].into()),
+            Some(_) => known.compared = [digest].into(),
         }
-        let key = signed.signer_in(newer.proven.list()).map_err(|error| unproven(dir, error))?;
-        newer_list = Some(NewerList { cosigned: newer.index.cosigned, key });
+        let key = signed.signer_in(newer.list()).map_err(|error| unproven(dir, error))?;
+        let (fresh_as_of, older) = (newer.list().fresh_as_of(comity_system::now()), newer.list().older.clone());
+        newer_list = Some(NewerList { cosigned: newer.cosigned(), fresh_as_of, older, key });
     }
     let proof = proven_file(&dir.join("data").join(PROOF), &genesis, &known)?;
     signed.check_proof(&proof).map_err(|error| unproven(dir, error))?;
-    let (entry, latest) = (&signed.contents.entry, newer.as_ref().map_or(&proof, |newer| newer.proven.list()));
+    if newer.is_none() {
+        known_voters::warn(session.output, Path::new("the dossier's own proof"), &proof);
+    }
+    let (entry, latest) = (&signed.contents.entry, newer.as_ref().map_or(&proof, |newer| newer.list()));
     let view = View {
         member: signed.statement.member,
         entry: &entry.id,
@@ -93,6 +111,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         cover: &signed.contents.cover,
         files,
         sha256: signed.sha256,
+        older: proof.older.as_ref(),
         newer_list,
     };
     session.output.show(&view, |style| view.page(style))?;
@@ -148,7 +167,8 @@ impl View<'_> {
         page.field("written", when::local_core(self.cover.written));
         page.field("sha256", self.sha256.to_string());
         let checked = |list: &NewerList| {
-            format!("not revoked or suspended in the list that was cosigned {}", when::local_core(list.cosigned))
+            let time = list.fresh_as_of.map_or_else(|| "at an unknown time".to_owned(), when::local_core);
+            format!("not revoked or suspended in the list that was cosigned {time}")
         };
         page.field(
             "signer",
@@ -169,8 +189,9 @@ impl View<'_> {
             Some(KeyStanding::Current | KeyStanding::Revoked) => None,
         };
         let annulled = "the entry was ANNULLED since: a court decided so, or the wrong person was listed. Ask the ministry before you use this";
-        let is_old =
-            |list: &&NewerList| comity_system::now().as_seconds() - list.cosigned.as_seconds() > 7 * 24 * 3_600;
+        let is_old = |list: &&NewerList| {
+            list.fresh_as_of.is_none_or(|time| comity_system::now().as_seconds() - time.as_seconds() > 7 * 24 * 3_600)
+        };
         let old = self
             .newer_list
             .as_ref()

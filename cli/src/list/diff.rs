@@ -8,13 +8,14 @@ use comity_client::answer::ListStatus;
 use comity_client::{Node, answer, read_genesis};
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
-use comity_core::export::{PublicEntry, PublicList, PublishedStatus};
+use comity_core::export::{Older, PublicEntry, PublicList, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
 use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::{self, ComparedOption};
 use crate::list::proven::proven_file;
 use crate::list::publication::leaves;
 use crate::measure::lines::in_one_line;
@@ -30,9 +31,9 @@ pub(super) async fn run(
     genesis: Option<PathBuf>,
     exit_code: bool,
 ) -> Result<(), Failure> {
-    let mut positions = Positions { genesis_path: genesis, genesis: None, node: None };
+    let mut positions = Positions { genesis_path: genesis, genesis: None, node: None, older: BTreeMap::new() };
     let (older, newer) = (positions.read(session, a).await?, positions.read(session, b).await?);
-    let view = compare(&older, &newer, a, b);
+    let view = DiffView { older: positions.older, ..compare(&older, &newer, a, b) };
     session.output.show(&view, |style| page(style, &view))?;
     if exit_code && !view.is_empty() {
         return Err(
@@ -45,21 +46,22 @@ pub(super) async fn run(
 /// The sources of positions. The genesis is read and the node is called at most once, when first needed.
 struct Positions {
     genesis_path: Option<PathBuf>,
-    genesis: Option<Arc<Genesis>>,
+    genesis: Option<(Arc<Genesis>, PathBuf)>,
     node: Option<Node>,
+    older: BTreeMap<String, Older>,
 }
 
 impl Positions {
-    async fn read(&mut self, session: &Session<'_>, position: &str) -> Result<PublicList, Failure> {
+    async fn read(&mut self, session: &mut Session<'_>, position: &str) -> Result<PublicList, Failure> {
         match position.strip_prefix('@') {
             Some(at) => self.of_node(session, at).await,
             None => self.of_file(session, Path::new(position)),
         }
     }
 
-    fn of_file(&mut self, session: &Session<'_>, path: &Path) -> Result<PublicList, Failure> {
-        let genesis = match &self.genesis {
-            Some(genesis) => Arc::clone(genesis),
+    fn of_file(&mut self, session: &mut Session<'_>, path: &Path) -> Result<PublicList, Failure> {
+        let (genesis, genesis_file) = match &self.genesis {
+            Some(genesis) => genesis.clone(),
             None => {
                 let path = match &self.genesis_path {
                     Some(path) => path.clone(),
@@ -71,12 +73,14 @@ impl Positions {
                             .genesis
                     }
                 };
-                let genesis = Arc::new(read_genesis(&path)?);
-                self.genesis = Some(Arc::clone(&genesis));
-                genesis
+                self.genesis.insert((Arc::new(read_genesis(&path)?), path)).clone()
             }
         };
-        Ok(proven_file(path, &genesis, &session.known(&genesis))?.list)
+        let known = ComparedOption::default().known(session, (&genesis, &genesis_file), path)?;
+        let verified = proven_file(path, &genesis, &known)?;
+        known_voters::warn(session.output, path, &verified);
+        self.older.extend(verified.older.map(|older| (path.display().to_string(), older)));
+        Ok(verified.list)
     }
 
     async fn of_node(&mut self, session: &Session<'_>, at: &str) -> Result<PublicList, Failure> {
@@ -205,6 +209,8 @@ fn page(style: &Style, view: &DiffView) -> String {
 /// What differs, as `-o json` writes it.
 #[derive(Debug, Clone, Default, Serialize)]
 struct DiffView {
+    /// The files of which this machine knows a newer list.
+    older: BTreeMap<String, Older>,
     a: String,
     b: String,
     added: Vec<Added>,

@@ -16,7 +16,7 @@ use super::export;
 use super::proven::{proven, proven_file};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
+use crate::known_voters::{self, ComparedOption};
 use crate::output::Format;
 use crate::session::Session;
 
@@ -45,19 +45,23 @@ pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> R
     if dot && session.output.format() != Format::Table {
         return Err(Failure::usage("--dot is a format of its own: leave out -o"));
     }
-    let genesis = match genesis {
+    let genesis_file = match genesis {
         Some(path) => path,
         None => {
             session.context().map_err(|f| f.next("comity list network ENTRY --from FILE --genesis FILE"))?.1.genesis
         }
     };
-    let genesis = Arc::new(read_genesis(&genesis)?);
+    let genesis = Arc::new(read_genesis(&genesis_file)?);
     session.output.working("verifying the list");
     let verified = match from.map(|path| if path.is_dir() { path.join("proof.json") } else { path }) {
-        Some(file) => proven_file(&file, &genesis, &compared.known(session, &genesis))?,
+        Some(file) => {
+            let verified = proven_file(&file, &genesis, &compared.known(session, (&genesis, &genesis_file), &file)?)?;
+            known_voters::warn(session.output, &file, &verified);
+            verified
+        }
         None => {
             let export = export::collect(session).await?.map_err(|failure| *failure)?;
-            let verified = list_file::verify(&mut export.as_slice(), &genesis, &Known::OwnNode);
+            let verified = list_file::verify(&mut export.as_slice(), &genesis, &Known::OWN_NODE);
             proven(Path::new("the node's list"), &genesis, verified)?
         }
     };

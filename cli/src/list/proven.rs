@@ -7,7 +7,7 @@ use comity_client::list_file;
 use comity_core::canonical::{self, Hex32};
 use comity_core::export::{Known, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_publish::{UnprovenFolder, VerifiedFolder};
+use comity_publish::{Proven, UnprovenFolder, VerifiedFolder};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -17,6 +17,15 @@ use crate::output::in_shell;
 
 const COMPARE: &str = "ask a second member for the digest that  comity list status  prints there, then  comity list verify FILE \
     --genesis GENESIS --compared DIGEST";
+
+fn comparison(unproven: &UnprovenExport) -> String {
+    match unproven {
+        UnprovenExport::OtherThanVerified(_) => {
+            format!("{COMPARE}. If that is refused, too:  comity list forget --after DIGEST --genesis GENESIS")
+        }
+        _ => COMPARE.to_owned(),
+    }
+}
 
 /// Verifies the file of an export.
 pub(crate) fn proven_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, Failure> {
@@ -33,7 +42,7 @@ pub(crate) fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, Unprov
             return Failure::error(format!("{}: {problem}", file.display()));
         }
         let next = if needs_comparison(&unproven) {
-            COMPARE
+            &comparison(&unproven)
         } else {
             "comity list export -O FILE from another member's node, then comity list verify FILE --genesis GENESIS"
         };
@@ -63,23 +72,60 @@ fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
 
 /// Verifies a published folder. The error names the file that does not match the proof.
 pub(crate) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, Failure> {
-    comity_publish::verify(dir, genesis, known).map_err(|unproven| {
-        if let UnprovenFolder::Proof(proof) = &unproven
-            && let Some(failure) = genesis_saved_again(dir, genesis, proof)
-        {
-            return failure;
+    comity_publish::verify(dir, genesis, known).map_err(|unproven| unproven_folder(dir, genesis, unproven))
+}
+
+/// The entries of a published folder, and what else is proven of it.
+pub(crate) enum ProvenEntries {
+    Folder(Box<VerifiedFolder>),
+    /// The folder has this edition, which a later version wrote.
+    OnlyProof(Box<Proven>, u32),
+}
+
+impl ProvenEntries {
+    pub(crate) fn of(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
+        let proven = match comity_publish::verify(dir, genesis, known) {
+            Err(UnprovenFolder::Edition(edition)) => {
+                comity_publish::verify_proof(dir, genesis, known).map(|it| Self::OnlyProof(Box::new(it), edition))
+            }
+            folder => folder.map(|folder| Self::Folder(Box::new(folder))),
+        };
+        proven.map_err(|unproven| unproven_folder(dir, genesis, unproven))
+    }
+
+    pub(crate) fn proven(&self) -> &Proven {
+        match self {
+            Self::Folder(folder) => &folder.proven,
+            Self::OnlyProof(proven, _) => proven,
         }
-        let exit = match &unproven {
-            UnprovenFolder::Io { source, .. } if source.kind() != std::io::ErrorKind::NotFound => Exit::Error,
-            _ => Exit::VerificationFailed,
-        };
-        let next = match &unproven {
-            UnprovenFolder::Edition(_) => verify_proof_alone(dir),
-            UnprovenFolder::Proof(proof) if needs_comparison(proof) => COMPARE.to_owned(),
-            _ => "fetch the folder again from a member, or publish it again: comity list publish DIR".to_owned(),
-        };
-        Failure::new(exit, format!("{}: NOT PROVEN: {unproven}", dir.display())).next(next)
-    })
+    }
+
+    pub(crate) fn warning(&self, dir: &Path) -> Option<String> {
+        let Self::OnlyProof(_, edition) = self else { return None };
+        Some(format!(
+            "{} is of edition {edition}, which this version does not know. Its entries are proven, and its other files \
+             are not: upgrade comity",
+            dir.display()
+        ))
+    }
+}
+
+fn unproven_folder(dir: &Path, genesis: &Genesis, unproven: UnprovenFolder) -> Failure {
+    if let UnprovenFolder::Proof(proof) = &unproven
+        && let Some(failure) = genesis_saved_again(dir, genesis, proof)
+    {
+        return failure;
+    }
+    let exit = match &unproven {
+        UnprovenFolder::Io { source, .. } if source.kind() != std::io::ErrorKind::NotFound => Exit::Error,
+        _ => Exit::VerificationFailed,
+    };
+    let next = match &unproven {
+        UnprovenFolder::Edition(_) => verify_proof_alone(dir),
+        UnprovenFolder::Proof(proof) if needs_comparison(proof) => comparison(proof),
+        _ => "fetch the folder again from a member, or publish it again: comity list publish DIR".to_owned(),
+    };
+    Failure::new(exit, format!("{}: NOT PROVEN: {unproven}", dir.display())).next(next)
 }
 
 /// The command that proves the entries of a folder, whatever its edition.

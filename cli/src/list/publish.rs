@@ -28,7 +28,10 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
         }
     };
     let genesis = Arc::new(read_genesis(&genesis_path)?);
-    let known = if options.from.is_some() { options.compared.known(session, &genesis) } else { Known::OwnNode };
+    let known = match &options.from {
+        Some(file) => options.compared.known(session, (&genesis, &genesis_path), file)?,
+        None => Known::OWN_NODE,
+    };
     let mut list =
         FollowedList::new(&genesis, known, checked::list(session, &genesis).as_deref().and_then(checked::read));
     if options.watch {

@@ -6,19 +6,19 @@ use std::sync::Arc;
 use comity_client::answer::Measure;
 use comity_client::read_genesis;
 use comity_core::counted;
-use comity_core::export::{KnownSigners, ListDigest, PublicEntry, PublishedStatus, StateUse, VerifiedList};
+use comity_core::export::{KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::network::Network;
-use comity_core::{MemberId, canonical};
-use comity_publish::{Index, VerifiedFolder};
+use comity_core::{MemberId, Timestamp, canonical};
+use comity_publish::{Index, Proven, VerifiedFolder};
 use serde::Serialize;
 use serde_json::Value;
 
 use super::editions;
-use super::proven::{proven_file, proven_folder};
+use super::proven::{ProvenEntries, proven_file, proven_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::known_voters::{self, ComparedOption};
+use crate::known_voters::{self, ComparedOption, OlderOption};
 use crate::measure::lines::in_one_line;
 use crate::member_codes::codes_in_cell;
 use crate::page::{Page, Style, clean, table};
@@ -39,49 +39,62 @@ pub(crate) fn run(
     let genesis = Arc::new(read_genesis(genesis_path)?);
     let shown = if all { usize::MAX } else { SHOWN_MAX };
     session.output.working("verifying the list");
+    let known = compared.known(session, (&genesis, genesis_path), file)?;
     if file.is_dir() {
-        let folder = verified_folder(session, file, &genesis, compared, require_pages)?;
+        let folder = proven_folder(file, &genesis, &known)?;
+        accept_folder(session, file, &folder, require_pages)?;
         let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
         return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
     }
-    let verified = proven_file(file, &genesis, &compared.known(session, &genesis))?;
+    let verified = proven_file(file, &genesis, &known)?;
     if require_pages {
         let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
         return Err(
             Failure::new(Exit::VerificationFailed, message).next("name the whole folder, or leave out --require-pages")
         );
     }
+    known_voters::warn(session.output, file, &verified);
     known_voters::remember(session, &genesis, &verified);
     let view = VerifiedView::new(&verified, &genesis, None);
     session.output.show(&view, |style| page(style, &verified, &view, shown))
 }
 
-/// Proves a published folder, and remembers its edition and voters for the next time.
-pub(crate) fn verified_folder(
+/// Takes proven entries as today's list, and remembers them.
+pub(crate) fn accept_as_current(
     session: &mut Session<'_>,
     dir: &Path,
-    genesis: &Arc<Genesis>,
-    compared: &ComparedOption,
-    require_pages: bool,
-) -> Result<VerifiedFolder, Failure> {
-    let folder = proven_folder(dir, genesis, &compared.known(session, genesis))?;
-    accepted_folder(session, dir, folder, require_pages)
+    entries: &ProvenEntries,
+    older: OlderOption,
+) -> Result<(), Failure> {
+    older.check(dir, entries.proven().list())?;
+    match entries {
+        ProvenEntries::Folder(folder) => accept_folder(session, dir, folder, false),
+        ProvenEntries::OnlyProof(proven, _) => {
+            accept_proof(session, dir, proven);
+            Ok(())
+        }
+    }
 }
 
-/// Compares a proven folder with what this machine has verified before, and remembers it.
-pub(crate) fn accepted_folder(
+/// Compares a proven folder with the editions that this machine has verified before, and remembers it.
+fn accept_folder(
     session: &mut Session<'_>,
     dir: &Path,
-    folder: VerifiedFolder,
+    folder: &VerifiedFolder,
     require_pages: bool,
-) -> Result<VerifiedFolder, Failure> {
+) -> Result<(), Failure> {
     editions::check_and_remember(session, dir, &folder.index)?;
     if require_pages && !folder.pages_proven {
-        return Err(unproven_pages(dir, &folder));
+        return Err(unproven_pages(dir, folder));
     }
-    known_voters::remember(session, folder.proven.genesis(), folder.proven.list());
-    Ok(folder)
+    accept_proof(session, dir, &folder.proven);
+    Ok(())
+}
+
+fn accept_proof(session: &mut Session<'_>, dir: &Path, proven: &Proven) {
+    known_voters::warn(session.output, dir, proven.list());
+    known_voters::remember(session, proven.genesis(), proven.list());
 }
 
 /// The failure of `--require-pages`.
@@ -115,6 +128,11 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     let latest =
         i64::try_from(verified.latest_cosignature_seconds).ok().and_then(|s| jiff::Timestamp::from_second(s).ok());
     page.field("last cosigned", latest.map(when::local_instant).unwrap_or_default());
+    page.field(
+        "fresh as of",
+        view.fresh_as_of.map_or("unknown: it was cosigned in the future".into(), when::local_core),
+    );
+    page.fields("older", view.older.iter().map(ToString::to_string));
     page.field("voters", view.voters.join(", "));
     page.field("consents", "each publication is based on signed commands, all checked");
     page.fields("annulled", view.withheld.iter().map(|id| format!("{id}: withheld, not yet agreed")));
@@ -205,6 +223,9 @@ struct VerifiedView {
     digest: ListDigest,
     voters: Vec<String>,
     latest_cosignature_seconds: u64,
+    /// Until when enough known voters say that it was current.
+    fresh_as_of: Option<Timestamp>,
+    older: Option<Older>,
     replayed_commands: Option<u64>,
     /// How many commands a cosigned state replaces.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -308,6 +329,8 @@ impl VerifiedView {
             digest: verified.digest(),
             voters: members(&verified.voters),
             latest_cosignature_seconds: verified.latest_cosignature_seconds,
+            fresh_as_of: verified.fresh_as_of(comity_system::now()),
+            older: verified.older.clone(),
             replayed_commands: verified.replayed,
             state_commands,
             compared_state_commands,

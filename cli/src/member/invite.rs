@@ -143,7 +143,7 @@ impl CommandsView {
 pub(super) fn read(session: &mut Session<'_>, path: &Path, compared: &ComparedOption) -> Result<Invitation, Failure> {
     session.output.working("verifying the invitation");
     let file = path.display();
-    Invitation::read(path, |genesis| compared.known(session, genesis)).map_err(|invalid| match &invalid {
+    Invitation::read(path, |genesis| compared.with_memory(session, genesis)).map_err(|invalid| match &invalid {
         InvalidInvitation::Read(ReadError::Io(_)) => Failure::error(format!("{file}: cannot be read: {invalid}")),
         InvalidInvitation::Read(ReadError::Json(_)) => Failure::error(format!("{file}: not an invitation: {invalid}"))
             .next("ask the inviting member for  comity member invite -O invite.json"),
@@ -163,6 +163,11 @@ pub(super) fn read(session: &mut Session<'_>, path: &Path, compared: &ComparedOp
 
 /// Warns of what the signatures in an invitation do not prove.
 pub(super) fn warn(session: &mut Session<'_>, list: &ReplayedList) {
+    if let Some(older) = &list.older {
+        session
+            .output
+            .note(&format!("warning: the invitation is older: {older}. Its addresses and keys may be outdated"));
+    }
     let not_agreed = list.state.commands().size().saturating_sub(list.agreed_commands);
     if not_agreed > 0 {
         session.output.note(&format!(

@@ -6,15 +6,17 @@ use std::sync::Arc;
 use clap::{ArgGroup, Args};
 use comity_client::read_genesis;
 use comity_core::Timestamp;
+use comity_core::export::Known;
 use comity_core::genesis::Genesis;
 use comity_import::ImportError;
-use comity_publish::VerifiedFolder;
 use comity_screen::{List, ListFile};
 use comity_system::parallel::map_in_parallel;
 
 use crate::failure::Failure;
 use crate::known_voters::ComparedOption;
+use crate::list::ProvenEntries;
 use crate::output::in_shell;
+use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("lists").required(true).multiple(true)))]
@@ -26,25 +28,48 @@ pub(super) struct ListOptions {
     #[arg(long, value_name = "FILE", requires = "folder")]
     genesis: Option<PathBuf>,
     #[command(flatten)]
-    pub(super) compared: ComparedOption,
+    compared: ComparedOption,
     /// An official list as it was downloaded, such as un-xml:consolidated.xml; may be repeated
     #[arg(long, value_name = "FORMAT:PATH", group = "lists")]
     pub(super) list: Vec<ListFile>,
 }
 
+/// A published folder with what it is proven by.
+#[derive(Clone)]
+pub(super) struct Folder {
+    pub(super) dir: PathBuf,
+    pub(super) genesis: Arc<Genesis>,
+    genesis_file: PathBuf,
+    compared: ComparedOption,
+}
+
+impl Folder {
+    pub(super) fn known(&self, session: &mut Session<'_>) -> Result<Known, Failure> {
+        self.compared.known(session, (&self.genesis, &self.genesis_file), &self.dir)
+    }
+}
+
 impl ListOptions {
-    pub(super) fn folder(&self) -> Result<Option<(&Path, Arc<Genesis>)>, Failure> {
-        Ok(self.folder.as_deref().zip(self.genesis.as_deref().map(read_genesis).transpose()?.map(Arc::new)))
+    pub(super) fn folder(&self) -> Result<Option<Folder>, Failure> {
+        let Some((dir, genesis_file)) = self.folder.clone().zip(self.genesis.clone()) else { return Ok(None) };
+        let genesis = Arc::new(read_genesis(&genesis_file)?);
+        Ok(Some(Folder { dir, genesis, genesis_file, compared: self.compared.clone() }))
     }
 
-    /// The agreed list is the first.
+    /// The agreed list is the first. `accept` gets its folder once that is proven.
     pub(super) fn read(
         &self,
+        session: &mut Session<'_>,
         now: Timestamp,
-        prove: impl FnOnce(&Path, &Arc<Genesis>) -> Result<VerifiedFolder, Failure>,
+        accept: impl FnOnce(&mut Session<'_>, &Path, &ProvenEntries) -> Result<(), Failure>,
     ) -> Result<Vec<List>, Failure> {
-        let folder = self.folder()?.map(|(dir, genesis)| prove(dir, &genesis)).transpose()?;
-        let agreed = folder.map(|folder| List::agreed(&folder, now));
+        let mut agreed = None;
+        if let Some(folder) = self.folder()? {
+            let entries = ProvenEntries::of(&folder.dir, &folder.genesis, &folder.known(session)?)?;
+            accept(session, &folder.dir, &entries)?;
+            entries.warning(&folder.dir).iter().for_each(|warning| session.output.note(&format!("warning: {warning}")));
+            agreed = Some(List::agreed(entries.proven(), now));
+        }
         Ok(agreed.into_iter().chain(map_in_parallel(&self.list, |file| official(file, now))?).collect())
     }
 }

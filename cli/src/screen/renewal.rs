@@ -1,19 +1,17 @@
 //! A list that is read again when its files change. If that fails, the last good one stays.
 
 use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use comity_core::Timestamp;
 use comity_core::designation::LostSource;
-use comity_core::genesis::Genesis;
-use comity_publish::{INDEX, VerifiedFolder};
+use comity_publish::{INDEX, Proven};
 use comity_screen::{Content, FileTimes, List, ListFile};
 
-use super::lists;
+use super::lists::{self, Folder};
 use crate::failure::Failure;
-use crate::known_voters::ComparedOption;
-use crate::list::{accepted_folder, proven_folder};
+use crate::known_voters::OlderOption;
+use crate::list::{ProvenEntries, accept_as_current};
 use crate::session::Session;
 
 /// After a failure, because the rest of a folder may still have been on its way.
@@ -21,13 +19,14 @@ const RETRY_AFTER: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 pub(super) enum Source {
-    Folder(PathBuf, Arc<Genesis>, ComparedOption),
+    Folder(Folder, OlderOption),
     Official(ListFile),
 }
 
 pub(super) struct WatchedList {
     source: Source,
     pub(super) list: List,
+    warning: Option<String>,
     /// What the last attempt to read saw, and what the last look saw.
     tried: Seen,
     looked: Seen,
@@ -45,8 +44,8 @@ impl WatchedList {
     pub(super) async fn open(source: Source, session: &mut Session<'_>) -> Result<Self, Failure> {
         let now = comity_system::now();
         let seen = source.look(now);
-        let list = source.read(None, now, session).await?;
-        Ok(Self { source, list, tried: seen.clone(), looked: seen, failure: None })
+        let (list, warning) = source.read(None, now, session).await?;
+        Ok(Self { source, list, warning, tried: seen.clone(), looked: seen, failure: None })
     }
 
     /// Returns whether the list was read again. Files that have changed since the last call may still be written, and are left alone.
@@ -61,7 +60,7 @@ impl WatchedList {
         }
         self.tried = seen;
         match self.source.read(Some(&self.list), now, session).await {
-            Ok(list) => (self.list, self.failure) = (list, None),
+            Ok((list, warning)) => (self.list, self.warning, self.failure) = (list, warning, None),
             Err(failure) => {
                 let next = failure.next_command().map(|next| format!(". Next: {next}")).unwrap_or_default();
                 let warning = format!("{} stays in use: {failure}{next}", self.list.info.in_words());
@@ -72,34 +71,45 @@ impl WatchedList {
     }
 
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
-        self.failure.iter().map(|(warning, _)| warning.clone()).chain(self.list.info.warnings())
+        self.failure
+            .iter()
+            .map(|(warning, _)| warning.clone())
+            .chain(self.warning.clone())
+            .chain(self.list.info.warnings())
     }
 }
 
 impl Source {
     fn look(&self, now: Timestamp) -> Seen {
         let files = match self {
-            Self::Folder(dir, ..) => vec![dir.join(INDEX), dir.join("proof.json")],
+            Self::Folder(Folder { dir, .. }, _) => vec![dir.join(INDEX), dir.join("proof.json")],
             Self::Official(file) => file.format.files_at(&file.path),
         };
         Seen { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
     }
 
+    /// Also returns a warning about the files.
+    ///
     /// INVARIANT: a served list is never replaced by an earlier position, or by a file of an earlier date.
-    async fn read(&self, served: Option<&List>, now: Timestamp, session: &mut Session<'_>) -> Result<List, Failure> {
+    async fn read(
+        &self,
+        served: Option<&List>,
+        now: Timestamp,
+        session: &mut Session<'_>,
+    ) -> Result<(List, Option<String>), Failure> {
         let refused = |path: &PathBuf, problem: &str| {
             Failure::error(format!("{} {problem}", path.display()))
                 .next("fetch it again; if it is right, restart this service")
         };
         match self.clone() {
-            Self::Folder(dir, genesis, compared) => {
-                let (known, path) = (compared.known(session, &genesis), dir.clone());
-                let folder = off_thread(move || proven_folder(&path, &genesis, &known)).await??;
-                if served.is_some_and(|served| !continues(&folder, &served.info.content)) {
+            Self::Folder(folder, older) => {
+                let (known, dir) = (folder.known(session)?, folder.dir.clone());
+                let entries = off_thread(move || ProvenEntries::of(&folder.dir, &folder.genesis, &known)).await??;
+                if served.is_some_and(|served| !continues(entries.proven(), &served.info.content)) {
                     return Err(refused(&dir, "is older, or has another history"));
                 }
-                let folder = accepted_folder(session, &dir, folder, false)?;
-                off_thread(move || List::agreed(&folder, now)).await
+                accept_as_current(session, &dir, &entries, older)?;
+                off_thread(move || (List::agreed(entries.proven(), now), entries.warning(&dir))).await
             }
             Self::Official(file) => {
                 let path = file.path.clone();
@@ -115,17 +125,17 @@ impl Source {
                     Some(old) if old.list != new.list => Err(refused(&path, "has another list now")),
                     Some(old) if new.date < old.date => Err(refused(&path, "is older, or has no date")),
                     Some(old) if new.entries * 2 < old.entries => Err(refused(&path, "has lost half of its records")),
-                    _ => Ok(list),
+                    _ => Ok((list, None)),
                 }
             }
         }
     }
 }
 
-fn continues(folder: &VerifiedFolder, served: &Content) -> bool {
+fn continues(proven: &Proven, served: &Content) -> bool {
     let Content::Agreed { size, root, withheld, .. } = served else { return false };
-    let list = &folder.proven.list().list;
-    folder.proven.root_at(*size) == Some(*root) && withheld.iter().all(|entry| list.is_annulled(entry))
+    let list = &proven.list().list;
+    proven.root_at(*size) == Some(*root) && withheld.iter().all(|entry| list.is_annulled(entry))
 }
 
 /// Requests are answered meanwhile.

@@ -10,7 +10,7 @@ use comity_screen::yente::Service;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use super::lists::ListOptions;
+use super::ScreenOptions;
 use super::renewal::{Source, WatchedList, off_thread};
 use super::routes::{Served, router};
 use crate::failure::Failure;
@@ -21,11 +21,10 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(
     address: SocketAddr,
-    hosts: &[String],
-    options: &ListOptions,
-    min_score: u8,
+    options: &ScreenOptions,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
+    let &ScreenOptions { allow_host: ref hosts, lists: ref options, older, min_score, .. } = options;
     if !address.ip().is_loopback() {
         return Err(Failure::usage(format!("{address}: customers' names would cross the network unencrypted"))
             .next("serve at 127.0.0.1, behind your own proxy with TLS if other machines need it"));
@@ -33,8 +32,10 @@ pub(super) async fn run(
     let failed =
         |error| Failure::error(format!("{address}: {error}")).next("name another port: --serve 127.0.0.1:PORT");
     session.output.working("reading the lists");
-    let folder =
-        options.folder()?.map(|(dir, genesis)| Source::Folder(stable_path(dir), genesis, options.compared.clone()));
+    let folder = options.folder()?.map(|mut folder| {
+        folder.dir = stable_path(&folder.dir);
+        Source::Folder(folder, older)
+    });
     let mut lists = Vec::new();
     for source in folder.into_iter().chain(options.list.iter().cloned().map(Source::Official)) {
         lists.push(WatchedList::open(source, session).await?);

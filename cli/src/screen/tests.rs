@@ -1,3 +1,4 @@
+mod older_lists;
 mod receipts;
 mod service;
 

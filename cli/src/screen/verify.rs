@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use comity_core::export::Older;
 use comity_screen::{Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, Run, Screening};
 use serde::Serialize;
 
@@ -13,7 +14,7 @@ use super::key;
 use super::lists::ListOptions;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::list::proven_folder;
+use crate::known_voters;
 use crate::page::{Page, one_line};
 use crate::session::Session;
 
@@ -46,6 +47,8 @@ struct VerifiedView<'a> {
     /// Of the hits.
     dismissed: u64,
     left_out: &'a BTreeSet<LeftOut>,
+    /// Set if this machine knows of a newer agreed list.
+    older: Option<Older>,
 }
 
 pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -55,9 +58,12 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     let customers = options.customers.open(&run.file, session.output)?;
     session.output.working("reading the lists");
     // The folder may be older than what this machine has verified since, so it is not compared with later editions.
-    let compared = &options.lists.compared;
-    let lists =
-        options.lists.read(run.at, |dir, genesis| proven_folder(dir, genesis, &compared.known(session, genesis)))?;
+    let mut older_list = None;
+    let lists = options.lists.read(session, run.at, |session, dir, entries| {
+        known_voters::warn(session.output, dir, entries.proven().list());
+        older_list.clone_from(&entries.proven().list().older);
+        Ok(())
+    })?;
     let screening = Screening::new(as_in_receipt(path, &run, lists)?, run.min_score, run.at);
     let (bar, mut hits, mut not_checked) = (customers.progress_bar(session.output), 0, 0);
     let (is_older, mut rows) = (receipt.is_older(), Vec::new());
@@ -89,7 +95,7 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
         return Err(different(path, problem).next(SAME_FILE));
     }
     let left_out = &file.left_out;
-    let view = VerifiedView { screening: &run, customers, not_checked, hits, dismissed, left_out };
+    let view = VerifiedView { screening: &run, customers, not_checked, hits, dismissed, left_out, older: older_list };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading("VERIFIED: these customers and lists give the results of the receipt");

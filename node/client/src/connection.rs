@@ -196,7 +196,7 @@ impl Node {
             ending,
             signing_key: None,
             request_id: None,
-            known: Arc::new(Known::OwnNode),
+            known: Arc::new(Known::OWN_NODE),
         }
     }
 

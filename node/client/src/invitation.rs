@@ -53,7 +53,7 @@ pub async fn write(node: &Node, path: &Path) -> Result<(ReplayedList, u64), NoIn
     let mut export = BufReader::new(export);
     export.rewind()?;
     let list =
-        ListExport::replay_from(&mut export, &Arc::new(node.genesis().clone()), &Known::OwnNode, &temporary_file)?;
+        ListExport::replay_from(&mut export, &Arc::new(node.genesis().clone()), &Known::OWN_NODE, &temporary_file)?;
     let endpoint = list.state.roster().get(node.member()).map_or(node.row(), |own| &own.row).endpoint.clone();
     let inviter = Inviter { member: node.member(), endpoint };
     let header = InvitationHeader { format: InvitationHeader::FORMAT.to_owned(), inviter, genesis };

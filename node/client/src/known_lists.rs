@@ -1,19 +1,25 @@
-//! The positions of a list that this machine has verified, or that a person has compared with a second member.
+//! The files with what a reader knows of a list: its memory, a starting point, and a node's compared digests.
 //!
-//! A verified position is an empty file, `verified-lists/FEDERATION/SIZE-ROOT` in the state folder. No file is ever changed, so commands
-//! that run at the same time lose nothing. A node has no state folder: its digests are in a file beside its `bootstrap`.
+//! The memory is in `verified-lists/FEDERATION` in the state folder. A position is a file `SIZE-ROOT` with the hashes
+//! of its leaves, and a withheld entry an empty file `withheld-NUMBER`. A file is removed only after the one that
+//! replaces it is written, so commands that run at the same time lose nothing.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::{fs, io};
 
-use comity_core::export::{Known, KnownAs, ListDigest, VerifiedList};
+use comity_core::canonical::{self, Hex32};
+use comity_core::export::{Known, ListDigest, Memory};
 use comity_core::genesis::Genesis;
+use comity_core::list::EntryId;
 use comity_core::unicode::in_utf_8;
+use serde::{Deserialize, Serialize};
 
 use crate::file::write_whole;
 
-/// The positions of one federation's list in a state folder.
+const WITHHELD: &str = "withheld-";
+
+/// The memory of one federation's list in a state folder.
 #[derive(Debug)]
 pub struct VerifiedPositions(PathBuf);
 
@@ -26,52 +32,112 @@ impl VerifiedPositions {
         &self.0
     }
 
-    /// Empty if the folder cannot be read. [`Self::remember`] reports that.
-    pub fn read(&self) -> BTreeSet<ListDigest> {
-        let files = fs::read_dir(&self.0).into_iter().flatten().flatten();
-        files.filter_map(|file| file.file_name().to_str()?.replacen('-', ":", 1).parse().ok()).collect()
-    }
-
-    /// The newest position, if the list is shorter, and is neither a verified position itself nor was compared.
-    pub fn newer_than_unknown(&self, list: &VerifiedList) -> Option<ListDigest> {
-        let (digest, known) = (list.digest(), self.read());
-        let is_known = known.contains(&digest) || matches!(list.known_signers.known_as, KnownAs::Compared(_));
-        known.last().copied().filter(|newest| !is_known && newest.size > digest.size)
-    }
-
-    /// A list that a person has compared replaces the positions up to its own, because it may contradict them.
-    pub fn remember(&self, list: &VerifiedList) -> io::Result<()> {
-        let (digest, earlier) = (list.digest(), self.read());
-        if !earlier.contains(&digest) {
-            write_whole(&self.file(digest), b"")?;
+    /// Empty if the folder cannot be read. [`Self::change`] reports that.
+    pub fn read(&self) -> Memory {
+        let mut memory = Memory::default();
+        for file in fs::read_dir(&self.0).into_iter().flatten().flatten() {
+            let name = file.file_name().to_string_lossy().into_owned();
+            memory.withheld.extend(name.strip_prefix(WITHHELD).and_then(|entry| entry.parse::<EntryId>().ok()));
+            if let Ok(position) = name.replacen('-', ":", 1).parse() {
+                let bytes = fs::read(file.path()).unwrap_or_default();
+                memory.positions.insert(position, bytes.as_chunks().0.iter().copied().map(Hex32).collect::<Arc<_>>());
+            }
         }
-        let is_compared = matches!(list.known_signers.known_as, KnownAs::Compared(_));
-        let mut replaced =
-            earlier.into_iter().filter(|other| is_compared && other.size <= digest.size && *other != digest);
-        replaced.try_for_each(|other| fs::remove_file(self.file(other)))
+        memory
     }
 
-    fn file(&self, digest: ListDigest) -> PathBuf {
-        self.0.join(format!("{}-{}", digest.size, digest.root))
+    /// Reads the memory, changes it, and writes what has changed. Returns whether anything has.
+    pub fn change(&self, change: impl FnOnce(&mut Memory)) -> io::Result<bool> {
+        let before = self.read();
+        let mut after = before.clone();
+        change(&mut after);
+        let position = |digest: &ListDigest| self.0.join(format!("{}-{}", digest.size, digest.root));
+        let withheld = |entry: &EntryId| self.0.join(format!("{WITHHELD}{entry}"));
+        after.withheld.difference(&before.withheld).try_for_each(|entry| write_whole(&withheld(entry), b""))?;
+        for (digest, leaves) in after.positions.iter().filter(|(it, leaves)| before.positions.get(it) != Some(leaves)) {
+            write_whole(&position(digest), &leaves.iter().flat_map(|leaf| leaf.0).collect::<Vec<u8>>())?;
+        }
+        let gone = before.positions.keys().filter(|digest| !after.positions.contains_key(digest)).map(position);
+        for file in gone.chain(before.withheld.difference(&after.withheld).map(withheld)) {
+            fs::remove_file(file).or_else(|it| if it.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(it) })?;
+        }
+        Ok(before != after)
     }
 }
 
-/// The file with the compared digests of a node's list, one on each line.
+/// A recent position of the list, which a member hands out with the genesis.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct StartingPoint {
+    format: String,
+    federation: Hex32,
+    pub digest: ListDigest,
+}
+
+/// Why the file beside a genesis is of no use.
+#[derive(Debug, thiserror::Error)]
+pub enum InvalidStartingPoint {
+    #[error("cannot be read: {0}")]
+    Read(#[from] io::Error),
+    #[error("not a starting point in the format {}", StartingPoint::FORMAT)]
+    Format,
+    #[error("it is the starting point of another federation")]
+    OtherFederation,
+}
+
+impl StartingPoint {
+    const FORMAT: &str = "comity-starting-point/1";
+
+    pub fn new(genesis: &Genesis, digest: ListDigest) -> Self {
+        Self { format: Self::FORMAT.to_owned(), federation: genesis.federation(), digest }
+    }
+
+    /// Its file, given that of the genesis.
+    pub fn file(genesis: &Path) -> PathBuf {
+        with_ending(genesis, ".start")
+    }
+
+    /// The position in a file. `None` if there is no such file.
+    pub fn read(file: &Path, genesis: &Genesis) -> Result<Option<ListDigest>, InvalidStartingPoint> {
+        let Some(bytes) = read_if_any(file)? else { return Ok(None) };
+        let read = canonical::from_slice::<Self>(&bytes).ok().filter(|it| it.format == Self::FORMAT);
+        match read.ok_or(InvalidStartingPoint::Format)? {
+            start if start.federation == genesis.federation() => Ok(Some(start.digest)),
+            _ => Err(InvalidStartingPoint::OtherFederation),
+        }
+    }
+}
+
+/// What a person at a desk knows of the list. A damaged starting point is left out: the commands that are given a list
+/// report it.
+pub fn known_at_desk(state_folder: Option<&Path>, genesis_file: &Path, genesis: &Genesis) -> Known {
+    let memory = state_folder.map(|state| VerifiedPositions::of(state, genesis).read()).unwrap_or_default();
+    let starting_point = StartingPoint::read(&StartingPoint::file(genesis_file), genesis).ok().flatten();
+    Known { memory, starting_point, ..Known::FOUNDERS }
+}
+
+/// The file with the compared digests of a node's list, one on each line. A node has no state folder.
 pub fn compared_file(list: &Path) -> PathBuf {
-    let mut name = list.as_os_str().to_owned();
-    name.push(".compared");
-    name.into()
+    with_ending(list, ".compared")
 }
 
 /// What a node knows of its list: the digests in [`compared_file`], or the founders if there are none.
 pub fn known_beside(list: &Path) -> io::Result<Known> {
-    let bytes = match fs::read(compared_file(list)) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
-        bytes => in_utf_8(bytes?),
-    };
-    let digests: Result<BTreeSet<_>, _> = String::from_utf8_lossy(&bytes).split_whitespace().map(str::parse).collect();
-    let digests = digests.map_err(io::Error::other)?;
-    Ok(if digests.is_empty() { Known::FOUNDERS } else { Known::Compared(digests) })
+    let bytes = read_if_any(&compared_file(list))?.unwrap_or_default();
+    let digests: Result<Vec<_>, _> = String::from_utf8_lossy(&bytes).split_whitespace().map(str::parse).collect();
+    digests.map(Known::compared).map_err(io::Error::other)
+}
+
+fn with_ending(file: &Path, ending: &str) -> PathBuf {
+    let mut name = file.as_os_str().to_owned();
+    name.push(ending);
+    name.into()
+}
+
+fn read_if_any(file: &Path) -> io::Result<Option<Vec<u8>>> {
+    match fs::read(file) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        bytes => Ok(Some(in_utf_8(bytes?))),
+    }
 }
 
 #[cfg(test)]
@@ -81,21 +147,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verified_positions_are_kept_until_a_compared_list_replaces_them() {
+    fn a_memory_is_read_as_it_was_written_and_replaces_the_empty_files_of_older_versions() {
         let (state, mut history) = (tempfile::tempdir().unwrap(), History::new(Federation::new(4)));
-        let genesis = std::sync::Arc::clone(&history.federation.genesis);
+        let genesis = Arc::clone(&history.federation.genesis);
         let positions = VerifiedPositions::of(state.path(), &genesis);
-        let exports = [(); 3].map(|()| {
+        let [first, second] = [(); 2].map(|()| {
             history.list(member("FR"));
-            history.export(Depth::Public, &history.federation.voters())
+            history.export(Depth::Public, &history.federation.voters()).prove(&genesis).unwrap()
         });
-        let lists = exports.each_ref().map(|export| export.prove(&genesis).unwrap());
-        positions.remember(&lists[2]).unwrap();
-        assert_eq!(lists.each_ref().map(|list| positions.newer_than_unknown(list).is_some()), [true, true, false]);
-        lists.iter().chain(&lists).for_each(|list| positions.remember(list).unwrap());
-        assert!(positions.read().into_iter().eq(lists.iter().map(VerifiedList::digest)));
-        let compared = exports[1].prove_after(&genesis, &Known::Compared([lists[1].digest()].into()), None).unwrap();
-        positions.remember(&compared).unwrap();
-        assert!(positions.read().into_iter().eq(lists[1..].iter().map(VerifiedList::digest)));
+        write_whole(&positions.folder().join(second.digest().to_string().replace(':', "-")), b"").unwrap();
+        assert_eq!([first.digest(), second.digest()].map(|it| positions.read().has(it)), [None, Some(true)]);
+        let mut expected = Memory { withheld: ["CW-2026-0001".parse().unwrap()].into(), ..Memory::default() };
+        expected.remember(&second);
+        assert_eq!([(); 2].map(|()| positions.change(|it| it.clone_from(&expected)).unwrap()), [true, false]);
+        assert_eq!((positions.read().has(first.digest()), positions.read()), (Some(true), expected));
+        positions.change(|memory| memory.forget_after(first.digest())).unwrap();
+        assert_eq!(fs::read_dir(positions.folder()).unwrap().count(), 1);
     }
 }

@@ -5,9 +5,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_client::known_lists::VerifiedPositions;
+use comity_client::known_lists::known_at_desk;
 use comity_client::{Calling, Context, Freshness, Node};
-use comity_core::export::Known;
 use comity_core::{MemberId, Role};
 use tokio::sync::Mutex;
 
@@ -43,8 +42,8 @@ impl Connections {
             return Ok(Arc::clone(node));
         }
         let node = Box::pin(Node::connect(&person.context, CALLING, Freshness::default())).await?;
-        let verified = person.state_folder.as_ref().map(|folder| VerifiedPositions::of(folder, node.genesis()).read());
-        let node = Arc::new(node.knowing(Known::Verified(verified.unwrap_or_default())));
+        let known = known_at_desk(person.state_folder.as_deref(), &person.context.genesis, node.genesis());
+        let node = Arc::new(node.knowing(known));
         self.0.lock().await.insert(person.id.clone(), Arc::clone(&node));
         Ok(node)
     }

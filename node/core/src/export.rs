@@ -18,6 +18,7 @@ mod json_string;
 mod known;
 mod known_signers;
 mod known_voters;
+mod memory;
 mod pieces;
 mod public_roster;
 mod publications;
@@ -41,8 +42,9 @@ pub use self::format::{
 pub use self::invitation::{InvitationHeader, Inviter};
 pub use self::json_reader::ReadError;
 pub use self::json_string::escape_into;
-pub use self::known::{InvalidListDigest, Known, ListDigest};
+pub use self::known::{InvalidListDigest, Known, ListDigest, Older};
 pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
+pub use self::memory::Memory;
 use self::pieces::Piece;
 pub use self::public_roster::KeyStanding;
 use self::publications::Publications;

@@ -481,6 +481,7 @@ proptest! {
 /// The same list with other cosigners, all of them founders.
 fn cosigned_by(mut list: VerifiedList, cosigners: Vec<MemberId>) -> VerifiedList {
     list.known_signers.cosigners.clone_from(&cosigners);
+    list.times.retain(|member, _| cosigners.contains(member));
     VerifiedList { cosigners, ..list }
 }
 

@@ -403,7 +403,7 @@ fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
         coalition.history.decide(member("FR"), Motion::Expel { target });
     }
     let export = coalition.history.export(Depth::Public, &[member("FR")]).to_bytes();
-    let mut own = FollowedList::new(&coalition.history.federation.genesis, Known::OwnNode, None);
+    let mut own = FollowedList::new(&coalition.history.federation.genesis, Known::OWN_NODE, None);
     publish(&dir, own.prove(export).unwrap(), FILES_ALONE).unwrap();
 
     assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders cosigned"));

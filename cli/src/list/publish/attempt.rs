@@ -69,7 +69,10 @@ pub(super) async fn once(
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
     match options.from {
-        Some(_) => known_voters::remember(session, genesis, proven.list()),
+        Some(_) => {
+            known_voters::warn(session.output, &source, proven.list());
+            known_voters::remember(session, genesis, proven.list());
+        }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
     }
     let pages = match (options.site, options.files_only) {

@@ -174,7 +174,7 @@ fn an_invitation_has_the_commands_after_the_agreed_position() {
         // Nobody has cosigned the suspension, so a newcomer must compare it.
         assert!(matches!(ListExport::replay(&file.to_bytes(), genesis), Err(UnprovenExport::TooFewKnown(_))));
         let replayed =
-            ListExport::replay_from(&mut file.to_bytes().as_slice(), genesis, &Known::OwnNode, &in_memory).unwrap();
+            ListExport::replay_from(&mut file.to_bytes().as_slice(), genesis, &Known::OWN_NODE, &in_memory).unwrap();
         assert_eq!(
             (Snapshot::from(&replayed.state), replayed.agreed_commands),
             (now.snapshot(), agreed_commands as u64)

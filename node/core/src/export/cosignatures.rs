@@ -1,5 +1,7 @@
 //! Reads the checkpoints of an export, and checks their roots and cosignatures.
 
+use std::collections::BTreeMap;
+
 use crate::canonical::Hex32;
 use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use crate::export::unproven::UnprovenExport;
@@ -16,18 +18,17 @@ pub(super) fn read_note(text: &str, origin: &str) -> Result<SignedCheckpoint, Un
     Ok(note)
 }
 
-/// Checks that enough voters cosigned. Returns them, and the latest time in their cosignatures, in seconds.
+/// Checks that enough voters cosigned. Returns them, each with the time in its cosignature, in seconds.
 pub(super) fn agreed(
     note: &SignedCheckpoint,
     voters: &Voters,
     log: &'static str,
-) -> Result<(Vec<MemberId>, u64), UnprovenExport> {
-    let (cosigners, latest) = cosigners_of(note, voters)?;
-    let needed = Genesis::cosigners_needed(voters.len());
-    if cosigners.len() < needed {
-        return Err(UnprovenExport::NotAgreed { log, found: cosigners.len(), needed });
+) -> Result<BTreeMap<MemberId, u64>, UnprovenExport> {
+    let (times, needed) = (times_of(note, voters)?, Genesis::cosigners_needed(voters.len()));
+    if times.len() < needed {
+        return Err(UnprovenExport::NotAgreed { log, found: times.len(), needed });
     }
-    Ok((cosigners, latest))
+    Ok(times)
 }
 
 /// Checks that more than half of the voters cosigned a note: as many as it takes to decide. Returns them.
@@ -49,20 +50,23 @@ pub fn check_majority(note: &SignedCheckpoint, voters: &Voters) -> Result<Vec<Me
 /// # Errors
 /// A cosignature with a member's name is not valid.
 pub fn cosigners_of(note: &SignedCheckpoint, voters: &Voters) -> Result<(Vec<MemberId>, u64), InvalidCheckpoint> {
-    let (mut cosigners, mut latest) = (Vec::new(), 0);
+    let times = times_of(note, voters)?;
+    Ok((times.keys().copied().collect(), times.into_values().max().unwrap_or(0)))
+}
+
+/// The time in each voter's cosignature, in seconds.
+fn times_of(note: &SignedCheckpoint, voters: &Voters) -> Result<BTreeMap<MemberId, u64>, InvalidCheckpoint> {
+    let mut times = BTreeMap::new();
     for (member, voter) in voters {
         // The member's key was revoked, so it cannot cosign.
         let Some(key) = voter.node_key else { continue };
         match note.verify_cosigner(&Genesis::cosigner_name(&voter.trust_domain), &key.0) {
-            Ok(seconds) => {
-                cosigners.push(*member);
-                latest = latest.max(seconds);
-            }
+            Ok(seconds) => drop(times.insert(*member, seconds)),
             Err(InvalidCheckpoint::Unsigned(_)) => {}
             Err(error) => return Err(error),
         }
     }
-    Ok((cosigners, latest))
+    Ok(times)
 }
 
 /// Compares the size and the root of a log with its checkpoint.

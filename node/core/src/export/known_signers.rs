@@ -29,6 +29,7 @@ pub enum KnownAs {
     Founders,
     Verified(u64),
     Compared(u64),
+    StartingPoint(u64),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -54,6 +55,7 @@ impl KnownSigners {
             KnownAs::Founders => format!("{found} of the {}", counted(all, "founder")),
             KnownAs::Verified(size) => format!("{found} of the {voters} that this machine verified at position {size}"),
             KnownAs::Compared(size) => format!("{found} of the {voters} at the compared position {size}"),
+            KnownAs::StartingPoint(size) => format!("{found} of the {voters} at the starting point {size}"),
         }
     }
 }

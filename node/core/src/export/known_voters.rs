@@ -10,33 +10,47 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::canonical::Hex32;
 use crate::dsse::Envelope;
-use crate::export::known::{Known, ListDigest};
+use crate::export::known::{Known, ListDigest, Older};
 use crate::export::known_signers::{KnownAs, KnownSigners, SignedPart};
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
-use crate::list::{Authority, ListState, Publication, PublishedEvent};
+use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use crate::member::MemberId;
 use crate::merkle::Frontier;
 
 /// Follows the publications of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct KnownVoters {
-    /// Without the digests that the file was found to have.
+    /// Without the compared digests that the file was found to have, and without what these have overruled.
     known: Known,
+    /// The remembered positions and the starting point, as far as the file was not found to have them.
+    unreached: BTreeSet<ListDigest>,
+    /// The remembered positions that a compared digest contradicts.
+    overruled: Vec<ListDigest>,
     known_as: KnownAs,
     voters: BTreeSet<MemberId>,
     /// The members that got keys without their own signature since, each with the size of the public log from which it has them.
     other_keys: BTreeMap<MemberId, u64>,
-    /// The size of the public log after the commands that are not agreed. 0 without them.
-    later_size: u64,
+    /// The position after the commands that are not agreed, if they publish anything.
+    later: Option<ListDigest>,
     /// Whether a compared position is among those commands.
     is_compared_later: bool,
 }
 
 impl KnownVoters {
-    pub(super) fn new(known: Known, founders: &PublicRoster) -> Self {
-        let (known_as, voters, other_keys) = (KnownAs::Founders, founders.voting(), BTreeMap::new());
-        let mut new = Self { known, known_as, voters, other_keys, later_size: 0, is_compared_later: false };
+    pub(super) fn new(mut known: Known, founders: &PublicRoster) -> Self {
+        let newest = known.memory.newest();
+        known.starting_point.take_if(|start| newest.is_some_and(|newest| newest.size >= start.size));
+        let mut new = Self {
+            unreached: known.memory.positions.keys().copied().chain(known.starting_point).collect(),
+            known,
+            overruled: Vec::new(),
+            known_as: KnownAs::Founders,
+            voters: founders.voting(),
+            other_keys: BTreeMap::new(),
+            later: None,
+            is_compared_later: false,
+        };
         new.reach(&Frontier::default(), founders);
         new
     }
@@ -64,15 +78,49 @@ impl KnownVoters {
     /// To be called after each publication. At a position that the reader knows, its voters become the known ones.
     pub(super) fn reach(&mut self, log: &Frontier, roster: &PublicRoster) {
         let size = log.size();
-        let (digests, known_as) = match &mut self.known {
-            Known::Verified(digests) => (digests, KnownAs::Verified(size)),
-            Known::Compared(digests) => (digests, KnownAs::Compared(size)),
-            Known::OwnNode => return,
-        };
         let lowest = ListDigest { size, root: Hex32([0; 32]) };
-        let has_size = digests.range(lowest..).next().is_some_and(|digest| digest.size == size);
-        if has_size && digests.remove(&ListDigest { size, root: log.root() }) {
+        let has_size =
+            |digests: &BTreeSet<ListDigest>| digests.range(lowest..).next().is_some_and(|it| it.size == size);
+        if (has_size(&self.unreached) || has_size(&self.known.compared))
+            && let Some(known_as) = self.pass(ListDigest { size, root: log.root() })
+        {
             self.know(known_as, roster.voting());
+        }
+    }
+
+    /// Notes that the file has a position. Returns why its voters are known, if they are.
+    fn pass(&mut self, digest: ListDigest) -> Option<KnownAs> {
+        let is_known = self.unreached.remove(&digest);
+        if self.take_compared(digest) {
+            self.overrule(digest);
+            return Some(KnownAs::Compared(digest.size));
+        }
+        match self.known.starting_point == Some(digest) {
+            // INVARIANT: a starting point never takes the place of the voters that the reader has verified.
+            true => self.known.memory.positions.is_empty().then_some(KnownAs::StartingPoint(digest.size)),
+            false => is_known.then_some(KnownAs::Verified(digest.size)),
+        }
+    }
+
+    /// Drops what a compared digest of the file contradicts. Whatever may continue it stays.
+    fn overrule(&mut self, compared: ListDigest) {
+        let Known { memory, starting_point, .. } = &mut self.known;
+        if let Some(start) = starting_point.take_if(|start| start.size <= compared.size) {
+            self.unreached.remove(&start);
+        }
+        if self.unreached.first().is_some_and(|missed| missed.size <= compared.size)
+            || memory.has(compared) == Some(false)
+        {
+            self.overruled.extend(std::mem::take(memory).positions.into_keys());
+            self.unreached = starting_point.iter().copied().collect();
+        }
+    }
+
+    /// To be called after the agreed publications. If they are a part of the verified history, so are their voters.
+    pub(super) fn end(&mut self, digest: ListDigest, voters: &[MemberId]) {
+        let is_shorter = self.known.memory.newest().is_some_and(|newest| digest.size < newest.size);
+        if is_shorter && self.known.memory.has(digest) == Some(true) {
+            self.know(KnownAs::Verified(digest.size), voters.iter().copied().collect());
         }
     }
 
@@ -82,10 +130,7 @@ impl KnownVoters {
 
     /// Whether a person has compared this digest.
     pub(super) fn take_compared(&mut self, digest: ListDigest) -> bool {
-        match &mut self.known {
-            Known::Compared(digests) => digests.remove(&digest),
-            Known::Verified(_) | Known::OwnNode => false,
-        }
+        self.known.compared.remove(&digest)
     }
 
     /// Counts the known voters among the cosigners of a part at this size of the public log. `voters` are those that the file names there.
@@ -131,11 +176,9 @@ impl KnownVoters {
                     self.other_keys.entry(member.member).or_insert(leaf + 1);
                 }
             }
-            self.later_size = leaf + 1;
             let Some(digest) = log.root_at(leaf + 1).map(|root| ListDigest { size: leaf + 1, root }) else { continue };
-            if let Known::Verified(digests) = &mut self.known {
-                digests.remove(&digest);
-            } else if self.take_compared(digest) {
+            self.later = Some(digest);
+            if let Some(KnownAs::Compared(_)) = self.pass(digest) {
                 // The agreed position is a part of what was compared.
                 self.know(KnownAs::Compared(digest.size), voters.iter().copied().collect());
                 self.is_compared_later = true;
@@ -151,24 +194,49 @@ impl KnownVoters {
         self.is_compared_later
     }
 
-    /// The first count that is too low, or else the first. `size` is that of the agreed public log.
+    /// Fails if a position of the file is not that of the verified history.
+    pub(super) fn check(&self, digest: ListDigest) -> Result<(), UnprovenExport> {
+        let memory = &self.known.memory;
+        let newest = memory.newest().filter(|newest| digest.size <= newest.size && memory.has(digest) == Some(false));
+        newest.map_or(Ok(()), |newest| Err(UnprovenExport::OtherThanVerified(newest)))
+    }
+
+    /// Why the file is not today's, once it is judged. `is_annulled` is about its entries.
+    pub(super) fn older(&self, agreed: ListDigest, is_annulled: impl Fn(&EntryId) -> bool) -> Option<Older> {
+        let (Known { memory, starting_point, .. }, end) = (&self.known, self.later.unwrap_or(agreed));
+        let verified = memory.newest().filter(|newest| newest.size > end.size);
+        let verified = verified.map(|it| Older::Verified { position: it.size, is_part: memory.has(end) == Some(true) });
+        let start = starting_point.filter(|it| it.size > end.size).map(|it| Older::StartingPoint { position: it.size });
+        let withheld = memory.withheld.iter().find(|entry| !is_annulled(entry));
+        verified.or(start).or(withheld.map(|entry| Older::Withholding { entry: entry.clone() }))
+    }
+
+    pub(super) fn overruled(&self) -> &[ListDigest] {
+        &self.overruled
+    }
+
+    /// The first count that is too low, or else the first. `agreed` is the agreed position of the public log.
     ///
     /// # Errors
     /// The file contradicts what the reader knows, or a count is too low.
-    pub(super) fn judge(&self, size: u64, counts: Vec<KnownSigners>) -> Result<Option<KnownSigners>, UnprovenExport> {
-        match &self.known {
-            Known::Verified(digests)
-                if let Some(other) = digests.first().filter(|digest| digest.size <= size.max(self.later_size)) =>
-            {
-                return Err(UnprovenExport::OtherThanVerified(*other));
+    pub(super) fn judge(
+        &self,
+        agreed: ListDigest,
+        counts: Vec<KnownSigners>,
+    ) -> Result<Option<KnownSigners>, UnprovenExport> {
+        let end = self.later.unwrap_or(agreed);
+        if let Some(other) = self.known.compared.first() {
+            return Err(UnprovenExport::OtherThanCompared(*other));
+        }
+        match self.unreached.first().filter(|missed| missed.size <= end.size).copied() {
+            Some(missed) if self.known.starting_point == Some(missed) => {
+                return Err(UnprovenExport::OtherThanStartingPoint(missed));
             }
-            Known::Compared(digests) if let Some(other) = digests.first() => {
-                return Err(UnprovenExport::OtherThanCompared(*other));
-            }
-            Known::Verified(_) | Known::Compared(_) | Known::OwnNode => {}
+            Some(missed) => return Err(UnprovenExport::OtherThanVerified(missed)),
+            None => self.check(agreed).and(self.check(end))?,
         }
         match counts.into_iter().min_by_key(KnownSigners::are_enough) {
-            Some(count) if !count.are_enough() && self.known != Known::OwnNode => {
+            Some(count) if !count.are_enough() && !self.known.is_own_node => {
                 Err(UnprovenExport::TooFewKnown(Box::new(count)))
             }
             count => Ok(count),

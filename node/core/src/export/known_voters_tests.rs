@@ -1,5 +1,8 @@
 //! What a minority of the known voters can and cannot prove, and that true lists stay usable.
 
+#[path = "memory_tests.rs"]
+mod memory;
+
 use std::collections::BTreeSet;
 
 use ed25519_dalek::SigningKey;
@@ -8,7 +11,8 @@ use proptest::prelude::*;
 use crate::dsse::PublicKey;
 use crate::export::repeated_ids::in_memory;
 use crate::export::{
-    Known, KnownAs, KnownSigners, ListDigest, ListExport, ReplayedList, SignedPart, UnprovenExport, VerifiedList,
+    Known, KnownAs, KnownSigners, ListDigest, ListExport, Memory, ReplayedList, SignedPart, UnprovenExport,
+    VerifiedList,
 };
 use crate::list::{Choice, Motion, ReplacedKeys, Submission};
 use crate::member::MemberId;
@@ -30,7 +34,13 @@ fn digest(history: &History) -> ListDigest {
 }
 
 fn verified_before(history: &History) -> Known {
-    Known::Verified([digest(history)].into())
+    positions([history])
+}
+
+/// A reader that remembers only positions, as version 0.4.0 did.
+fn positions<const N: usize>(histories: [&History; N]) -> Known {
+    let positions = histories.map(|history| (digest(history), [].into())).into();
+    Known { memory: Memory { positions, ..Memory::default() }, ..Known::FOUNDERS }
 }
 
 fn verify(history: &History, export: &ListExport, known: &Known) -> Result<VerifiedList, UnprovenExport> {
@@ -204,9 +214,9 @@ fn a_federation_that_grew_from_three_to_ten_is_proven_by_two_founders_or_by_a_kn
         assert!(refusal.ends_with("The nodes of the others may have been down"), "{refusal}");
         let known_as = |known: &Known| verify(&history, &with_one, known).map(|list| list.known_signers.known_as);
         assert_eq!(known_as(&verified_before(&earlier)), Ok(KnownAs::Verified(6)));
-        assert_eq!(known_as(&Known::Compared([digest(&earlier)].into())), Ok(KnownAs::Compared(6)));
-        assert_eq!(known_as(&Known::Compared([digest(&history)].into())), Ok(KnownAs::Compared(7)));
-        assert!(!verify(&history, &with_one, &Known::OwnNode).unwrap().known_signers.are_enough());
+        assert_eq!(known_as(&Known::compared([digest(&earlier)])), Ok(KnownAs::Compared(6)));
+        assert_eq!(known_as(&Known::compared([digest(&history)])), Ok(KnownAs::Compared(7)));
+        assert!(!verify(&history, &with_one, &Known::OWN_NODE).unwrap().known_signers.are_enough());
     }
 }
 
@@ -231,11 +241,11 @@ fn a_list_must_have_what_was_compared_and_must_not_contradict_what_was_verified(
         verify(history, &history.export(Depth::Public, &voters(history)), &known)
             .map(|list| list.known_signers.known_as)
     };
-    let both = || Known::Verified([digest(&first), digest(&second)].into());
+    let both = || positions([&first, &second]);
     assert_eq!(verdict(&first, both()), Ok(KnownAs::Verified(1)), "an archived copy");
     assert_eq!(verdict(&other, both()), Err(UnprovenExport::OtherThanVerified(digest(&second))));
     for history in [&first, &other] {
-        let compared = Known::Compared([digest(&second)].into());
+        let compared = Known::compared([digest(&second)]);
         assert_eq!(verdict(history, compared), Err(UnprovenExport::OtherThanCompared(digest(&second))));
     }
 }
@@ -267,8 +277,8 @@ fn commands_that_nobody_cosigned_remove_no_voter_unless_they_were_compared() {
 
     let export = invitation(&truth, &nothing_agreed);
     assert_eq!(too_few(join(&truth, &export, &Known::FOUNDERS)).part, SignedPart::LaterBallot);
-    let own = join(&truth, &export, &Known::OwnNode).unwrap();
-    assert!(join(&truth, &export, &Known::Compared(own.digests().into_iter().collect())).is_ok());
+    let own = join(&truth, &export, &Known::OWN_NODE).unwrap();
+    assert!(join(&truth, &export, &Known::compared(own.digests())).is_ok());
 
     let mut grown = truth.clone();
     admit(&mut grown, 5);

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use crate::canonical::Hex32;
 use crate::export::annulments;
 use crate::export::authority::Proof;
 use crate::export::cosignatures::{agreed, check_majority, check_root, read_note};
 use crate::export::entries::PublicList;
 use crate::export::format::{ExportedPublication, ListExport};
-use crate::export::known::Known;
+use crate::export::known::{Known, ListDigest};
 use crate::export::known_signers::SignedPart;
 use crate::export::known_voters::KnownVoters;
 use crate::export::public_roster::PublicRoster;
@@ -26,6 +27,7 @@ pub(super) struct Publications {
     list: PublicList,
     roster: PublicRoster,
     log: Frontier,
+    leaves: Vec<Hex32>,
     known: KnownVoters,
     /// The signatures of so many publications were verified before.
     checked: u64,
@@ -55,12 +57,13 @@ impl Publications {
 
     /// Continues after the publications of a list that was proved by the same genesis.
     pub(super) fn after(genesis: &Arc<Genesis>, earlier: VerifiedList) -> Self {
-        Self::at(genesis, earlier.list, earlier.roster, earlier.log, earlier.known)
+        Self { leaves: earlier.leaves, ..Self::at(genesis, earlier.list, earlier.roster, earlier.log, earlier.known) }
     }
 
     fn at(genesis: &Arc<Genesis>, list: PublicList, roster: PublicRoster, log: Frontier, known: KnownVoters) -> Self {
         let voters = vec![(log.size(), ProvenVoters { voters: roster.voters(), depend_on_silence: false })];
-        Self { genesis: Arc::clone(genesis), list, roster, log, known, checked: 0, voters, problem: None }
+        let (genesis, leaves) = (Arc::clone(genesis), Vec::new());
+        Self { genesis, list, roster, log, leaves, known, checked: 0, voters, problem: None }
     }
 
     pub(super) fn into_known_voters(self) -> KnownVoters {
@@ -73,7 +76,9 @@ impl Publications {
 
     pub(super) fn add(&mut self, exported: &ExportedPublication) {
         let leaf = self.log.size();
-        self.log.push(Publication::leaf_hash(exported.leaf.as_bytes()));
+        let hash = Publication::leaf_hash(exported.leaf.as_bytes());
+        self.log.push(hash);
+        self.leaves.push(hash);
         if self.problem.is_none() {
             self.problem = self.follow(leaf, exported).err();
         }
@@ -113,7 +118,7 @@ impl Publications {
     /// Checks the publications against the checkpoint and the annulments of their export. Also returns who cosigned each of these, which
     /// the caller must still judge by the known voters.
     pub(super) fn finish(self, export: &ListExport) -> Result<(VerifiedList, Vec<Cosigned>), UnprovenExport> {
-        let Self { genesis, mut list, roster, log, known, problem, .. } = self;
+        let Self { genesis, mut list, roster, log, leaves, known, problem, .. } = self;
         let note = read_note(&export.checkpoint, &genesis.public_log_origin())?;
         check_root("public", (log.size(), log.root()), &note)?;
         problem.map_or(Ok(()), Err)?;
@@ -124,11 +129,13 @@ impl Publications {
             let mut longer = log.clone();
             annulments.leaf_hashes.iter().for_each(|leaf| longer.push(*leaf));
             check_root("later public", (longer.size(), longer.root()), &later)?;
+            known.check(ListDigest::from(&later.checkpoint))?;
             cosigned.push((SignedPart::Annulments, check_majority(&later, &voters)?));
             annulments::withhold(annulments, &genesis, log.size(), &mut list, &roster)?;
         }
         list.check_erased()?;
-        let (cosigners, latest) = agreed(&note, &voters, "public")?;
+        let times = agreed(&note, &voters, "public")?;
+        let cosigners: Vec<MemberId> = times.keys().copied().collect();
         cosigned.insert(0, (SignedPart::Publications, cosigners.clone()));
         let voters: Vec<MemberId> = voters.into_keys().collect();
         let list = VerifiedList {
@@ -136,7 +143,9 @@ impl Publications {
             size: note.checkpoint.size,
             root: note.checkpoint.root,
             cosigners,
-            latest_cosignature_seconds: latest,
+            latest_cosignature_seconds: times.values().copied().max().unwrap_or(0),
+            older: None,
+            overruled: Vec::new(),
             replayed: None,
             state_use: None,
             list,
@@ -146,6 +155,8 @@ impl Publications {
             contacts: roster.contacts(),
             roster,
             log,
+            leaves,
+            times,
             known,
         };
         Ok((list, cosigned))

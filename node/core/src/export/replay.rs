@@ -125,7 +125,7 @@ impl<'a> Replay<'a> {
             None => self.problem.take().map_or_else(|| Ok(Position::of(&self.state)), Err)?,
         };
         check_root("command", position.commands, note)?;
-        let (cosigners, _) = agreed(note, &position.voters, "command")?;
+        let cosigners = agreed(note, &position.voters, "command")?.into_keys().collect();
         if position.public != (list.size, list.root) {
             return Err(UnprovenExport::Replay);
         }

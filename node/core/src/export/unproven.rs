@@ -34,6 +34,8 @@ pub enum UnprovenExport {
     OtherThanVerified(ListDigest),
     #[error("it does not have the compared digest {0}: it is older, or forged")]
     OtherThanCompared(ListDigest),
+    #[error("it does not have the starting point beside the genesis, {0}: one of the two is forged")]
+    OtherThanStartingPoint(ListDigest),
     #[error("{log} log: the {leaves} leaves of the file have root {found}, the checkpoint says {size} and {expected}")]
     Root {
         /// `public` or `command`.

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use crate::Timestamp;
 use crate::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::export::entries::PublicList;
-use crate::export::known::ListDigest;
+use crate::export::known::{ListDigest, Older};
 use crate::export::known_signers::KnownSigners;
 use crate::export::known_voters::KnownVoters;
 use crate::export::public_roster::{KeyStanding, PublicRoster};
@@ -16,6 +17,9 @@ use crate::list::ListState;
 use crate::member::MemberId;
 use crate::merkle::Frontier;
 use crate::roster::MemberStatus;
+
+/// A cosignature that is further ahead of the reader's clock says nothing of the list's age.
+const CLOCK_AHEAD_MAX_S: i64 = 3_600;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VerifiedList {
@@ -26,8 +30,12 @@ pub struct VerifiedList {
     pub cosigners: Vec<MemberId>,
     /// Those of them that the reader knew. For a list of the reader's own node: the first part that too few founders cosigned, if any.
     pub known_signers: KnownSigners,
-    /// The latest time in the cosignatures, in seconds since 1970. Others cannot check it.
+    /// The latest time in the cosignatures, in seconds since 1970. One member alone can choose it.
     pub latest_cosignature_seconds: u64,
+    /// Set if the reader knows of a newer list.
+    pub older: Option<Older>,
+    /// The positions in the reader's memory that a compared digest contradicts. This list takes their place.
+    pub overruled: Vec<ListDigest>,
     /// How many commands were applied again. `None` for a public export.
     pub replayed: Option<u64>,
     /// `None` if the export has no cosigned state.
@@ -44,6 +52,9 @@ pub struct VerifiedList {
     /// What later publications are checked against.
     pub(super) roster: PublicRoster,
     pub(super) log: Frontier,
+    pub(super) leaves: Vec<Hex32>,
+    /// The time in each cosignature, in seconds.
+    pub(super) times: BTreeMap<MemberId, u64>,
     pub(super) known: KnownVoters,
 }
 
@@ -51,6 +62,16 @@ impl VerifiedList {
     /// The status of a member and of a node key. `None` if the member never had that key.
     pub fn node_key_standing(&self, member: MemberId, key: PublicKey) -> Option<(MemberStatus, KeyStanding)> {
         self.roster.node_key_standing(member, key)
+    }
+
+    /// Until when the list was the current one, as the needed number of known voters say. `None` if too few of them
+    /// name a time that is at most an hour after `now`.
+    pub fn fresh_as_of(&self, now: Timestamp) -> Option<Timestamp> {
+        let times = self.known_signers.cosigners.iter().filter_map(|member| self.times.get(member));
+        let times = times.filter_map(|seconds| i64::try_from(*seconds).ok());
+        let mut times: Vec<i64> = times.filter(|seconds| seconds - CLOCK_AHEAD_MAX_S <= now.as_seconds()).collect();
+        times.sort_unstable_by(|a, b| b.cmp(a));
+        Timestamp::from_micros(times.get(self.known_signers.needed.checked_sub(1)?)?.checked_mul(1_000_000)?)
     }
 
     /// What to compare with a second member.
@@ -93,6 +114,8 @@ pub struct ReplayedList {
     pub public_checkpoint: SignedCheckpoint,
     /// As [`VerifiedList::known_signers`]. `None` if nothing was agreed, and no ballot has changed members, keys or rules.
     pub known_signers: Option<KnownSigners>,
+    /// As [`VerifiedList::older`].
+    pub older: Option<Older>,
 }
 
 impl ReplayedList {

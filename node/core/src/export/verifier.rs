@@ -54,10 +54,12 @@ impl<'a> Verifier<'a> {
             cosigned.push((SignedPart::Commands, self.replay.check_agreed(&note, &mut list)?));
             (_, start) = self.replay.finish()?;
         }
-        let agreed = Agreed { size: list.size, voters: list.voters.clone(), cosigned };
+        let agreed = Agreed { digest: list.digest(), voters: list.voters.clone(), cosigned };
         if let Some(signers) = agreed.judge(&mut list.known, start.as_ref(), None)? {
             list.known_signers = signers;
         }
+        list.older = list.known.older(list.digest(), |entry| list.list.is_annulled(entry));
+        list.overruled = list.known.overruled().to_vec();
         Ok(list)
     }
 
@@ -76,19 +78,26 @@ impl<'a> Verifier<'a> {
             let empty =
                 |origin| SignedCheckpoint::unsigned(Checkpoint { origin, size: 0, root: Frontier::default().root() });
             let voters = self.genesis.voters().map(|row| row.member).collect();
-            let agreed = Agreed { size: 0, voters, cosigned: Vec::new() };
+            let agreed = Agreed {
+                digest: ListDigest { size: 0, root: Frontier::default().root() },
+                voters,
+                cosigned: Vec::new(),
+            };
             (empty(commands), empty(public), agreed, self.publications.into_known_voters())
         } else {
             let (mut list, mut cosigned) = self.publications.finish(export)?;
             let note = read_note(command_checkpoint, &commands)?;
             cosigned.push((SignedPart::Commands, self.replay.check_agreed(&note, &mut list)?));
-            let agreed = Agreed { size: list.size, voters: list.voters, cosigned };
+            let agreed = Agreed { digest: list.digest(), voters: list.voters, cosigned };
             (note, read_note(&export.checkpoint, &public)?, agreed, list.known)
         };
         let (state, start) = self.replay.finish()?;
+        let digest = agreed.digest;
         let known_signers = agreed.judge(&mut known, start.as_ref(), Some(&state))?;
         let agreed_commands = command_checkpoint.checkpoint.size;
-        Ok(ReplayedList { state, start, agreed_commands, command_checkpoint, public_checkpoint, known_signers })
+        // A node that starts from it gets every annulment from the others.
+        let older = known.older(digest, |_| true);
+        Ok(ReplayedList { state, start, agreed_commands, command_checkpoint, public_checkpoint, known_signers, older })
     }
 
     fn check_federation(&self, export: &ListExport) -> Result<(), UnprovenExport> {
@@ -100,7 +109,7 @@ impl<'a> Verifier<'a> {
 /// The agreed position of an export, with the voters and cosigners that the export itself proves.
 struct Agreed {
     /// Of the public log.
-    size: u64,
+    digest: ListDigest,
     voters: Vec<MemberId>,
     cosigned: Vec<Cosigned>,
 }
@@ -113,7 +122,8 @@ impl Agreed {
         start: Option<&CosignedState>,
         end: Option<&ListState>,
     ) -> Result<Option<KnownSigners>, UnprovenExport> {
-        let Self { size, voters, cosigned } = self;
+        let Self { digest: digest @ ListDigest { size, .. }, voters, cosigned } = self;
+        known.end(digest, &voters);
         let later = end.map(|state| known.count_later(state, size, &voters)).unwrap_or_default();
         let mut counts: Vec<_> = cosigned.iter().map(|(part, by)| known.count(*part, size, by, &voters)).collect();
         if let Some(CosignedState { state, note, .. }) = start
@@ -125,6 +135,6 @@ impl Agreed {
             counts.push(known.count(SignedPart::State, state.public_log().size(), &by, &voters));
         }
         counts.extend(later);
-        known.judge(size, counts)
+        known.judge(digest, counts)
     }
 }

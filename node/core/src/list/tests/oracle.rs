@@ -154,7 +154,7 @@ fn check_exports(world: &World, history: &History) -> Result<(), TestCaseError> 
         let export = history.export(depth, &cosigners);
         // Too few founders may be left for a reader that knows only them.
         let (bytes, genesis) = (export.to_bytes(), &history.federation.genesis);
-        match ListExport::verify_from(&mut bytes.as_slice(), genesis, &Known::OwnNode, &in_memory) {
+        match ListExport::verify_from(&mut bytes.as_slice(), genesis, &Known::OWN_NODE, &in_memory) {
             Ok(verified) => {
                 prop_assert!(agreed);
                 prop_assert_eq!(verified.list.entries().len(), world.entries.len());
