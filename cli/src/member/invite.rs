@@ -12,6 +12,7 @@ use serde::Serialize;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::known_voters::{self, ComparedOption};
+use crate::member::federation_name;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -39,6 +40,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         let mut page = Page::new(style);
         page.heading(&format!("{}: an invitation to {}", view.file, view.name));
         page.field("federation", &view.federation);
+        page.field("to confirm", federation_name::in_groups(&view.federation));
         page.field(
             "contains",
             format!(

@@ -25,9 +25,12 @@ pub(crate) use self::steps::Setup;
 const EXAMPLES: &str = "Examples:
   comity-node setup
   comity-node setup --found --member FR --endpoint node.fr.example:7443 --keys /media/safe
-  comity-node setup --genesis genesis.json --member FR --federation 5d1e77a0 --keys /media/safe
-  comity-node setup --join invite.json --member JP --endpoint node.jp.example:7443 --federation 5d1e77a0 --keys /media/safe
-  comity-node setup --replace invite.json --member FR --federation 5d1e77a0 --keys /media/safe";
+  comity-node setup --genesis genesis.json --member FR --keys /media/safe \\
+    --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466
+  comity-node setup --join invite.json --member JP --endpoint node.jp.example:7443 --keys /media/safe \\
+    --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466
+  comity-node setup --replace invite.json --member FR --keys /media/safe \\
+    --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466";
 
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXAMPLES)]

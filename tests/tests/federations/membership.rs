@@ -149,6 +149,9 @@ async fn an_invitation_is_compared_and_proved_before_anything_is_made() {
             .collect::<Vec<_>>()
     };
     let name = setup.federation.genesis.federation().to_string();
+    let unconfirmed = ["member", "join", &invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--dir", &folder];
+    let asked = setup.run("FR", Operator, &unconfirmed).await;
+    assert!(asked.exit == Exit::Usage && !asked.err.contains(&name[..8]), "{}", asked.err);
     let altered = std::fs::read_to_string(&invite).unwrap().replace("DOE, Ada", "DOE, Eve");
     let altered = setup.file("altered.json", &altered);
     for (arguments, exit, words) in [

@@ -6,14 +6,10 @@ use std::sync::Arc;
 use comity_client::invitation::Invitation;
 use comity_core::genesis::Genesis;
 
-use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::known_voters::ComparedOption;
-use crate::member::invite;
+use crate::member::{federation_name, invite};
 use crate::session::Session;
-
-/// How many digits of the federation's name a person compares.
-const COMPARED_DIGITS: usize = 8;
 
 pub(super) struct Federation {
     pub(super) genesis: Arc<Genesis>,
@@ -62,44 +58,20 @@ pub(in crate::member) fn confirmed_invitation(
     Ok(invitation)
 }
 
-/// All trust depends on the genesis, so a person compares its hash with one received through another channel.
 fn compare(
     session: &mut Session<'_>,
     genesis: &Genesis,
     invitation: Option<&Invitation>,
     expected: Option<&str>,
 ) -> Result<(), Failure> {
-    let name = genesis.federation().to_string();
-    if let Some(expected) = expected {
-        let expected = expected.trim().to_ascii_lowercase();
-        if expected.len() >= COMPARED_DIGITS && name.starts_with(&expected) {
-            return Ok(());
-        }
-        let message = if name.starts_with(&expected) {
-            format!("--federation {expected}: give at least {COMPARED_DIGITS} digits")
-        } else if invitation.is_some() {
-            format!("the invitation is to federation {name}, not to {expected}; nothing was written")
-        } else {
-            format!("the genesis is that of federation {name}, not of {expected}; nothing was written")
-        };
-        return Err(Failure::new(Exit::VerificationFailed, message)
-            .next("ask the member that sent the file for the federation's name"));
+    if expected.is_none() {
+        let invited = invitation.map(|it| format!("; invited by {} at {}", it.inviter.member, it.inviter.endpoint));
+        session.output.note(&format!(
+            "{}: founded by {}{}",
+            genesis.document().name,
+            genesis.members().keys().map(ToString::to_string).collect::<Vec<_>>().join(", "),
+            invited.unwrap_or_default(),
+        ));
     }
-    let invited = invitation.map(|it| format!("; invited by {} at {}", it.inviter.member, it.inviter.endpoint));
-    session.output.note(&format!(
-        "{}: founded by {}{}\nfederation {name}",
-        genesis.document().name,
-        genesis.members().keys().map(ToString::to_string).collect::<Vec<_>>().join(", "),
-        invited.unwrap_or_default(),
-    ));
-    if !session.output.can_ask() {
-        return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
-            .next("repeat this with --federation HEX, as you received it through a separate channel"));
-    }
-    let digits: String = name.chars().take(COMPARED_DIGITS).collect();
-    session.confirm(
-        "compare the federation's name with the one that you received through a separate channel",
-        &digits,
-        false,
-    )
+    federation_name::confirm(session, genesis, invitation.map_or("the genesis", |_| "the invitation"), expected)
 }

@@ -27,7 +27,7 @@ pub(crate) struct JoinOptions {
     /// A loopback address on which its node reports its health [default: none]
     #[arg(long, value_name = "ADDR:PORT")]
     pub(super) health_listen: Option<String>,
-    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
+    /// The first 32 digits of the federation's name, as you received it through a separate channel [default:
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,

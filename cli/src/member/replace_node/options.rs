@@ -19,7 +19,7 @@ pub(crate) struct ReplaceNodeOptions {
     /// The member's recovery key, mode 0600 [default: the one in the folder of --keys]
     #[arg(long, required_unless_present = "keys", value_name = "FILE")]
     pub(super) recovery_key: Option<PathBuf>,
-    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
+    /// The first 32 digits of the federation's name, as you received it through a separate channel [default:
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,

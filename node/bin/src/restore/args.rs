@@ -6,7 +6,8 @@ use crate::config_file::ConfigFile;
 use crate::setup::Options;
 
 const EXAMPLES: &str = "Examples:
-  comity-node restore comity-FR-20261227T031500Z.tar.age --keys /media/safe --invitation invite.json --federation 5d1e77a0
+  comity-node restore comity-FR-20261227T031500Z.tar.age --keys /media/safe --invitation invite.json \\
+    --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466
   comity-node restore comity-FR-20261227T031500Z.tar.age --keys /media/safe --store-only";
 
 #[derive(Debug, clap::Args)]

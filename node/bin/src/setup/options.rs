@@ -20,7 +20,7 @@ pub(crate) struct Options {
     /// Where the other members' nodes reach this one [default: as it was, if the member has keys already]
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) endpoint: Option<String>,
-    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel
+    /// The first 32 digits of the federation's name, as you received it through a separate channel
     #[arg(long, value_name = "HEX")]
     pub(crate) federation: Option<String>,
     /// A digest of the invitation, SIZE:ROOT, that a second member gave you through a separate channel. It is needed if too few

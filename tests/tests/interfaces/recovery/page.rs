@@ -184,7 +184,7 @@ impl Shell {
             ("127.0.0.1:7444", host.operator.clone()),
             ("0.0.0.0:7444", host.operator.clone()),
             ("127.0.0.1:7445", host.health.clone()),
-            ("5d1e77a0", name[..8].to_owned()),
+            ("5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466", name[..32].to_owned()),
             ("A-7K3M9QXT", last(&self.approval)),
             ("3f9a01c2", last(&self.ballot)),
         ] {
