@@ -95,7 +95,10 @@ pub(crate) async fn run(options: &ScreenOptions, session: &mut Session<'_>) -> R
         (Some(Verb::Key { file }), _) => key::create(file, session.output),
         (Some(Verb::Verify(options)), _) => verify::run(options, session),
         (Some(Verb::Dismiss(options)), _) => dismiss::run(options, session.output),
-        (None, Some(address)) => Box::pin(serve::run(address, options, session)).await,
+        (None, Some(address)) => {
+            let ScreenOptions { allow_host, lists, older, min_score, .. } = options;
+            Box::pin(serve::run(address, allow_host, lists, *older, *min_score, session)).await
+        }
         (None, None) => screen(options, session),
     }
 }

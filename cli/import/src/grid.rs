@@ -5,7 +5,7 @@ mod converted;
 mod of_table;
 mod of_workbook;
 mod part;
-mod stream;
+pub(crate) mod stream;
 mod streamed_table;
 
 use std::collections::BTreeSet;
@@ -16,7 +16,6 @@ use comity_core::edtf::DateRange;
 pub use self::converted::{is_converted, is_formula_error, looks_like_date};
 pub use self::part::GridRow;
 use self::part::Part;
-pub use self::stream::{Headers, Shape, Streamed, StreamedRow, Tables};
 use crate::dates::{self, DayOrder, Evidence};
 use crate::error::ImportError;
 use crate::hints::Hints;

@@ -63,9 +63,8 @@ use comity_core::subject::Slug;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
-pub use self::grid::{
-    Grid, GridRow, Headers, Shape, Streamed, StreamedRow, Tables, is_converted, is_formula_error, looks_like_date,
-};
+pub use self::grid::stream::{Headers, Shape, Streamed, StreamedRow, Tables};
+pub use self::grid::{Grid, GridRow, is_converted, is_formula_error, looks_like_date};
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;

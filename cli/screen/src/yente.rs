@@ -10,8 +10,8 @@ use comity_core::ftm;
 use comity_names::{MATCHER_VERSION, NotChecked, Reason};
 use serde_json::{Map, Value, json};
 
-use self::example::{Example, Weight};
-use self::request::{ALL_LISTS, Parameters, Request};
+use self::example::{Example, Request, Weight};
+use self::request::{ALL_LISTS, Parameters};
 pub use self::request::{BODY_MAX_BYTES, Refusal};
 use crate::answer::{Answer, ListHit, Unchecked};
 use crate::screening::Screening;
@@ -60,7 +60,8 @@ impl Service {
         let all = ALL_LISTS.map(|name| dataset(name, self.screening.entries.len(), None, names()));
         let each = lists.iter().map(|it| dataset(&it.list, it.entries, it.date.map(|it| it.to_string()), Vec::new()));
         let datasets: Vec<Value> = all.into_iter().chain(each).collect();
-        json!({"datasets": datasets, "current": ([&ALL_LISTS[..], &names()].concat()), "outdated": [], "index_stale": false})
+        let current = [&ALL_LISTS[..], &names()].concat();
+        json!({"datasets": datasets, "current": current, "outdated": [], "index_stale": false})
     }
 
     /// `GET /algorithms`.

@@ -10,10 +10,11 @@ use comity_screen::yente::Service;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
-use super::ScreenOptions;
+use super::lists::ListOptions;
 use super::renewal::{Source, WatchedList, off_thread};
 use super::routes::{Served, router};
 use crate::failure::Failure;
+use crate::known_voters::OlderOption;
 use crate::list::stable_path;
 use crate::session::Session;
 
@@ -21,10 +22,12 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 
 pub(super) async fn run(
     address: SocketAddr,
-    options: &ScreenOptions,
+    hosts: &[String],
+    options: &ListOptions,
+    older: OlderOption,
+    min_score: u8,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
-    let &ScreenOptions { allow_host: ref hosts, lists: ref options, older, min_score, .. } = options;
     if !address.ip().is_loopback() {
         return Err(Failure::usage(format!("{address}: customers' names would cross the network unencrypted"))
             .next("serve at 127.0.0.1, behind your own proxy with TLS if other machines need it"));

@@ -1,4 +1,4 @@
-//! Reads a customer in the terms of FollowTheMoney.
+//! Reads the customers of a request, in the terms of FollowTheMoney.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use comity_names::Customer;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::request::Refusal;
+use super::request::{QUERIES_MAX, Refusal};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
 use crate::party::Party;
@@ -22,6 +22,22 @@ const COUNTRIES: [&str; 7] =
 const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
 /// `text` is comity's own.
 const OTHERS: [&str; 3] = ["name", "birthDate", "text"];
+
+/// The body of a request.
+#[derive(Deserialize)]
+pub(super) struct Request {
+    pub(super) queries: BTreeMap<String, Example>,
+}
+
+impl Request {
+    pub(super) fn read(body: &[u8]) -> Result<Self, Refusal> {
+        let request: Self = serde_json::from_slice(body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body))?;
+        match request.queries.len() {
+            1..=QUERIES_MAX => Ok(request),
+            count => Err(Refusal::QueryCount(count)),
+        }
+    }
+}
 
 /// A query.
 #[derive(Serialize, Deserialize)]

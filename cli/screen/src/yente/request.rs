@@ -1,13 +1,11 @@
-//! Reads the parameters and the examples of a request.
+//! Reads the parameters of a request, and says why one is refused.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::collections::BTreeMap;
 
-use serde::Deserialize;
 use serde_json::{Map, Value};
 
-use super::example::Example;
 use crate::answer::Unchecked;
 use crate::lists::ListInfo;
 use crate::screening::LOWEST_MIN_SCORE;
@@ -15,7 +13,7 @@ use crate::typed::VALUES_MAX;
 
 pub const BODY_MAX_BYTES: usize = 1 << 20;
 // yente's defaults.
-const QUERIES_MAX: usize = 100;
+pub(super) const QUERIES_MAX: usize = 100;
 const DEFAULT_LIMIT: usize = 5;
 const LIMIT_MAX: usize = 500;
 /// The datasets that have all lists.
@@ -100,20 +98,5 @@ impl Parameters {
         lists.retain(|list| is_named(*list) && !self.has("exclude_dataset", list));
         let has_topic = self.all("topics").next().is_none() || self.has("topics", "sanction");
         if has_topic && !lists.is_empty() { Ok(lists) } else { Err(Refusal::NoList) }
-    }
-}
-
-#[derive(Deserialize)]
-pub(super) struct Request {
-    pub(super) queries: BTreeMap<String, Example>,
-}
-
-impl Request {
-    pub(super) fn read(body: &[u8]) -> Result<Self, Refusal> {
-        let request: Self = serde_json::from_slice(body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body))?;
-        match request.queries.len() {
-            1..=QUERIES_MAX => Ok(request),
-            count => Err(Refusal::QueryCount(count)),
-        }
     }
 }

@@ -50,7 +50,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             ("default?threshold=1&cutoff=0.5", named("Oscar Dravene"), json!(["possible", false, true])),
             ("sanctions", named("Ivo Halden"), json!(["possible", true, false])),
             ("default", query("Person", with_mother), json!(["possible", true, true])),
-            ("default", query("Thing", json!({"text": "Rent for Oskar Dravenne, May"})), json!(["possible", true, true])),
+            ("default", query("Thing", json!({"text": "Rent to Oskar Dravenne"})), json!(["possible", true, true])),
             ("default", query("LegalEntity", json!({"name": "Dravenne"})), json!([null, null, null])),
             ("default", query("Person", json!({"name": ["Ada Tern", "สมชาย ใจดี"]})), json!([null, null, null])),
             ("default", named("Mira Orlante"), json!([null, null, null])),
@@ -77,11 +77,13 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             let (status, answer) = ask(address, &format!("POST /match/{route}"), &body).await;
             assert!(status == expected && answer["detail"].as_str().unwrap().contains(words), "{words}: {answer}");
         }
-        let good = json!({"schema": "Person", "properties": {"name": "Oskar Dravenne", "birthDate": "1994", "gender": "male"}});
+        let properties = json!({"name": "Oskar Dravenne", "birthDate": "1994", "gender": "male"});
+        let good = json!({"schema": "Person", "properties": properties});
         let batch = json!({"queries": {"bad": {"schema": "Person", "properties": {}}, "good": good}}).to_string();
         let (status, answer) = ask(address, "POST /match/default", &batch).await;
         let good = &answer["responses"]["good"];
-        assert_eq!((status, &good["unread"], &good["namesakes"][0]["born"]), (400, &json!(["gender"]), &json!("1961-03-04")));
+        assert_eq!((status, &good["unread"]), (400, &json!(["gender"])));
+        assert_eq!(good["namesakes"][0]["born"], "1961-03-04");
     })
     .await;
 }

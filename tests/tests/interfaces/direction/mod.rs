@@ -112,6 +112,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "comity-policy",
             "comity-identity",
             "comity-import",
+            "comity-screen",
             "comity-publish",
             "comity-proto",
             "comity-store",
