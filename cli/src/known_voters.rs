@@ -72,14 +72,22 @@ impl OlderOption {
     /// For whatever acts on a list as today's.
     pub(crate) fn check(self, dir: &Path, list: &VerifiedList) -> Result<(), Failure> {
         let Some(older) = list.older.as_ref().filter(|_| !self.allow_older) else { return Ok(()) };
-        Err(Failure::new(Exit::VerificationFailed, format!("{}: NOT TODAY'S LIST: {older}", dir.display()))
-            .next("fetch the folder from a member. To use this one all the same, add --allow-older"))
+        Err(Failure::new(Exit::VerificationFailed, format!("{}: NOT TODAY'S LIST: {older}", dir.display())).next(
+            "fetch the folder from a member, or add --allow-older to use this one. If a second member says that it is \
+             today's, this machine took a forgery:  comity list forget --after DIGEST --genesis GENESIS",
+        ))
     }
 }
 
 /// Says that a list is older, and what its proof rests on if that is little.
 pub(crate) fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
     let (file, signers) = (file.display(), &list.known_signers);
+    if let Some(ListDigest { size, .. }) = list.overruled.last() {
+        output.note(&format!(
+            "warning: the compared digest contradicts the list that this machine verified, up to position {size}: \
+             check what you did with that list"
+        ));
+    }
     if let Some(older) = &list.older {
         output.note(&format!("warning: {file} is older: {older}. Its proof rests on {}", signers.share()));
     } else if signers.known_as == KnownAs::Founders {
@@ -98,16 +106,10 @@ pub(crate) fn remember(session: &mut Session<'_>, genesis: &Genesis, list: &Veri
         let changed = positions.change(|memory| memory.remember(list));
         changed.map_err(|error| Failure::error(format!("{}: {error}", positions.folder().display())))
     });
-    match (changed, list.overruled.last()) {
-        (Err(problem), _) => {
-            session.output.note(&format!("warning: the verified list cannot be remembered: {problem}"))
-        }
-        (Ok(true), Some(replaced)) => session.output.note(&format!(
-            "warning: the compared digest contradicts the list that this machine had verified, up to position {}. \
-             That list is forgotten: check what you did with it",
-            replaced.size
-        )),
-        (Ok(_), _) => {}
+    match changed {
+        Err(problem) => session.output.note(&format!("warning: the verified list cannot be remembered: {problem}")),
+        Ok(true) if !list.overruled.is_empty() => session.output.note("the contradicted list is forgotten"),
+        Ok(_) => {}
     }
 }
 

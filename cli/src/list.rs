@@ -230,8 +230,8 @@ pub(crate) enum ListCommand {
     },
     /// Write the current position of the list into a small file, to hand out with the genesis
     ///
-    /// A new reader who keeps it beside the genesis asks for the cosignatures of today's members, and not only for those
-    /// of the founders.
+    /// A new reader who keeps it beside the genesis asks for the cosignatures of today's members, and not only for
+    /// those of the founders.
     #[command(after_long_help = "Examples:\n  comity list starting-point")]
     StartingPoint(knowledge::StartingPointOptions),
     /// Forget what this machine has verified after a position; needs no node

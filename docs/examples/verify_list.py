@@ -3,7 +3,7 @@
     python3 verify_list.py FOLDER genesis.json [SIZE:ROOT]
 
 SIZE:ROOT is a position of this list that you verified earlier, or compared with a second member. Its voters then take the place of the
-founders as the known voters. Without it, the starting point in genesis.json.start is taken, if that is outside FOLDER.
+founders as the known voters. So do those of a newer starting point in genesis.json.start, outside FOLDER.
 
 Needs Python 3.10 and the package `cryptography`. Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
 line says why.
@@ -567,8 +567,8 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
             row["status"] = "withheld"
 
 
-def prove(proof, genesis_file, digest=None):
-    """The list that a proof proves, and how many known voters cosigned it. `digest` is a known position, as SIZE:ROOT."""
+def prove(proof, genesis_file, *digests):
+    """The list that a proof proves, and how many known voters cosigned it. `digests` are known positions."""
     genesis, export = read_json(genesis_file), read_json(proof)
     need(genesis["format"] == "comity-genesis/1", "the genesis is of another format")
     need(export["format"] == "comity-list-export/1", "the proof is of another format")
@@ -581,10 +581,11 @@ def prove(proof, genesis_file, digest=None):
 
     roster, agreed = Roster(genesis), List(genesis)
     known = KnownVoters(roster, None)
-    if digest is not None:
+    for digest in digests:
         need(re.fullmatch("[0-9]+:[0-9a-f]{64}", digest), f"{digest} is not SIZE:ROOT")
-        known.position = int(digest.split(":")[0])
-        has_it = known.position <= size and digest.endswith(tree_hash(leaves[: known.position]).hex())
+        position = int(digest.split(":")[0])
+        known.position = max(position, known.position or 0)
+        has_it = position <= size and digest.endswith(tree_hash(leaves[:position]).hex())
         need(has_it, f"it does not have the digest {digest}: it is older, or forged")
     history = follow(publications, roster, agreed, federation, known)
     if "annulments" in export:
@@ -608,8 +609,8 @@ def main():
     try:
         proof = (folder / "proof.json").read_bytes()
         start, digests = Path(f"{genesis}.start"), sys.argv[3:]
-        if not digests and start.exists() and folder.resolve() not in start.resolve().parents:
-            digests = [read_json(start.read_bytes())["digest"]]
+        if start.exists() and folder.resolve() not in start.resolve().parents:
+            digests.append(read_json(start.read_bytes())["digest"])
         proven, cosigned = prove(proof, genesis.read_bytes(), *digests)
         need(one_text(read_json(proof)).encode() == proof, "proof.json is not in its one text form")
         files = published_files.check(folder, proven, read_json, need)

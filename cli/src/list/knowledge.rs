@@ -15,6 +15,8 @@ use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 
+const COMPARE: &str = "comity list verify FILE --genesis GENESIS --compared DIGEST";
+
 #[derive(Debug, Clone, Args)]
 pub(crate) struct StartingPointOptions {
     /// The file to write. Readers look for the name of their genesis file with .start after it
@@ -66,11 +68,15 @@ pub(super) async fn write(session: &mut Session<'_>, options: &StartingPointOpti
 
 pub(super) fn forget(session: &mut Session<'_>, options: &ForgetOptions) -> Result<(), Failure> {
     let positions = VerifiedPositions::of(&session.state_folder()?, &read_genesis(&options.genesis)?);
+    if positions.read().has(options.after) == Some(false) {
+        let problem = "the digest is mistyped, or contradicts what this machine has verified; nothing was forgotten";
+        return Err(Failure::new(Exit::Different, problem).next(COMPARE));
+    }
     let changed = positions.change(|memory| memory.forget_after(options.after));
     let has_changed = changed.map_err(Failure::unwritable(positions.folder()))?;
     let size = options.after.size;
     session.output.show(&ForgottenView { has_changed, digest: positions.read().newest() }, |_| match has_changed {
         true => format!("This machine has forgotten what it verified after position {size}."),
-        false => format!("This machine has verified nothing after position {size}."),
+        false => format!("This machine has verified nothing after position {size}. If it still refuses:  {COMPARE}"),
     })
 }

@@ -18,6 +18,7 @@ mod json_string;
 mod known;
 mod known_signers;
 mod known_voters;
+mod list_digest;
 mod memory;
 mod pieces;
 mod public_roster;
@@ -42,8 +43,9 @@ pub use self::format::{
 pub use self::invitation::{InvitationHeader, Inviter};
 pub use self::json_reader::ReadError;
 pub use self::json_string::escape_into;
-pub use self::known::{InvalidListDigest, Known, ListDigest, Older};
+pub use self::known::{Known, Older};
 pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
+pub use self::list_digest::{InvalidListDigest, ListDigest};
 pub use self::memory::Memory;
 use self::pieces::Piece;
 pub use self::public_roster::KeyStanding;

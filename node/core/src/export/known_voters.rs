@@ -10,8 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::canonical::Hex32;
 use crate::dsse::Envelope;
-use crate::export::known::{Known, ListDigest, Older};
+use crate::export::known::{Known, Older};
 use crate::export::known_signers::{KnownAs, KnownSigners, SignedPart};
+use crate::export::list_digest::ListDigest;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
 use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
@@ -25,6 +26,8 @@ pub(super) struct KnownVoters {
     known: Known,
     /// The remembered positions and the starting point, as far as the file was not found to have them.
     unreached: BTreeSet<ListDigest>,
+    /// The starting point, while the memory is newer.
+    outdated_start: Option<ListDigest>,
     /// The remembered positions that a compared digest contradicts.
     overruled: Vec<ListDigest>,
     known_as: KnownAs,
@@ -40,10 +43,12 @@ pub(super) struct KnownVoters {
 impl KnownVoters {
     pub(super) fn new(mut known: Known, founders: &PublicRoster) -> Self {
         let newest = known.memory.newest();
-        known.starting_point.take_if(|start| newest.is_some_and(|newest| newest.size >= start.size));
+        let outdated_start =
+            known.starting_point.take_if(|start| newest.is_some_and(|newest| newest.size >= start.size));
         let mut new = Self {
             unreached: known.memory.positions.keys().copied().chain(known.starting_point).collect(),
             known,
+            outdated_start,
             overruled: Vec::new(),
             known_as: KnownAs::Founders,
             voters: founders.voting(),
@@ -112,7 +117,12 @@ impl KnownVoters {
             || memory.has(compared) == Some(false)
         {
             self.overruled.extend(std::mem::take(memory).positions.into_keys());
+            *starting_point = starting_point.or(self.outdated_start.filter(|start| start.size > compared.size));
             self.unreached = starting_point.iter().copied().collect();
+        }
+        // A withholding rests on the voters of its time, and a person has compared a later list.
+        if memory.newest().is_some_and(|newest| newest.size < compared.size) {
+            memory.withheld.clear();
         }
     }
 

@@ -6,10 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use crate::canonical::Hex32;
-use crate::export::known::ListDigest;
-use crate::export::verified::VerifiedList;
+use crate::export::list_digest::ListDigest;
 use crate::list::EntryId;
-use crate::merkle::{MerkleLog, root_of};
+use crate::merkle::root_of;
 
 /// The history that a reader has verified.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -45,31 +44,12 @@ impl Memory {
         })
     }
 
-    /// Adds a list that was verified with this memory, or with an earlier state of it.
-    pub fn remember(&mut self, list: &VerifiedList) {
-        if list.overruled.iter().any(|position| self.positions.contains_key(position)) {
-            self.positions.retain(|position, _| !list.overruled.contains(position));
-            self.withheld.clear();
-        }
-        // INVARIANT: a list that fewer or earlier voters have proven never becomes what a newer list must continue.
-        if list.older.is_some() {
-            return;
-        }
-        self.withheld.extend(list.list.withheld().cloned());
-        if self.positions.keys().any(|position| position.size < list.size) {
-            let mut log = MerkleLog::default();
-            list.leaves.iter().for_each(|leaf| log.append(*leaf));
-            self.positions.retain(|position, _| log.root_at(position.size) != Some(position.root));
-        }
-        self.positions.insert(list.digest(), list.leaves.as_slice().into());
-    }
-
-    /// Forgets what follows a position, and what contradicts it.
+    /// Forgets what follows a position. Nothing changes if the position is not within the remembered history.
     pub fn forget_after(&mut self, digest: ListDigest) {
-        self.withheld.clear();
-        if self.newest().is_none_or(|newest| newest.size < digest.size) {
+        if self.newest().is_none_or(|newest| newest.size < digest.size) || self.has(digest) == Some(false) {
             return;
         }
+        self.withheld.clear();
         let is_part = self.has(digest) == Some(true);
         let leaves: Arc<[Hex32]> = self.leaves(digest.size).filter(|_| is_part).unwrap_or_default().into();
         self.positions.retain(|position, _| is_part && position.size < digest.size);

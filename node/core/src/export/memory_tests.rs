@@ -62,6 +62,8 @@ fn a_compared_digest_removes_only_what_it_contradicts() {
     fooled.compared = [digest(&first)].into();
     assert!(read_whole(&mut fooled, &third).is_err());
     let mut forgetful = fooled.clone();
+    forgetful.memory.forget_after(digest(&second));
+    assert_eq!(forgetful, fooled, "a mistyped digest destroys nothing");
     forgetful.memory.forget_after(digest(&first));
     assert_eq!(read_whole(&mut forgetful, &third).unwrap().older, None);
     fooled.compared = [digest(&second)].into();
@@ -82,10 +84,29 @@ fn a_starting_point_gives_a_new_reader_its_voters_and_never_overrules_a_memory()
     assert_eq!(too_few(read(&mut with_memory, &third, &cosigners)).known_as, KnownAs::Verified(1));
     assert_eq!(read(&mut known, &third, &cosigners).unwrap().known_signers.known_as, KnownAs::StartingPoint(7));
 
+    let mut fooled = Known::FOUNDERS;
+    read_whole(&mut fooled, &fork(9)).unwrap();
+    let early = with_listings(&first, 1, 1);
+    (fooled.starting_point, fooled.compared) = (known.starting_point, [digest(&early)].into());
+    let refusal = read_whole(&mut fooled, &with_listings(&early, 9, 200)).err();
+    assert_eq!(refusal, Some(UnprovenExport::OtherThanStartingPoint(digest(&second))));
+
     for length in [1, 9] {
         known.starting_point = Some(digest(&fork(length)));
         assert!(read_whole(&mut known, &fork(9)).is_err());
     }
+}
+
+#[test]
+fn a_withholding_is_known_until_a_later_list_without_it_is_compared() {
+    let ([first, _, third], _) = grown();
+    let mut known = Known::FOUNDERS;
+    let entry = read_whole(&mut known, &first).unwrap().list.entries().next().unwrap().id.clone();
+    known.memory.withheld.insert(entry.clone());
+    known.compared = [digest(&first)].into();
+    assert_eq!(read_whole(&mut known, &third).unwrap().older, Some(Older::Withholding { entry }));
+    known.compared = [digest(&third)].into();
+    assert_eq!((read_whole(&mut known, &third).unwrap().older, known.memory.withheld.len()), (None, 0));
 }
 
 #[test]

@@ -4,8 +4,8 @@ use crate::canonical::{Hex32, InvalidJson};
 use crate::checkpoint::InvalidCheckpoint;
 use crate::export::format::ListExport;
 use crate::export::json_reader::ReadError;
-use crate::export::known::ListDigest;
 use crate::export::known_signers::KnownSigners;
+use crate::export::list_digest::ListDigest;
 use crate::list::{EntryId, InvalidState, Refusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -9,13 +9,15 @@ use crate::checkpoint::SignedCheckpoint;
 use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::export::entries::PublicList;
-use crate::export::known::{ListDigest, Older};
+use crate::export::known::Older;
 use crate::export::known_signers::KnownSigners;
 use crate::export::known_voters::KnownVoters;
+use crate::export::list_digest::ListDigest;
+use crate::export::memory::Memory;
 use crate::export::public_roster::{KeyStanding, PublicRoster};
 use crate::list::ListState;
 use crate::member::MemberId;
-use crate::merkle::Frontier;
+use crate::merkle::{Frontier, MerkleLog};
 use crate::roster::MemberStatus;
 
 /// A cosignature that is further ahead of the reader's clock says nothing of the list's age.
@@ -77,6 +79,28 @@ impl VerifiedList {
     /// What to compare with a second member.
     pub fn digest(&self) -> ListDigest {
         ListDigest { size: self.size, root: self.root }
+    }
+}
+
+impl Memory {
+    /// Adds a list that was verified with this memory, or with an earlier state of it.
+    pub fn remember(&mut self, list: &VerifiedList) {
+        if list.overruled.iter().any(|position| self.positions.contains_key(position)) {
+            self.positions.retain(|position, _| !list.overruled.contains(position));
+            self.withheld.clear();
+        }
+        // INVARIANT: a list that fewer or earlier voters have proven never becomes what a newer list must continue.
+        if list.older.is_some() {
+            return;
+        }
+        self.withheld.retain(|entry| list.list.is_annulled(entry));
+        self.withheld.extend(list.list.withheld().cloned());
+        if self.positions.keys().any(|position| position.size < list.size) {
+            let mut log = MerkleLog::default();
+            list.leaves.iter().for_each(|leaf| log.append(*leaf));
+            self.positions.retain(|position, _| log.root_at(position.size) != Some(position.root));
+        }
+        self.positions.insert(list.digest(), list.leaves.as_slice().into());
     }
 }
 

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::export::cosignatures::{cosigners_of, read_note};
 use crate::export::format::ListExport;
-use crate::export::known::ListDigest;
 use crate::export::known_signers::{KnownSigners, SignedPart};
 use crate::export::known_voters::KnownVoters;
+use crate::export::list_digest::ListDigest;
 use crate::export::pieces::Piece;
 use crate::export::publications::{Cosigned, Publications};
 use crate::export::repeated_ids::NewTemporaryFile;
@@ -123,6 +123,8 @@ impl Agreed {
         end: Option<&ListState>,
     ) -> Result<Option<KnownSigners>, UnprovenExport> {
         let Self { digest: digest @ ListDigest { size, .. }, voters, cosigned } = self;
+        // INVARIANT: a file that chooses an earlier position does not thereby choose who vouches for its state.
+        let for_state = start.map(|_| known.clone());
         known.end(digest, &voters);
         let later = end.map(|state| known.count_later(state, size, &voters)).unwrap_or_default();
         let mut counts: Vec<_> = cosigned.iter().map(|(part, by)| known.count(*part, size, by, &voters)).collect();
@@ -132,6 +134,7 @@ impl Agreed {
             let (mut by, _) = cosigners_of(note, state.roster().voters())?;
             by.retain(|_| !known.is_compared_later());
             let voters: Vec<MemberId> = state.roster().voters().keys().copied().collect();
+            let known = for_state.as_ref().unwrap_or(known);
             counts.push(known.count(SignedPart::State, state.public_log().size(), &by, &voters));
         }
         counts.extend(later);
