@@ -117,10 +117,12 @@ impl NameIndex {
 
     fn find_inside(&self, text: &str, class: Option<Class>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
         let tokens = tokens(&inside::apart_from_numbers(text.chars().take(TEXT_MAX_CHARS)));
+        let is_plain = !text.contains([',', '(', '/', '&', ';', '\n']);
         // In a few words there is no party of another kind, and a person is found as well by comparing all of them.
         let may_be_there = |other: Class| match tokens.len() {
             0 | 1 => false,
             2 | 3 => other != Class::Person && class.is_none_or(|class| class == other),
+            4 if is_plain => class.is_none_or(|class| class == other || other == Class::Person),
             _ => true,
         };
         let classes = self.classes().filter(|names| may_be_there(names.index.class));
