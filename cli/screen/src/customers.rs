@@ -103,9 +103,8 @@ pub struct CustomerFile {
     tables: Tables<CustomerHeaders>,
     map: ColumnMap<PartyField>,
     hints: Hints,
-    /// Those that an option has chosen.
-    sheets: Vec<String>,
     sheet: Option<Arc<str>>,
+    is_sheet_wanted: bool,
     /// The first sheet with customers, and whether the present one has any.
     first_sheet: Option<Arc<str>>,
     has_table: bool,
@@ -143,8 +142,8 @@ impl CustomerFile {
             tables: open(progress)?,
             map: map.clone(),
             hints: hints.clone(),
-            sheets: sheets.to_vec(),
             sheet: None,
+            is_sheet_wanted: true,
             first_sheet: None,
             has_table: false,
             present: None,
@@ -173,9 +172,9 @@ impl CustomerFile {
 
     fn follow(&mut self, next: Streamed) -> Option<FileRow> {
         match next {
-            Streamed::Sheet(name) => {
+            Streamed::Sheet(name, is_wanted) => {
                 self.end_sheet();
-                (self.sheet, self.has_table) = (Some(name.into()), false);
+                (self.sheet, self.is_sheet_wanted, self.has_table) = (Some(name.into()), is_wanted, false);
             }
             Streamed::Table(sample, short_rows) => self.begin_table(*sample, short_rows),
             Streamed::Row(row) => return self.row(row),
@@ -243,13 +242,11 @@ impl CustomerFile {
     }
 
     fn end_sheet(&mut self) {
-        match self.sheet.as_ref().filter(|_| !self.has_table) {
-            Some(sheet) => {
-                let is_it = |chosen: &String| chosen.trim().to_lowercase() == sheet.trim().to_lowercase();
-                self.unread_rows = UnreadRows::default();
-                self.leave_out(FilePart::Sheet, !self.sheets.is_empty() && !self.sheets.iter().any(is_it));
-            }
-            None => self.end_table(),
+        if self.sheet.is_some() && !self.has_table {
+            self.unread_rows = UnreadRows::default();
+            self.leave_out(FilePart::Sheet, !self.is_sheet_wanted);
+        } else {
+            self.end_table();
         }
     }
 

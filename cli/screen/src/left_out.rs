@@ -48,7 +48,7 @@ impl fmt::Display for LeftOut {
             (_, true) => "as --sheet says",
             (FilePart::Column { .. }, false) => "which may hold names: say with --map what it has, or `ignore`",
             (FilePart::Sheet, false) => "where no column of names was found: use --map, or --sheet for the others",
-            (FilePart::Rows { .. }, false) => "where no column of names was found: add a header, or use --map",
+            (FilePart::Rows { .. }, false) => "where no column of names was found: add a header, or delete a title",
         };
         write!(f, "{}, {cause}", places.collect::<Vec<_>>().join(" of "))
     }

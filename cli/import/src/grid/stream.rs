@@ -38,8 +38,8 @@ pub struct StreamedRow {
 /// What comes next in a file.
 #[derive(Debug)]
 pub enum Streamed {
-    /// The name of a sheet with rows. They follow, unless it has no header or is not among those that were asked for.
-    Sheet(String),
+    /// The name of a sheet with rows, and whether it was asked for. Its rows follow if it was, and has a header.
+    Sheet(String, bool),
     /// A header with its first rows as a sample, and how many of those are short. All its rows follow.
     Table(Box<Grid>, usize),
     /// A row of the last table of the sheet, or one above the first.
@@ -66,7 +66,7 @@ enum Source {
 }
 
 enum Line {
-    Sheet(String),
+    Sheet(String, bool),
     Header(GridRow),
     Row(GridRow, Shape),
 }
@@ -105,7 +105,7 @@ impl<H: Headers> Tables<H> {
         self.read_rows(2)?;
         Ok(match self.ready.pop_front() {
             None => None,
-            Some(Line::Sheet(name)) => Some(Streamed::Sheet(name)),
+            Some(Line::Sheet(name, is_wanted)) => Some(Streamed::Sheet(name, is_wanted)),
             Some(Line::Header(header)) => Some(self.table(header)?),
             Some(Line::Row(row, shape)) => {
                 let is_above_header = matches!(self.ready.front(), Some(Line::Header(_)));
@@ -162,7 +162,7 @@ impl<H: Headers> Tables<H> {
             let part = is_wanted.then(|| sheet(&self.path, &mut **sheets, first, &self.headers)).transpose();
             let part = part.map_err(|error| in_sheet(error, &name.name))?.flatten().unwrap_or_default();
             (self.header, self.hidden_columns, self.is_from_1904) = (None, part.hidden_columns, sheets.is_from_1904());
-            self.ready.push_back(Line::Sheet(name.name));
+            self.ready.push_back(Line::Sheet(name.name, is_wanted));
             for row in part.rows {
                 match self.is_header(&row) {
                     true => self.push_header(row),

@@ -210,6 +210,7 @@ fn unread_columns_and_rows_are_left_out_if_they_may_hold_names() {
     let wide = "name,Name on Account,Contact at branch,Branch Name\nAda Tern,Ali Nour,Ali Nour,Bad Homburg";
     assert_eq!(left_out(wide, &[]), ["column B (Name on Account)", "column C (Contact at branch)"]);
     assert_eq!(left_out("Kunde\nAli Nour\n\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
+    assert_eq!(left_out("Ali Nour\nid,name\n2,Ada Tern", &[]), ["row 1"]);
     assert_eq!(left_out("Nr,Kunde\n1,Ali Nour\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
 }
 

@@ -83,7 +83,9 @@ impl UnreadRows {
         let cells: Vec<&str> = row.cells.iter().filter_map(|cell| known(cell)).collect();
         self.has_names |= match cells.as_slice() {
             [title, ..] if is_remark(title) => false,
-            [title] => !is_first && may_be_name(title) && !title.contains(char::is_numeric),
+            // A first line of one word is a heading. With more words it may be a customer.
+            [title] if is_first => is_full_name(title),
+            [title] => may_be_name(title) && !title.contains(char::is_numeric),
             cells => cells.iter().any(|cell| may_be_name(cell)),
         };
     }
