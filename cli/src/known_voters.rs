@@ -53,8 +53,8 @@ impl ComparedOption {
         })?;
         if known.starting_point.is_some_and(|start| known.memory.has(start) == Some(false)) {
             session.output.note(&format!(
-                "warning: {shown} is ignored, because it contradicts the list that this machine has verified. One of \
-                 the two is forged: ask a second member for its digest, and give that with --compared"
+                "warning: {shown} contradicts the list that this machine has verified. One of the two is forged: ask a \
+                 second member for its digest, and give that with --compared"
             ));
         }
         Ok(known)
