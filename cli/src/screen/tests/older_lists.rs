@@ -50,6 +50,14 @@ async fn an_older_list_is_refused_as_todays_and_named_as_older_in_the_past() {
         assert!(exit == Exit::Ok && said.err().contains("is older"), "{}", said.err());
         assert_eq!(serde_json::from_str::<Value>(&said.out()).unwrap().pointer(place), Some(&older));
     }
+    let said = list(&home, "diff ~/list/proof.json ~/list/proof.json -o json").await.1;
+    let view: Value = serde_json::from_str(&said.out()).unwrap();
+    assert_eq!(view["older"].as_object().unwrap().values().collect::<Vec<_>>(), [&older]);
+    let entry = &monday.state.entries_after(None).next().unwrap().id;
+    for options in [format!("network {entry} --from ~/list"), "publish ~/copy --from ~/list/proof.json".to_owned()] {
+        let (exit, said) = list(&home, &options).await;
+        assert!(exit == Exit::Ok && said.err().contains("is older"), "{options}: {}", said.err());
+    }
     assert_eq!(list(&home, &format!("forget --after {}", digest(&monday))).await.0, Exit::Ok);
     assert_eq!(screen(&home, ONE, "").await.0, Exit::Ok);
 }
