@@ -108,7 +108,7 @@ fn listed_names_are_found_in_the_texts_of_payments() {
         let is_right = if cell("group") == "clean" { hits.is_empty() } else { is_found };
         results.entry(if is_typo { "typo" } else { cell("group") }).or_default().push(is_right);
     }
-    for (group, percent) in [("exact", 90), ("typo", 80), ("clean", 99)] {
+    for (group, percent) in [("exact", 94), ("typo", 90), ("clean", 99)] {
         let (right, all) = (results[group].iter().filter(|is_right| **is_right).count(), results[group].len());
         println!("{group}: {right} of {all} are right");
         assert!(right * 100 >= all * percent, "{group}");

@@ -62,6 +62,16 @@ pub(crate) struct Comparison<'a> {
     missing: Places,
 }
 
+/// Which words of a listed name another name lacks.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Lacks {
+    Nothing,
+    /// Only words between the first and the last, such as a patronymic.
+    Middle,
+    /// The last word, such as a second surname.
+    Last,
+}
+
 #[derive(Clone, Copy)]
 struct Pair {
     asked: Places,
@@ -130,15 +140,20 @@ impl<'a> Comparison<'a> {
     }
 
     /// What the differences cost, if the listed name has each main word of the asked one, and none is shortened. Also
-    /// returns whether the asked one has all of the listed name.
-    pub(crate) fn cost_of_common_words(&self) -> Option<(f32, bool)> {
+    /// returns what the asked one lacks of the listed name.
+    pub(crate) fn cost_of_common_words(&self) -> Option<(f32, Lacks)> {
         let is_within =
             self.extra & self.asked.main == 0 && self.pairs.iter().all(|pair| pair.likeness != Likeness::Shortened);
         let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost();
         let missing = self.missing & self.listed.core();
         // Relatives differ in the first word.
         let has_first = missing.trailing_zeros() > self.listed.core().trailing_zeros();
-        (is_within && has_first).then_some((cost, missing == 0))
+        let lacks = match missing {
+            0 => Lacks::Nothing,
+            _ if missing.leading_zeros() == self.listed.core().leading_zeros() => Lacks::Last,
+            _ => Lacks::Middle,
+        };
+        (is_within && has_first).then_some((cost, lacks))
     }
 
     /// Whether they have only one very short word in common, which is not even spelled the same: `Dow` and `DOV`.

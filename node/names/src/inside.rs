@@ -6,7 +6,7 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::comparison::Comparison;
+use crate::comparison::{Comparison, Lacks};
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::name::{Class, Name, Places, WORDS_MAX, merged};
@@ -24,12 +24,14 @@ const PERSON_BITS: f32 = 11.0;
 const OTHER_BITS: f32 = 12.0;
 /// Added if the run may be a part of another person's name.
 const CONTINUED_BITS: f32 = 8.0;
-/// Added if it lacks a word of the listed name.
-const PARTIAL_BITS: f32 = 4.0;
+/// Added if it lacks the last word of the listed name.
+const LAST_WORD_BITS: f32 = 4.0;
 /// Added for the cost of differences above [`SPELLING_COST`].
 const BITS_PER_COST: f32 = 1.5;
 const SPELLING_COST: f32 = 0.75;
 const ONE_WORD_BITS: f32 = 9.0;
+/// The longest word that may be one syllable of a name.
+const SYLLABLE_LETTERS: usize = 5;
 
 // The fewest letters of a name of one word: if it is equal, and if it is only similar.
 const MARKED_WORD_LETTERS: [usize; 2] = [4, 7];
@@ -82,7 +84,8 @@ pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
         let common: Vec<_> = names.index.common_words(&piece.name, usize::MAX).collect();
         for (at, common) in common {
             let length = names.index.length(at);
-            let (count, may_lack_words) = (common.alike.count_ones(), class == Class::Person && common.has_rare);
+            let count = common.alike.count_ones();
+            let may_lack_words = class == Class::Person && (common.has_rare || count + 1 == length);
             if (count + u32::from(common.has_joined) >= length || (may_lack_words && count > 1))
                 && let Some(place) = names.place(at)
             {
@@ -141,36 +144,37 @@ impl Piece<'_> {
         }
         let run = self.runs.entry((first, last)).or_insert_with(|| plain(words, listed.class));
         let comparison = Comparison::new(run, listed);
-        let (cost, is_whole) = comparison.cost_of_common_words()?;
+        let (cost, lacks) = comparison.cost_of_common_words()?;
+        let is_whole = lacks == Lacks::Nothing;
         let before = first.checked_sub(1).and_then(|at| self.words.get(at));
         // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
         let after = self.words.get(last + 1).filter(|word| !word.follows_comma);
         let before = before.filter(|_| words.first().is_some_and(|word| !word.follows_comma));
-        let is_continued = before.into_iter().chain(after).any(is_of_people);
-        let has_own_word =
-            || run.words(run.main).any(|it| it.word.letters.len() > 5 && it.word.rarity >= ONE_WORD_BITS);
+        let has_capitals = words.iter().any(|word| Case::of(word) != Case::Lower);
+        let is_lower_case = |word: &Token| has_capitals && word.written.starts_with(char::is_lowercase);
+        let is_continued = before.into_iter().chain(after).any(|word| is_of_people(word) && !is_lower_case(word));
+        let has_own_word = || {
+            run.words(run.main).any(|it| it.word.letters.len() > SYLLABLE_LETTERS && it.word.rarity >= ONE_WORD_BITS)
+        };
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
-            (class, _)
-                if !is_whole && (class != Class::Person || is_continued || other_words < 2 || !has_own_word()) =>
-            {
-                false
-            }
+            (class, _) if !is_whole && (class != Class::Person || is_continued || other_words < 2) => false,
+            _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
             (class, ..=1) => {
-                let is_lower = |word: &Token| word.written.starts_with(char::is_lowercase);
                 // People write their family name in capitals, too.
                 let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
-                let is_in_capitals = may_stand_out && !words.iter().any(|it| it.written.contains(char::is_lowercase));
-                let is_proper_noun = class == Class::Organization
-                    && before.is_some_and(is_lower)
-                    && after.is_none_or(is_lower)
-                    && !words.iter().any(|word| is_lower(word) || is_of_people(word));
+                let is_in_capitals = may_stand_out && words.iter().all(|word| Case::of(word) == Case::Upper);
+                let is_proper_noun = first > 0
+                    && words.iter().all(|word| Case::of(word) == Case::Title && !is_of_people(word))
+                    && before.is_none_or(|word| Case::of(word) != Case::Title)
+                    && after.is_none_or(|word| Case::of(word) == Case::Lower)
+                    && (class == Class::Organization || has_rare_word(run));
                 is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun)
             }
             (class, _) => {
                 let is_person = class == Class::Person;
                 let is_doubtful = (is_continued || other_words == 1) && (is_person || words.iter().all(is_of_people));
-                let added = [(is_doubtful, CONTINUED_BITS), (!is_whole, PARTIAL_BITS)];
+                let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
                 let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
                 comparison.rarity() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
@@ -186,6 +190,33 @@ impl Piece<'_> {
     }
 }
 
+/// How a word is written. A word without letters counts as lower case.
+#[derive(PartialEq, Eq)]
+enum Case {
+    Lower,
+    Title,
+    Upper,
+}
+
+impl Case {
+    fn of(word: &Token) -> Self {
+        match (word.written.starts_with(char::is_uppercase), word.written.contains(char::is_lowercase)) {
+            (false, _) => Self::Lower,
+            (true, true) => Self::Title,
+            (true, false) => Self::Upper,
+        }
+    }
+}
+
+/// Whether it has only short words, like a Korean or Chinese name. Two of those are the name of somebody else.
+fn is_of_syllables(name: &Name) -> bool {
+    name.words(name.main).all(|term| term.word.letters.len() <= SYLLABLE_LETTERS)
+}
+
+fn has_rare_word(name: &Name) -> bool {
+    name.words(name.main).any(|term| term.word.rarity >= ONE_WORD_BITS)
+}
+
 /// Whether it is a usual word in the names of people.
 fn is_of_people(word: &Token) -> bool {
     let is_usual = word.letters.len() > 2 && Class::Person.counts().is_frequent(&word.letters);
@@ -194,8 +225,7 @@ fn is_of_people(word: &Token) -> bool {
 
 /// Whether a listed name of one main word is surely meant, and not an ordinary word of the text.
 fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32, stands_out: bool) -> bool {
-    let main = || run.words(run.main).map(|term| &term.word);
-    let letters = main().flat_map(|word| &word.letters).filter(|letter| !letter.is_ascii_digit()).count();
+    let letters = run.words(run.main).flat_map(|term| &term.word.letters).filter(|it| !it.is_ascii_digit()).count();
     // As in `M/V Tern` and `(ex Tern)`. A word alone in brackets is mostly a place.
     let is_quoted = before.is_some_and(|before| {
         let is_ship = matches!(before.letters.as_slice(), b"ex" | b"mv" | b"mt" | b"vessel" | b"tanker");
@@ -210,5 +240,5 @@ fn is_name_alone(run: &Name, words: &[Token], before: Option<&Token>, cost: f32,
         Class::Person | Class::Organization => PLAIN_WORD_LETTERS,
     };
     letters >= if cost == 0.0 { equal } else { similar }
-        && (is_quoted || has_legal_form || stands_out || main().any(|it| it.rarity >= ONE_WORD_BITS))
+        && (is_quoted || has_legal_form || stands_out || has_rare_word(run))
 }

@@ -132,8 +132,9 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
     let screener = Screener::new(vec![
         (oskar("1961-03-04"), false),
         (listed(SubjectKind::Organization, &["Zarvand Solvents FZE", "General Trading Company", "Khimvolna"]), false),
-        (listed(SubjectKind::Vessel, &["Horizon"]), false),
+        (listed(SubjectKind::Vessel, &["Horizon", "Alvenna"]), false),
         (listed(SubjectKind::Person, &["ABBAS, Yusuf", "VERIKADZE, Tolan Emirovich"]), false),
+        (listed(SubjectKind::Person, &["GUSEV, Denis Vladimirovich", "KANG, Hong-Mun"]), false),
     ]);
     let long = format!("{}Oskar Dravenne{}", "of rent ".repeat(31), " in May".repeat(40));
     for (text, expected) in [
@@ -148,6 +149,11 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("Rent for Yusuf Abbas in May", "Yusuf Abbas"),
         ("Rent from Maria Garcia, Yusuf Abbas, in May", "Yusuf Abbas"),
         ("Estate of Tolan Verikadze", "Tolan Verikadze"),
+        ("PAID BY ORDER OF DENIS GUSEV REF 5429", "DENIS GUSEV"),
+        ("Facture 2816 pour Yusuf Abbas merci", "Yusuf Abbas"),
+        ("Sea freight for Alvenna in May", "Alvenna"),
+        ("Inversiones del Alvenna S.A. for May", ""),
+        ("Tea shipped via Hong Kong in May", ""),
         ("SILVER TERN EX HORIZON", "HORIZON"),
         ("SVWZ+RE4471OSKAR DRAVENNE", "OSKAR DRAVENNE"),
         (&long, "Oskar Dravenne"),
