@@ -69,6 +69,8 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         let (mut designation, mut unread) = designation(source, &entity.id, described, changed);
         add_references(source, &entity, &around, &mut designation.subject);
         designation.subject.notes.extend(around.iter().copied().flat_map(false_papers));
+        let has_no_kind = entity.schema == "LegalEntity";
+        designation.subject.notes.extend(has_no_kind.then(|| Designation::KIND_NOT_SAID.to_owned()));
         if (has_none_left || !is_target) && designation.delisted_on.is_none() {
             designation.delisted_on = changed.or_else(|| today.to_string().parse().ok());
             unread.push(("target".to_owned(), "not any more; the file does not say since when".to_owned()));

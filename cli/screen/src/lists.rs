@@ -188,7 +188,7 @@ impl List {
         // Not the clock: a receipt is verified as of its own day.
         let hints = Hints { as_of: now.to_jiff().strftime("%F").to_string().parse().ok(), ..Hints::default() };
         let tally = comity_import::read_with(&hints, *format, slug, files, &Progress::default(), &mut |designation| {
-            let entry = Entry::official(&designation, format.member(), now);
+            let entry = Entry::official(&designation, *format, now);
             let mut subject = designation.subject;
             subject.notes.retain(|note| note == Designation::KIND_NOT_SAID);
             subject.notes.shrink_to_fit();
@@ -230,15 +230,18 @@ impl Entry {
         Self { list, record, primary_name, former, measures: measures.collect(), merged: Vec::new(), other_text }
     }
 
-    fn official(designation: &Designation, state: Option<MemberId>, now: Timestamp) -> Self {
-        let former = designation.is_delisted(now);
+    fn official(designation: &Designation, format: Format, now: Timestamp) -> Self {
+        let (state, former) = (format.member(), designation.is_delisted(now));
         let begins = designation.listed_on.filter(|day| day.is_after(now));
         let measure =
             StateMeasure { state, imposes: designation.imposes.clone(), begins, legal_act: designation.legal_act() };
         let SourceRecord { list, id: record } = designation.record.clone();
         let primary_name = designation.subject.primary_name().to_owned();
+        // Alerts that 0.4.0 made for a `LegalEntity` do not cover this note, and their dismissals must stay valid.
+        let is_covered = |note: &&String| format.name() != "ftm" || *note != Designation::KIND_NOT_SAID;
+        let notes = Vec::from_iter(designation.subject.notes.iter().filter(is_covered));
         let (measures, other_text) =
-            (Vec::from_iter((!former).then_some(measure)), digest(&[&designation.reasons, &designation.subject.notes]));
+            (Vec::from_iter((!former).then_some(measure)), digest(&(&designation.reasons, notes)));
         Self { list, record, primary_name, former, measures, merged: Vec::new(), other_text }
     }
 }
@@ -249,4 +252,32 @@ fn day_of(time: Timestamp) -> Option<PartialDate> {
 
 fn digest(text: &impl Serialize) -> Hex32 {
     Hex32(comity_core::sha256(&canonical::to_vec(text)))
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::subject::SubjectKind;
+    use comity_names::{Customer, DEFAULT_MIN_SCORE};
+    use serde_json::json;
+
+    use super::*;
+    use crate::Screening;
+
+    #[test]
+    fn a_legal_entity_may_be_a_person_and_has_the_alerts_of_a_company() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("list.json");
+        let digests = [("LegalEntity", 1), ("Company", 0)].map(|(schema, hits)| {
+            let properties = json!({"name": ["Tolan Verikadze"]});
+            let entity = json!({"id": "e", "schema": schema, "target": true, "properties": properties});
+            std::fs::write(&path, entity.to_string()).unwrap();
+            let list = List::official(&format!("ftm:{}", path.display()).parse().unwrap(), Timestamp::MAX).unwrap();
+            let digest = list.entries[0].0.other_text;
+            let (name, kind) = ("Mr Verikadse Tolan".to_owned(), Some(SubjectKind::Person));
+            let screening = Screening::new(vec![list], DEFAULT_MIN_SCORE, Timestamp::MAX);
+            assert_eq!(screening.answer(Customer { name, kind, ..Customer::default() }.into()).hits.len(), hits);
+            digest
+        });
+        assert_eq!(digests[0], digests[1]);
+    }
 }

@@ -96,6 +96,17 @@ fn links_beyond_the_limit_become_a_note() {
 }
 
 #[test]
+fn only_a_legal_entity_may_be_a_person() {
+    for (schema, may_be_person) in [("LegalEntity", true), ("Company", false)] {
+        let mut entity = person("e", "Tolan Verikadze", true);
+        entity["schema"] = json!(schema);
+        let subject = list(&[entity]).unwrap().0.remove(0).subject;
+        assert_eq!(subject.kind, comity_core::subject::SubjectKind::Organization);
+        assert_eq!(subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID), may_be_person);
+    }
+}
+
+#[test]
 fn errors_name_the_line() {
     let good = person("p-1", "Ali Sample", true).to_string();
     for (text, expected) in [
