@@ -12,7 +12,8 @@ pub(crate) fn leave_out(drafts: &mut Vec<Draft>, session: &mut Session<'_>) {
         let why = match filtered.draft(draft) {
             None => return true,
             Some(NeedsItsId::HigherMarking) => format!("{} is a higher marking than most have", draft.proposal.marking),
-            Some(NeedsItsId::Struck(approval)) => format!("an approver struck it from {approval}"),
+            Some(NeedsItsId::Struck(None)) => "an approver struck it".to_owned(),
+            Some(NeedsItsId::Struck(Some(approval))) => format!("an approver struck it from {approval}"),
         };
         let (id, title) = (draft.id, one_line(&draft.proposal.title));
         session.output.note(&format!("left out: {id} ({title}): {why}. To include it, name it by its id"));

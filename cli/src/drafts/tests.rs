@@ -41,6 +41,7 @@ fn draft(number: u8) -> Draft {
         state: RecordState::Draft,
         author: String::new(),
         struck_from: None,
+        is_struck: false,
         shared_with: Vec::new(),
         proposal: Proposal::from_json(json.to_string().as_bytes()).unwrap(),
     }

@@ -5,6 +5,7 @@ mod after_annulment;
 mod annulled;
 pub(crate) mod details;
 mod node_key;
+mod reading;
 mod repeated;
 mod set_decision;
 pub(crate) mod set_items;
@@ -16,22 +17,20 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction};
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{Consequence, Refusal};
+use comity_core::list::Refusal;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, KnownSync, Role, SpiffeId, Timestamp, Violations};
+use comity_core::{FieldProblem, KnownSync, SpiffeId, Timestamp, Violations};
 use comity_store::NationalStore;
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState, NewApproval};
 use comity_store::request_id::RequestId;
 
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Decided, SetDecision};
+use crate::approvals::view::{ApprovalView, Decided, SetDecision};
 use crate::ballots::Ballots;
-use crate::ballots::listed_already::ListedAlready;
-use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
 use crate::cursor::Tokens;
@@ -48,8 +47,6 @@ use crate::upkeep::Upkeep;
 const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
 /// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
-/// A page of approvals ends when its sets have so many items.
-const PAGE_MAX_ITEMS: usize = 20_000;
 /// The longest reason of a refusal.
 const REASON_MAX_CHARS: usize = 1_000;
 
@@ -122,181 +119,7 @@ impl Approvals {
             expires: Timestamp::from_micros(expires).unwrap_or(now),
         };
         let approval = self.store.approvals().create_for(new, request).await?;
-        self.view(approval, true).await
-    }
-
-    async fn view(&self, mut approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
-        let action = read_action(&approval)?;
-        // The stored one is replaced a moment after an annulment.
-        let without_name =
-            self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
-        approval.summary = without_name.unwrap_or(approval.summary);
-        let signing = self.signing(&approval, &action, whole).await?;
-        let (act, mut banner) = self.act(&action).await?;
-        if (whole && matches!(action, Action::Set(_))) || matches!(action, Action::Record(RecordAction::Dossier(_))) {
-            banner = self.banner_of_all(&action.records(), None).await?;
-        }
-        if let Action::Record(RecordAction::Reply(planned)) = &action {
-            banner = self.banner_of_all(&action.records(), Some(planned.reply.marking.clone())).await?;
-        }
-        let is_to_decide = whole && approval.state == ApprovalState::Pending;
-        let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
-        let set = self.set_view(&approval, &action).await?;
-        Ok(ApprovalView { approval, action, act, banner, signing, warnings, set })
-    }
-
-    /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry or party of that id.
-    ///
-    /// # Errors
-    /// The store cannot be read.
-    #[boxed]
-    pub async fn approvals(
-        &self,
-        person: &SpiffeId,
-        all: bool,
-        about: Option<&str>,
-        token: &str,
-        size: usize,
-    ) -> Result<(Vec<ApprovalView>, String), AppError> {
-        let state = if all { None } else { Some(ApprovalState::Pending) };
-        let list = if all { "approvals/all" } else { "approvals" };
-        let mut below = match token {
-            "" => None,
-            token => Some(
-                self.tokens
-                    .open(list, person.name(), token)
-                    .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
-            ),
-        };
-        let (mut views, mut items) = (Vec::new(), 0);
-        loop {
-            let found = self.store.approvals().list(state, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
-            let last = found.len() < ROWS_PER_PAGE;
-            for approval in found {
-                let position = approval.position;
-                below = Some(position);
-                if let Some(id) = about
-                    && approval.resource != id
-                    && !is_about(&read_action(&approval)?, id)
-                {
-                    continue;
-                }
-                let view = self.view(approval, false).await?;
-                if !self.may_see_action(person, &view.action).await? {
-                    continue;
-                }
-                items += view.set.as_ref().map_or(0, |set| set.counts.items);
-                views.push(view);
-                if views.len() >= size || items >= PAGE_MAX_ITEMS {
-                    return Ok((views, self.tokens.seal(list, person.name(), position)));
-                }
-            }
-            if last {
-                return Ok((views, String::new()));
-            }
-        }
-    }
-
-    /// The ids and expiry times of the approvals that an approver can decide now.
-    pub(crate) async fn decidable_by(
-        &self,
-        approver: &SpiffeId,
-        now: Timestamp,
-    ) -> Result<Vec<(String, Timestamp)>, AppError> {
-        let (mut below, mut decidable) = (None, Vec::new());
-        loop {
-            let pending = Some(ApprovalState::Pending);
-            let found =
-                self.store.approvals().list(pending, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
-            let last = found.len() < ROWS_PER_PAGE;
-            for approval in found {
-                // All approvals have the same lifetime, so the older ones have expired, too.
-                if approval.expires <= now {
-                    return Ok(decidable);
-                }
-                below = Some(approval.position);
-                if !approval.author.is_same_person(approver)
-                    && self.may_see_action(approver, &read_action(&approval)?).await?
-                {
-                    decidable.push((approval.id, approval.expires));
-                }
-            }
-            if last {
-                return Ok(decidable);
-            }
-        }
-    }
-
-    /// Whether a person is cleared for what an action is about.
-    async fn may_see_action(&self, person: &SpiffeId, action: &Action) -> Result<bool, AppError> {
-        let about = action.about();
-        match person.role() {
-            Role::Operator | Role::Approver => {}
-            // These roles may not read records, and the summaries of other actions name subjects.
-            role @ (Role::Policy | Role::Admin) => return Ok(about.also_for == Some(role)),
-            Role::Auditor | Role::Node => return Ok(false),
-        }
-        if matches!(action, Action::Recall(RecallAction::RecallLost { .. })) {
-            return Ok(self.records.may_see_lost(person));
-        }
-        if matches!(action, Action::Set(_)) {
-            return self.records.may_see_all_proposals(person, &about.records).await;
-        }
-        let mut records = about.records;
-        // The reply has the request's marking, and keeps it after the asker has withdrawn the request.
-        if let Action::Record(RecordAction::Reply(planned)) = action {
-            let reply = &planned.reply;
-            if !self.policies.is_cleared(person, reply.about.originator(), &reply.marking, comity_system::now()) {
-                return Ok(false);
-            }
-            records.retain(|record| *record != reply.about);
-        }
-        for record in records {
-            if !self.records.may_know(person, record).await? {
-                return Ok(false);
-            }
-        }
-        Ok(true)
-    }
-
-    /// One approval.
-    ///
-    /// # Errors
-    /// It does not exist, or this person is not cleared for it. Both give the same error.
-    #[boxed]
-    pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
-        let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
-        let view = self.view(found.ok_or(AppError::NotFound("approval"))?, true).await?;
-        if !self.may_see_action(person, &view.action).await? {
-            return Err(AppError::NotFound("approval"));
-        }
-        Ok(view)
-    }
-
-    /// What the rules would do now with the answer or motion of a pending approval.
-    #[boxed]
-    pub async fn consequences(&self, view: &ApprovalView) -> Vec<Consequence> {
-        if view.approval.state != ApprovalState::Pending {
-            return Vec::new();
-        }
-        self.ballots.consequences_of_action(&view.action).await
-    }
-
-    /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same
-    /// subject. A colleague may have tabled one since the request.
-    ///
-    /// # Errors
-    /// The store cannot be read.
-    #[boxed]
-    pub async fn listed_already(&self, view: &ApprovalView) -> Result<Vec<ListedAlready>, AppError> {
-        let (ApprovalState::Pending, Action::Command(CommandAction::Table { proposal, amends: None, .. })) =
-            (view.approval.state, &view.action)
-        else {
-            return Ok(Vec::new());
-        };
-        let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-        let part = proposal_of(&row.ok_or(AppError::NotFound("record"))?)?.public_part();
-        self.ballots.listed_already(*proposal, &part).await
+        self.view_after_change(approval, true).await
     }
 
     /// Approves and carries out an action, or refuses it. After a temporary failure it can be approved again; after a
@@ -333,7 +156,7 @@ impl Approvals {
                     .approvals()
                     .refuse(id, approver, Outcome::Refused { reason }, comity_system::now())
                     .await?;
-                return self.view(refused, false).await;
+                return self.view_after_change(refused, false).await;
             }
             Decided::Yes(signature) => (signature, None),
             Decided::YesToSet(decision) => (None, Some(decision)),
@@ -399,7 +222,7 @@ impl Approvals {
         match outcome {
             Ok(outcome) => {
                 let done = self.store.approvals().finish(&claimed.id, outcome).await?;
-                self.view(done, false).await
+                self.view_after_change(done, false).await
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
@@ -432,7 +255,7 @@ impl Approvals {
             });
         }
         let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
-        self.view(withdrawn, false).await
+        self.view_after_change(withdrawn, false).await
     }
 
     async fn carry_out(
@@ -456,8 +279,7 @@ impl Approvals {
 }
 
 fn read_action(approval: &Approval) -> Result<Action, InternalError> {
-    comity_core::canonical::from_slice(&approval.payload)
-        .map_err(|e| InternalError::Corrupt { what: "approval", problem: e.to_string() })
+    approval.action().map_err(InternalError::Store)
 }
 
 /// Adds to the error of a refused vote that it does not count, and why. Other errors are unchanged.
@@ -479,19 +301,6 @@ fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
 fn is_a_set(id: &str) -> AppError {
     let problem = format!("{id} has several items, and this client cannot show them: use a newer one");
     AppError::Precondition { reason: Reason::ApprovalIsASet, problem }
-}
-
-/// Whether an action is about a record, a policy, or an item of a set with this id.
-fn is_about(action: &Action, id: &str) -> bool {
-    match action {
-        Action::Set(set) => set
-            .items()
-            .iter()
-            .map(CommandAction::about)
-            .any(|about| about.resource == id || about.entry.is_some_and(|entry| entry.to_string() == id)),
-        Action::Policy(action) => action.resources().iter().any(|resource| resource == id),
-        _ => action.records().iter().any(|record| record.to_string() == id),
-    }
 }
 
 impl From<ApprovalError> for AppError {
@@ -518,6 +327,8 @@ impl From<ApprovalError> for AppError {
 mod dossier_tests;
 #[cfg(test)]
 mod link_tests;
+#[cfg(test)]
+mod marking_tests;
 #[cfg(test)]
 mod set_tests;
 #[cfg(test)]

@@ -26,6 +26,7 @@ use comity_core::peer_problem::ExchangeProblem;
 use comity_core::reason::Reason;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
+use comity_store::markings::HiddenMarkings;
 use comity_store::outbox::{Lag, OutboxError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
@@ -167,8 +168,8 @@ impl Exchange {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn outbox_lag(&self, party: MemberId) -> Result<Lag, AppError> {
-        Ok(self.store.outbox().lag(party).await.map_err(InternalError::Store)?)
+    pub async fn outbox_lag(&self, party: MemberId, hidden: &HiddenMarkings) -> Result<Lag, AppError> {
+        Ok(self.store.outbox().lag(party, hidden).await.map_err(InternalError::Store)?)
     }
 
     /// How many copies of each originator's records there are here.
@@ -176,8 +177,8 @@ impl Exchange {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn copies_held(&self) -> Result<BTreeMap<MemberId, u64>, AppError> {
-        Ok(self.store.copies().counts().await.map_err(InternalError::Store)?)
+    pub async fn copies_held(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, AppError> {
+        Ok(self.store.copies().counts(hidden).await.map_err(InternalError::Store)?)
     }
 
     /// Queues all records for a new or readmitted partner. Their release is decided again when it next pulls.

@@ -165,7 +165,9 @@ impl Recalls {
     pub async fn recall_status(&self, person: &SpiffeId, id: RecordId) -> Result<RecallView, AppError> {
         let found = self.store.recalls().get(id).await.map_err(InternalError::Store)?;
         let found = found.ok_or(AppError::NotFound("recall"))?;
-        self.records.own_row(person, found.recall).await.map_err(|_| AppError::NotFound("recall"))?;
+        if !self.may_see_made(person, &found).await? {
+            return Err(AppError::NotFound("recall"));
+        }
         Ok(RecallView { dossiers: self.records.addressees_of(found.record).await?, ..self.view_of(found) })
     }
 
@@ -187,7 +189,7 @@ impl Recalls {
             let Some(last) = found.last() else { break };
             after = Some(last.recall);
             for recall in found {
-                if views.len() < limit && self.records.own_row(person, recall.recall).await.is_ok() {
+                if views.len() < limit && self.may_see_made(person, &recall).await? {
                     views.push(self.view_of(recall));
                 }
             }
@@ -198,6 +200,12 @@ impl Recalls {
             .iter_mut()
             .for_each(|view| view.dossiers.extend(addressees.remove(&view.recall.record).unwrap_or_default()));
         Ok(views)
+    }
+
+    /// A recall has the marking of its request. The record's may have been raised before the approval.
+    async fn may_see_made(&self, person: &SpiffeId, made: &StoredRecall) -> Result<bool, AppError> {
+        Ok(self.records.may_know(person, made.recall).await?
+            && self.records.may_know_existing(person, made.record).await?)
     }
 
     fn view_of(&self, recall: StoredRecall) -> RecallView {

@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod amended;
+pub(crate) mod approval_basis;
 mod arrivals;
 mod clearances;
 pub(crate) mod custody;
@@ -123,7 +124,7 @@ impl Records {
                 row
             }
         };
-        self.own(row).await
+        self.own(author, row).await
     }
 
     /// A new record of this member.
@@ -170,7 +171,7 @@ impl Records {
             None => self.store.records().revise(id, expected, revision).await?,
         };
         self.hide_links(author, &mut row.document).await?;
-        self.own(row).await
+        self.own(author, row).await
     }
 
     /// The latest ballot of a tabled proposal, if it was rejected or withdrawn. A node that is behind does not know that yet.
@@ -246,7 +247,7 @@ impl Records {
         if id.originator() == self.members.member() {
             let mut row = self.own_row(person, id).await?;
             self.hide_links(person, &mut row.document).await?;
-            return Ok(RecordView::Own(Box::new(self.own(row).await?)));
+            return Ok(RecordView::Own(Box::new(self.own(person, row).await?)));
         }
         let copy = self.store.copies().get(id).await.map_err(InternalError::Store)?;
         let copy = copy.map(ReceivedCopy::read).transpose()?.filter(|copy| self.may_see_copy(person, copy));
@@ -286,7 +287,7 @@ impl Records {
         let mut records = Vec::new();
         let next = |place: Position| self.tokens.seal(&list, person.name(), place.number());
         loop {
-            let rows = self.rows_from(kind.map(RecordKind::base), place).await?;
+            let rows = self.rows_from(person, kind.map(RecordKind::base), place).await?;
             let last = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
                 if self.may_see_view(person, &record)
@@ -311,7 +312,12 @@ impl Records {
         }
     }
 
-    async fn rows_from(&self, kind: Option<RecordKind>, place: Position) -> Result<Vec<(u64, RecordView)>, AppError> {
+    async fn rows_from(
+        &self,
+        person: &SpiffeId,
+        kind: Option<RecordKind>,
+        place: Position,
+    ) -> Result<Vec<(u64, RecordView)>, AppError> {
         if place.received {
             let copies =
                 self.store.copies().list(kind, place.below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
@@ -322,7 +328,7 @@ impl Records {
             return copies.into_iter().map(read).collect();
         }
         let rows = self.store.records().list(kind, place.below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
-        let own = self.own_all(rows).await?;
+        let own = self.own_all(person, rows).await?;
         Ok(own.into_iter().map(|own| (own.row.position, RecordView::Own(Box::new(own)))).collect())
     }
 
@@ -352,7 +358,7 @@ impl Records {
             }),
             None => {
                 let row = self.store.records().withdraw(id, comity_system::now()).await?;
-                Ok(Withdrawal::Done(Box::new(self.own(row).await?)))
+                Ok(Withdrawal::Done(Box::new(self.own(author, row).await?)))
             }
         }
     }

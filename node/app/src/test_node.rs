@@ -10,10 +10,15 @@ use std::time::Duration;
 use comity_consensus::cosign::Cosigner;
 use comity_consensus::simulation::{Dialler, DiskFaults, SimulatedConfig, SimulatedDisk};
 use comity_consensus::{Consensus, Timing, Tuning};
+use comity_core::canonical::Hex32;
+use comity_core::document::Document;
 use comity_core::marking::equivalence::Equivalences;
+use comity_core::release::Action as View;
 use comity_core::testing::{Federation, member, roster_member};
+use comity_core::view::{Change, PageItem, SealedItem, Views};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::ApprovalState;
+use comity_store::copies::{ReceivedItem, ReceivedPage};
 use comity_store::records::StoredRecord;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 use tempfile::TempDir;
@@ -104,6 +109,27 @@ impl TestNode {
     pub(crate) async fn draft(&self) -> StoredRecord {
         let document = proposal("A title");
         self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row
+    }
+
+    /// Replaces a record's document, as [`operator`].
+    pub(crate) async fn edit(&self, record: RecordId, document: &str) {
+        let version = self.stored(record).await.version;
+        self.records.update_record(&operator(), record, version, document.as_bytes()).await.unwrap();
+    }
+
+    /// Stores a new version of a partner's proposal, or its retraction, without an exchange.
+    pub(crate) async fn receive(&self, record: RecordId, document: Option<&str>) {
+        let change = document.map_or(Change::Retract, |json| {
+            let document = Document::from_json(record.kind(), json.as_bytes()).unwrap();
+            let views = Views::of(record, crate::fresh::version().unwrap(), &document, [Hex32([1; 32]); 2]);
+            Change::Upsert(views.up_to(View::Read, document.marking(), None, Vec::new()))
+        });
+        let (from, copies) = (record.originator(), self.store.copies());
+        let item = PageItem { number: copies.progress(from).await.unwrap().last_number + 1, record, change };
+        let sealed = SealedItem::new(&item, Hex32([2; 32]));
+        let items = vec![ReceivedItem { sealed, item, leaf_index: 0, path: Vec::new() }];
+        let page = ReceivedPage { from, envelope: Vec::new(), items, cursor: Vec::new(), at: comity_system::now() };
+        copies.apply_page(page).await.unwrap();
     }
 
     /// A record as it is in the store, without a check of who may see it.

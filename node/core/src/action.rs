@@ -15,6 +15,8 @@ mod records;
 mod set;
 mod set_kind;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 pub use self::about::About;
@@ -26,7 +28,7 @@ pub use self::recalls::RecallAction;
 pub use self::records::{PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
-use crate::record::RecordId;
+use crate::{Marking, RecordId, VersionId};
 
 /// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a
 /// crash gives the same command. The stored JSON does not name the group.
@@ -101,6 +103,36 @@ impl Action {
     /// The records that it is about, this member's and partners'.
     pub fn records(&self) -> Vec<RecordId> {
         self.about().records
+    }
+
+    /// The versions that it is bound to. It cannot be carried out once one of these records has another version.
+    pub fn versions(&self) -> BTreeMap<RecordId, VersionId> {
+        let shared = |it: &SharedVersion| (it.record, it.version);
+        let tabled = |command: &CommandAction| match command {
+            CommandAction::Table { proposal, version, .. } => Some((*proposal, *version)),
+            _ => None,
+        };
+        match self {
+            Self::Record(RecordAction::Share { records, .. }) => records.iter().map(shared).collect(),
+            Self::Record(RecordAction::Dossier(selection)) => {
+                selection.exhibits.iter().map(|it| (it.record, it.version)).collect()
+            }
+            Self::Record(RecordAction::Reply(planned)) => {
+                planned.all_records().map(shared).chain([(planned.reply.about, planned.reply.about_version)]).collect()
+            }
+            Self::Record(RecordAction::Grant { grant, version, .. }) => [(grant.about, *version)].into(),
+            _ => self.commands().iter().filter_map(tabled).collect(),
+        }
+    }
+
+    /// The marking of the document that it contains, with the record from which that marking was taken.
+    pub fn marking(&self) -> Option<(RecordId, &Marking)> {
+        match self {
+            Self::Record(RecordAction::Reply(planned)) => Some((planned.reply.about, &planned.reply.marking)),
+            Self::Record(RecordAction::Grant { grant, .. }) => Some((grant.about, &grant.marking)),
+            Self::Recall(RecallAction::Recall { recall, .. }) => Some((recall.about, &recall.marking)),
+            _ => None,
+        }
     }
 
     pub fn about(&self) -> About {

@@ -9,6 +9,7 @@ mod outcome;
 mod types;
 
 use comity_core::approval::ApprovalKind;
+use comity_core::canonical::Hex32;
 use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
@@ -243,6 +244,14 @@ impl Approvals {
             .await
     }
 
+    /// Stores [`Approval::entry_text`], unless the action is decided or may have taken effect.
+    #[boxed]
+    pub async fn set_entry_text(&self, id: &str, digest: Hex32) -> Result<(), StoreError> {
+        let update = "UPDATE approval SET entry_text = $2 WHERE id = $1 AND state = 'pending' AND outcome IS NULL";
+        let update = query(update).bind(id).bind(digest.0.to_vec());
+        self.database.write(move |connection| Box::pin(update.execute(connection))).await.map(drop)
+    }
+
     /// Replaces a summary, to remove a name from it.
     #[boxed]
     pub async fn replace_summary(&self, id: &str, summary: String) -> Result<(), StoreError> {
@@ -434,6 +443,7 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
         decided_by: columns::parsed_if_any(row, "decided_by")?,
         decided: columns::instant_if_any(row, "decided_at")?,
         outcome: columns::bytes_if_any(row, OUTCOME)?.map(outcome).transpose()?,
+        entry_text: columns::digest_if_any(row, "entry_text")?,
     })
 }
 

@@ -1,6 +1,6 @@
 //! Copies of partners' records: for each record, the last version that its originator released to this member, with the proof of that.
 
-mod apply;
+pub(crate) mod apply;
 pub(crate) mod unconfirmed;
 
 use std::collections::BTreeMap;
@@ -15,6 +15,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
 use crate::error::StoreError;
+use crate::markings::HiddenMarkings;
 use crate::records::before;
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
@@ -81,14 +82,14 @@ impl Copies {
 
     /// The originators whose copies are hidden until [`Self::confirm`] is called.
     #[boxed]
-    pub async fn unconfirmed_origins(&self) -> Result<Vec<MemberId>, StoreError> {
-        unconfirmed::origins(&mut self.database.read().await?).await
+    pub async fn unconfirmed_origins(&self, hidden: &HiddenMarkings) -> Result<Vec<MemberId>, StoreError> {
+        unconfirmed::origins(&mut self.database.read().await?, hidden).await
     }
 
     /// INVARIANT: this, [`Self::list`] and [`Self::counts`] leave out copies that are retained or unconfirmed.
     #[boxed]
     pub async fn get(&self, record: RecordId) -> Result<Option<StoredCopy>, StoreError> {
-        self.one(record, false).await
+        Ok(self.get_many(&[record]).await?.pop())
     }
 
     /// Those of these copies that [`Self::get`] returns.
@@ -106,26 +107,6 @@ impl Copies {
         )
         .await?;
         rows.iter().map(|row| read(row, &self.sealer)).collect()
-    }
-
-    /// The copy of a record. Also returns one that is unconfirmed, or that the originator took back but that must be retained. Nobody
-    /// may read those.
-    #[boxed]
-    pub async fn get_or_retained(&self, record: RecordId) -> Result<Option<StoredCopy>, StoreError> {
-        self.one(record, true).await
-    }
-
-    async fn one(&self, record: RecordId, and_retained: bool) -> Result<Option<StoredCopy>, StoreError> {
-        let row = query(
-            "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
-             FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
-             WHERE c.record = $1 AND ($2 = 1 OR (c.retained = 0 AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed)))",
-        )
-        .bind(record.to_string())
-        .bind(i64::from(and_retained))
-        .fetch_optional(&mut self.database.read().await?)
-        .await?;
-        row.map(|row| read(&row, &self.sealer)).transpose()
     }
 
     /// Copies of one kind or of all, from below position `below` on, the record that arrived last first. At most [`LIST_MAX_ROWS`].
@@ -180,18 +161,20 @@ impl Copies {
 
     /// The number of copies of each originator's records.
     #[boxed]
-    pub async fn counts(&self) -> Result<BTreeMap<MemberId, u64>, StoreError> {
+    pub async fn counts(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, StoreError> {
         let rows = query(
             "SELECT origin, COUNT(*) AS n FROM copy
-             WHERE retained = 0 AND origin NOT IN (SELECT origin FROM copy_unconfirmed) GROUP BY origin",
+             WHERE retained = 0 AND origin NOT IN (SELECT origin FROM copy_unconfirmed)
+               AND $1 NOT LIKE '%,' || marking || ',%' GROUP BY origin",
         )
+        .bind(hidden.to_sql())
         .fetch_all(&mut self.database.read().await?)
         .await?;
         rows.iter().map(|row| Ok((columns::parsed(row, "origin")?, columns::count(row, "n")?))).collect()
     }
 }
 
-fn read(row: &Row, sealer: &Sealer) -> Result<StoredCopy, StoreError> {
+pub(crate) fn read(row: &Row, sealer: &Sealer) -> Result<StoredCopy, StoreError> {
     let record: RecordId = columns::parsed(row, "record")?;
     let key = sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?)?;
     let opened = key.open(ITEM, &columns::bytes(row, ITEM)?)?;

@@ -142,14 +142,17 @@ async fn a_restored_store_has_a_loss_to_declare_and_hides_copies_until_their_ori
     let copies = test.store.copies();
     assert_eq!(copies.get(record("DE", 1)).await.unwrap(), None);
     assert_eq!(copies.list(None, None, 10).await.unwrap(), []);
-    assert!(copies.counts().await.unwrap().is_empty());
-    assert!(copies.get_or_retained(record("DE", 1)).await.unwrap().is_some(), "a recall needs its marking");
+    assert!(copies.counts(&Default::default()).await.unwrap().is_empty());
+    assert!(
+        copies.by_number(de, (0, 0), 9, 9).await.unwrap().iter().any(|(_, it)| it.record == record("DE", 1)),
+        "a recall needs its marking"
+    );
     copies.apply_page(retractions(&[(3, 2)])).await.unwrap();
     assert!(!copies.confirm(member("CA")).await.unwrap());
-    assert_eq!(copies.unconfirmed_origins().await.unwrap(), [de]);
+    assert_eq!(copies.unconfirmed_origins(&Default::default()).await.unwrap(), [de]);
 
     assert!(copies.confirm(de).await.unwrap());
     let shown: Vec<RecordId> = copies.list(None, None, 10).await.unwrap().iter().map(|copy| copy.record).collect();
     assert_eq!(shown, [record("DE", 1)]);
-    assert!(copies.unconfirmed_origins().await.unwrap().is_empty());
+    assert!(copies.unconfirmed_origins(&Default::default()).await.unwrap().is_empty());
 }

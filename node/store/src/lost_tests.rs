@@ -160,7 +160,7 @@ async fn a_restored_store_withholds_records_until_they_are_known_or_shared_again
     assert_eq!(withheld, [(record("FR", 2), vec![de]), (record("FR", 3), vec![de])]);
     assert_eq!(outbox.withheld(None, 1).await.unwrap(), withheld[..1]);
     assert_eq!(outbox.withheld(Some(record("FR", 2)), 10).await.unwrap(), withheld[1..]);
-    assert_eq!(outbox.withheld_counts().await.unwrap(), BTreeMap::from([(de, 2)]));
+    assert_eq!(outbox.withheld_counts(&Default::default()).await.unwrap(), BTreeMap::from([(de, 2)]));
 
     // When the same party connects again, records that were decided by then are not asked about again. The party may have lost some
     // itself.

@@ -21,6 +21,7 @@ use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
 use crate::lost::LostRecords;
+use crate::markings::Markings;
 use crate::notes::Notes;
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
@@ -33,7 +34,7 @@ use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::witness::Witness;
-use crate::{approvals, identity, incremental_vacuum, rotation, schema, taken_back};
+use crate::{approvals, identity, incremental_vacuum, marking_backfill, rotation, schema, taken_back};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]
@@ -230,6 +231,11 @@ impl NationalStore {
         &self.inner.access_log
     }
 
+    /// The markings of own records and of copies.
+    pub fn markings(&self) -> Markings {
+        Markings::new(self.inner.database.clone())
+    }
+
     pub fn space(&self) -> Space {
         Space::new(self.inner.database.clone())
     }
@@ -320,6 +326,7 @@ async fn prepare(
         );
     }
     rotation::finish(database, &sealer, key_file).await?;
+    marking_backfill::run(database, &sealer).await?;
     Ok((access_log, sealer))
 }
 

@@ -31,6 +31,7 @@ pub use withheld::Restored;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::error::StoreError;
+use crate::markings::HiddenMarkings;
 use crate::records::rows;
 use crate::sql::query;
 
@@ -320,30 +321,31 @@ impl Outbox {
 
     /// How many changes a party has not received yet.
     #[boxed]
-    pub async fn lag(&self, party: MemberId) -> Result<Lag, StoreError> {
-        let mut connection = self.database.read().await?;
+    pub async fn lag(&self, party: MemberId, hidden: &HiddenMarkings) -> Result<Lag, StoreError> {
+        // If an earlier store was lost, so are its receipts. But the party has said up to which number it has
+        // everything. Items about records that were lost with it have no marking.
         let row = query(
-            "SELECT (SELECT COUNT(*) FROM outbox_queue WHERE party = $1) AS queued,
-                    (SELECT COALESCE(MAX(number), 0) FROM outbox_item WHERE party = $1) AS last_number,
-                    (SELECT COALESCE(MAX(number), 0) FROM outbox_taken_up WHERE party = $1) AS taken_up",
-        )
-        .bind(party.as_str())
-        .fetch_one(&mut connection)
-        .await?;
-        let receipt =
-            query("SELECT last_number, at FROM outbox_receipt WHERE party = $1 ORDER BY last_number DESC LIMIT 1")
-                .bind(party.as_str())
-                .fetch_optional(&mut connection)
-                .await?;
+            "WITH confirmed AS (
+                 SELECT COALESCE(MAX(number), 0) AS number
+                 FROM (SELECT MAX(last_number) AS number FROM outbox_receipt WHERE party = $1
+                       UNION ALL SELECT number FROM outbox_taken_up WHERE party = $1) AS numbers),
+             counted AS NOT MATERIALIZED (
+                 SELECT i.number FROM outbox_item i LEFT JOIN record r ON r.id = i.record
+                 WHERE i.party = $1 AND $2 NOT LIKE '%,' || COALESCE(r.marking, 0) || ',%')
+             SELECT (SELECT COUNT(*) FROM outbox_queue q LEFT JOIN record r ON r.id = q.record
+                     WHERE q.party = $1 AND $2 NOT LIKE '%,' || COALESCE(r.marking, 0) || ',%') AS queued,
+                    (SELECT COUNT(*) FROM counted WHERE number > (SELECT number FROM confirmed)) AS unacknowledged,
+                    (SELECT at FROM outbox_receipt WHERE party = $1 AND last_number >= (
+                         SELECT number FROM counted
+                         WHERE number <= (SELECT MAX(last_number) FROM outbox_receipt WHERE party = $1)
+                         ORDER BY number DESC LIMIT 1)
+                     ORDER BY last_number LIMIT 1) AS receipt_at",
+        );
+        let row = row.bind(party.as_str()).bind(hidden.to_sql()).fetch_one(&mut self.database.read().await?).await?;
         Ok(Lag {
             queued: columns::count(&row, "queued")?,
-            last_number: columns::count(&row, "last_number")?,
-            // If an earlier store was lost, so are its receipts. But the party has said up to which number it has everything.
-            receipted: receipt
-                .as_ref()
-                .map_or(Ok(0), |row| columns::count(row, "last_number"))?
-                .max(columns::count(&row, "taken_up")?),
-            receipt_at: receipt.as_ref().map(|row| columns::instant(row, "at")).transpose()?,
+            unacknowledged: columns::count(&row, "unacknowledged")?,
+            receipt_at: columns::instant_if_any(&row, "receipt_at")?,
         })
     }
 

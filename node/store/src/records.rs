@@ -19,6 +19,7 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::markings::{self, MarkedVersion};
 use crate::outbox::{queue, withheld};
 use crate::seal::Sealer;
 use crate::sql::query;
@@ -392,7 +393,7 @@ pub(crate) async fn insert(connection: &mut Connection, sealer: &Sealer, new: Ne
     if rows::position(connection, new.id).await?.is_some() {
         return Err(RecordError::IdTaken { id: new.id });
     }
-    let marking = rows::intern(connection, &new.document).await?;
+    let marking = markings::intern(connection, new.document.marking()).await?;
     let position = rows::next_position(connection).await?;
     Ok(rows::insert(connection, sealer, new, marking, position).await?)
 }
@@ -419,7 +420,9 @@ async fn revise(
     }
     let key = rows::key_of(connection, sealer, id).await?.ok_or(RecordError::NotFound { id })?;
     rows::insert_version(connection, &key, id, found.ordinal + 1, &revision).await?;
-    let marking = rows::intern(connection, &revision.document).await?;
+    let former = MarkedVersion { version: expected, marking: found.document.marking().clone(), since: found.written };
+    markings::keep(connection, id, &former).await?;
+    let marking = markings::intern(connection, revision.document.marking()).await?;
     rows::set_version(connection, id, &revision, marking).await?;
     queue::enqueue_record(connection, id).await?;
     // INVARIANT: a party gets only versions that two people decided to share, or the same with numbers in its links.

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 12;
+pub const SCHEMA_VERSION: i64 = 13;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -34,6 +34,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(10, "approval items", include_str!("../migrations/0010_approval_items.sql")),
         step(11, "party groups", include_str!("../migrations/0011_party_groups.sql")),
         step(12, "unconfirmed copies", include_str!("../migrations/0012_unconfirmed_copies.sql")),
+        step(13, "former markings", include_str!("../migrations/0013_former_markings.sql")),
     ]
 }
 
@@ -43,6 +44,7 @@ fn in_dialect(sql: &str, dialect: Dialect) -> String {
         Dialect::Sqlite => (" BLOB", " INTEGER PRIMARY KEY", ") WITHOUT ROWID;"),
         Dialect::Postgres => (" BYTEA", " BIGINT PRIMARY KEY", ");"),
     };
+    let sql = if dialect == Dialect::Postgres { &sql.replace("-- POSTGRES: ", "") } else { sql };
     sql.replace(" BYTES", bytes).replace(" ROWID PRIMARY KEY", row_number).replace(") CLUSTERED;", clustered)
 }
 

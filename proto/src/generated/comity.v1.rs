@@ -242,8 +242,8 @@ pub struct ApprovalAct {
     /// How many records it is about, or how many items a set has.
     #[prost(int32, tag = "7")]
     pub records: i32,
-    /// The marking of the one record that it is about, as a banner line; empty where it is about none or several. Outside lists, a set has
-    /// one that covers all its records.
+    /// A banner line that covers the markings of its records at the request, at the decision and now. Empty if it is
+    /// about no record.
     #[prost(string, tag = "8")]
     pub banner: ::prost::alloc::string::String,
     /// For a request or grant of an onward release: lead or proceedings, if it names its use.
@@ -1013,9 +1013,12 @@ pub struct Record {
     /// The title as a code. It also says if an opinion is a request for delisting, or a refusal of one. Absent if there is no title.
     #[prost(message, optional, tag = "20")]
     pub title_code: ::core::option::Option<Code>,
-    /// Own proposals: the set from which an approver struck this version, if any. Filters should leave it out.
+    /// Own proposals: the set from which an approver struck this version, if the caller may see that set.
     #[prost(string, tag = "21")]
     pub struck_from: ::prost::alloc::string::String,
+    /// Own proposals: whether an approver struck this version from any set. Filters should leave it out.
+    #[prost(bool, tag = "23")]
+    pub is_struck: bool,
     /// Own records: the marking, JSON. Also in lists.
     #[prost(bytes = "vec", tag = "22")]
     pub marking: ::prost::alloc::vec::Vec<u8>,
@@ -15486,6 +15489,7 @@ pub struct WitnessedLog {
 }
 /// `queued`, `unacknowledged`, `last_receipt_seconds` and `copies` are -1 for callers who are not cleared for this node's highest tier,
 /// because they tell something about records.
+/// For other callers, they cover the records for which the caller is cleared.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PeerStatus {
     #[prost(string, tag = "1")]
@@ -20488,6 +20492,7 @@ pub struct ApprovalItem {
 pub struct ItemAttention {
     /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words),
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
+    /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]

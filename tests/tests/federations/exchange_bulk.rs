@@ -75,7 +75,7 @@ impl Setup {
         }
         self.opened.node.exchange.record_refusals(self.partner).await.unwrap();
         assert_eq!(
-            self.opened.node.exchange.outbox_lag(self.partner).await.unwrap().queued,
+            self.opened.node.exchange.outbox_lag(self.partner, &Default::default()).await.unwrap().queued,
             0,
             "nothing waits any more"
         );

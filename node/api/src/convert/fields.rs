@@ -69,7 +69,8 @@ pub(crate) fn names(members: impl IntoIterator<Item = MemberId>) -> Vec<String> 
 }
 
 pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::Approval {
-    let (a, act) = (view.approval, act(view.act, view.banner));
+    let banner = view.banner();
+    let (a, act) = (view.approval, act(view.act, banner));
     let (command, signatures_needed, signed_by) = match view.signing {
         None => (None, 0, Vec::new()),
         Some(signing) => {

@@ -78,7 +78,7 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
 
 pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
     let state = wire_state(own.standing());
-    let OwnRecord { row, ballot, blind, struck_from } = own;
+    let OwnRecord { row, ballot, blind, is_struck, struck_from } = own;
     let marking = comity_core::canonical::to_vec(&row.document.marking());
     let share = |(party, share): (MemberId, StoredShare)| {
         let (grant, purpose) =
@@ -108,6 +108,7 @@ pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
         purpose: String::new(),
         intended_use: String::new(),
         amends: String::new(),
+        is_struck,
         struck_from: struck_from.unwrap_or_default(),
         marking,
     }
@@ -143,6 +144,7 @@ fn received_record(copy: ReceivedCopy, whole: bool) -> v1::Record {
         intended_use: Purpose::from_text(&purpose).intended_use.map(|it| it.to_string()).unwrap_or_default(),
         purpose,
         amends: String::new(),
+        is_struck: false,
         struck_from: String::new(),
         marking: Vec::new(),
     }

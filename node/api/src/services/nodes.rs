@@ -38,14 +38,14 @@ impl v1::node_service_server::NodeService for Nodes {
         // In this order, so that the position is never older than the roster that is shown.
         let partners = self.node.members.partners();
         let list = self.node.agreed_list.list_view();
-        let copies = self.node.exchange.copies_held().await.map_err(status::of)?;
-        // Counts reveal that records exist, so people who are not cleared for all of them get -1.
-        let may_count = self.node.policies.may_count_records(&caller.peer.id);
+        let hidden = self.node.policies.uncounted(&caller.peer.id).await.map_err(status::of)?;
+        let (may_count, hidden) = (hidden.is_some(), hidden.unwrap_or_default());
+        let copies = self.node.exchange.copies_held(&hidden).await.map_err(status::of)?;
         let mut peers = Vec::new();
         for partner in partners {
             let health = self.node.exchange.peer_health(partner.member);
             let connection = self.node.upkeep.partner_connection(partner.member);
-            let lag = self.node.exchange.outbox_lag(partner.member).await.map_err(status::of)?;
+            let lag = self.node.exchange.outbox_lag(partner.member, &hidden).await.map_err(status::of)?;
             let ago = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));
             let count = |count: u64| if may_count { i64::try_from(count).unwrap_or(i64::MAX) } else { -1 };
             peers.push(v1::PeerStatus {
@@ -53,7 +53,7 @@ impl v1::node_service_server::NodeService for Nodes {
                 problem_code: health.problem.as_ref().map(convert::code),
                 problem: health.problem.map(|problem| problem.to_string()).unwrap_or_default(),
                 queued: count(lag.queued),
-                unacknowledged: count(lag.last_number.saturating_sub(lag.receipted)),
+                unacknowledged: count(lag.unacknowledged),
                 last_receipt_seconds: ago(lag.receipt_at.filter(|_| may_count)),
                 up_to_date: health.up_to_date,
                 copies: count(copies.get(&partner.member).copied().unwrap_or(0)),

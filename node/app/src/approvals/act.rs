@@ -1,6 +1,5 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
-use comity_core::RecordId;
 use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Purpose};
@@ -10,10 +9,11 @@ use comity_core::proposal::PublicPart;
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;
 use crate::error::{AppError, InternalError};
+use crate::records::approval_basis::Basis;
 
 impl Approvals {
-    /// The fields that describe an action, including the names in its summary, and the banner line of its record.
-    pub(super) async fn act(&self, action: &Action) -> Result<(Act, String), AppError> {
+    /// The fields that describe an action, including the names in its summary.
+    pub(super) async fn act(&self, action: &Action, basis: &Basis) -> Result<Act, AppError> {
         let about = action.about();
         let records = if let Action::Set(set) = action { set.items().len() } else { about.records.len() };
         let entry = about.entry.clone();
@@ -31,36 +31,23 @@ impl Approvals {
         if let (true, Some(text)) = (act.subject.is_empty(), text) {
             act.subject = self.subject_of_text(text).await?;
         }
-        let mut banner = String::new();
-        // A partner's record is not among the own ones, so its title and marking stay empty.
-        if let [record] = about.records.as_slice()
-            && let Some(row) = self.store.records().get(*record).await.map_err(InternalError::Store)?
+        // A partner's record is not among the own ones, so its title stays empty.
+        if let [record] = *about.records
+            && let Some(version) = basis.shown(record, basis.closed.is_some())
+            && let Some(document) = self.store.records().version(record, version).await.map_err(InternalError::Store)?
         {
-            banner = row.document.marking().to_string();
             if act.subject.is_empty() {
-                act.subject = row.document.title();
-                act.title = Some(row.document.title_code());
+                act.subject = document.title();
+                act.title = Some(document.title_code());
             }
-            if let Document::Request(request) = &row.document {
+            if let Document::Request(request) = &document {
                 act.intended_use = Purpose::from_text(&request.purpose).intended_use;
             }
         }
         if list.read(|list| is_about_annulled(list, action)) {
             (act.subject, act.title) = (String::new(), None);
         }
-        Ok((act, banner))
-    }
-
-    /// The banner line that covers all these own records and a further marking; empty if there are none.
-    pub(super) async fn banner_of_all(
-        &self,
-        records: &[RecordId],
-        also: Option<comity_core::Marking>,
-    ) -> Result<String, AppError> {
-        let markings = self.store.records().markings(records).await.map_err(InternalError::Store)?;
-        let combined =
-            markings.into_iter().map(|(_, marking, _)| marking).chain(also).reduce(|all, next| all.combine(&next));
-        Ok(combined.map(|marking| marking.to_string()).unwrap_or_default())
+        Ok(act)
     }
 
     async fn subject_of_text(&self, digest: Hex32) -> Result<String, AppError> {

@@ -14,6 +14,7 @@ use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::view::ToSign;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::notes::VisibleSets;
 
 /// A page ends after so many bytes. With the largest item it still fits into a message.
 const PAGE_MAX_BYTES: usize = 2 * 1024 * 1024;
@@ -118,6 +119,14 @@ impl Approvals {
             self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
         let mut attention =
             if is_pending { self.ballots.attention(&view.approval.author, &items).await? } else { BTreeMap::new() };
+        let mut sets = VisibleSets::new();
+        for found in attention.values_mut().flatten() {
+            if let Attention::StruckBefore { approval } = found
+                && !self.records.may_see_set(person, approval, &mut sets).await?
+            {
+                *found = Attention::Struck;
+            }
+        }
         let place = known.unwrap_or_else(|| Place::start(set, &attention));
         items.retain(|item| is_named(&item.number));
         items.sort_by_key(|item| place.order(item.number));

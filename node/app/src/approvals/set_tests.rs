@@ -3,7 +3,7 @@ use std::collections::BTreeMap;
 use comity_core::approval::{Attention, Details, ItemState, SetCounts};
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
-use comity_core::list::{BallotOutcome, Choice, EntryId, Measure};
+use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
 use comity_core::marking::Caveat;
 use comity_core::proposal::Proposal;
 use comity_core::testing::proposal_id;
@@ -61,8 +61,7 @@ async fn items(node: &TestNode, id: &str) -> Vec<ItemView> {
 }
 
 async fn edit(node: &TestNode, id: RecordId) {
-    let version = node.stored(id).await.version;
-    node.records.update_record(&operator(), id, version, document("ZELLWEGER, Ida").as_bytes()).await.unwrap();
+    node.edit(id, &document("ZELLWEGER, Ida")).await;
 }
 
 fn striking(numbers: &[usize]) -> SetDecision {
@@ -348,7 +347,7 @@ async fn whoever_is_not_cleared_for_one_item_learns_nothing_of_the_set() {
     let secret = create(&node, &document(NAMES[1]).replace("confidential", "secret")).await;
     let id = waiting_tablings(&node, &[open, secret]).await;
     assert_eq!(
-        node.approvals.approval(&approver(), &id).await.unwrap().banner,
+        node.approvals.approval(&approver(), &id).await.unwrap().banner(),
         node.stored(secret).await.document.marking().to_string()
     );
     let people = br#"{"default":{"tier":"confidential"}}"#;

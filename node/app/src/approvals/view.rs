@@ -12,6 +12,7 @@ use comity_core::list::EntryId;
 use comity_store::approvals::Approval;
 
 use crate::ballots::Tabled;
+use crate::records::approval_basis::Basis;
 
 /// A pending or decided approval, with its action.
 #[derive(Debug, Clone)]
@@ -20,14 +21,19 @@ pub struct ApprovalView {
     pub action: Action,
     /// The action in separate fields, with names looked up.
     pub act: Act,
-    /// The marking of the one record that it is about, as a banner line; empty if it is about none or several. Outside
-    /// lists, a set has one that covers all its records.
-    pub banner: String,
     /// The command to sign and its signers, if this member requires personal signatures.
     pub signing: Option<Signing>,
     /// Empty in lists, and after the decision.
     pub warnings: ApprovalWarnings,
     pub set: Option<SetView>,
+    pub(crate) basis: Basis,
+}
+
+impl ApprovalView {
+    /// A banner line that covers the markings of its records, then and now. Empty if it is about none.
+    pub fn banner(&self) -> String {
+        self.basis.banner()
+    }
 }
 
 /// How far a set is.

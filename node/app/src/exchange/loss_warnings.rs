@@ -4,6 +4,7 @@ use comity_core::genesis::RosterMember;
 use comity_core::roster::MemberStatus;
 use comity_core::warning::{UnreportedCause, Warning};
 use comity_core::{MemberId, SpiffeId};
+use comity_store::markings::HiddenMarkings;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -16,24 +17,20 @@ impl Exchange {
     /// The store cannot be read.
     #[boxed]
     pub async fn loss_warnings(&self, person: &SpiffeId) -> Result<Vec<Warning>, AppError> {
-        let mut warnings = Vec::new();
-        let lost = match self.policies.may_count_records(person) {
-            true => self.store.lost_records().not_recalled().await.map_err(InternalError::Store)?,
-            false => Default::default(),
-        };
-        warnings.extend(lost.into_iter().map(|(partner, count)| Warning::RecordsLost { partner, count }));
-        let withheld = match self.policies.may_count_records(person) {
-            true => self.store.outbox().withheld_counts().await.map_err(InternalError::Store)?,
-            false => Default::default(),
-        };
-        warnings.extend(withheld.into_iter().map(|(partner, count)| Warning::SharesWithheld { partner, count }));
+        let (mut warnings, hidden) = (Vec::new(), self.policies.uncounted(person).await?);
+        if let Some(hidden) = &hidden {
+            let lost = self.store.lost_records().not_recalled().await.map_err(InternalError::Store)?;
+            warnings.extend(lost.into_iter().map(|(partner, count)| Warning::RecordsLost { partner, count }));
+            let withheld = self.store.outbox().withheld_counts(hidden).await.map_err(InternalError::Store)?;
+            warnings.extend(withheld.into_iter().map(|(partner, count)| Warning::SharesWithheld { partner, count }));
+        }
         if let Some(restored) = self.restored_lately().await?
             && self.store.outbox().shares_since_before(restored.at).await.map_err(InternalError::Store)?
         {
             warnings.push(Warning::StoreRestored { at: restored.at });
         }
-        if self.policies.may_count_records(person) {
-            warnings.extend(self.unconfirmed_copies().await?);
+        if let Some(hidden) = &hidden {
+            warnings.extend(self.unconfirmed_copies(hidden).await?);
         }
         let restored = self.restored().await?;
         for row in self.members.partners() {
@@ -46,8 +43,8 @@ impl Exchange {
                 let cause = if is_recipient { UnreportedCause::Recipient } else { UnreportedCause::NoAnswer };
                 warnings.push(Warning::HoldingsUnknown { partner, cause });
             }
-            if self.policies.may_count_records(person) {
-                warnings.extend(self.unconfirmed_changes(&row).await?);
+            if let Some(hidden) = &hidden {
+                warnings.extend(self.unconfirmed_changes(&row, hidden).await?);
             }
             let health = self.peer_health(partner);
             if health.is_position_unknown {
@@ -56,7 +53,7 @@ impl Exchange {
             if let Some(at) = health.restored {
                 warnings.push(Warning::PartnerRestored { partner, at });
             }
-            if health.lost > 0 {
+            if health.lost > 0 && hidden.is_some() {
                 warnings.push(Warning::PartnerLostRecords { partner, count: health.lost });
             }
         }
@@ -66,8 +63,8 @@ impl Exchange {
 
     /// A warning if copies are hidden after a restore. Suspended and expelled parties cannot confirm theirs, so they are named only
     /// while the loss is recent.
-    async fn unconfirmed_copies(&self) -> Result<Option<Warning>, AppError> {
-        let mut partners = self.store.copies().unconfirmed_origins().await.map_err(InternalError::Store)?;
+    async fn unconfirmed_copies(&self, hidden: &HiddenMarkings) -> Result<Option<Warning>, AppError> {
+        let mut partners = self.store.copies().unconfirmed_origins(hidden).await.map_err(InternalError::Store)?;
         if !partners.is_empty() && self.restored_lately().await?.is_none() {
             partners.retain(|partner| self.members.exchanges_with(*partner));
         }
@@ -75,16 +72,20 @@ impl Exchange {
     }
 
     /// A warning if changes wait for a partner that has confirmed nothing for longer than a receipt may take.
-    async fn unconfirmed_changes(&self, row: &RosterMember) -> Result<Option<Warning>, AppError> {
+    async fn unconfirmed_changes(
+        &self,
+        row: &RosterMember,
+        hidden: &HiddenMarkings,
+    ) -> Result<Option<Warning>, AppError> {
         let partner = row.member;
         let since = self.peer_health(partner).last_confirmed.unwrap_or(self.started);
         let silent_micros = u128::try_from(comity_system::now().as_micros() - since.as_micros()).unwrap_or(0);
         if silent_micros < self.receipt_timeout.as_micros() {
             return Ok(None);
         }
-        let lag = self.outbox_lag(partner).await?;
+        let lag = self.outbox_lag(partner, hidden).await?;
         let warning = Warning::ChangesNotConfirmed { partner, since, partner_is_recipient: !row.voting };
-        Ok((lag.queued > 0 || lag.last_number > lag.receipted).then_some(warning))
+        Ok((lag.queued > 0 || lag.unacknowledged > 0).then_some(warning))
     }
 
     /// Warnings about suspended and expelled parties after a recent loss. They have no exchange in which to report their

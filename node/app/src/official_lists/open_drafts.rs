@@ -6,7 +6,7 @@ use comity_core::action::{Action, CommandAction};
 use comity_core::approval::ApprovalKind;
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::list::{BallotState, EntryId};
-use comity_core::{RecordId, SpiffeId, canonical};
+use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
@@ -121,8 +121,7 @@ impl OfficialLists {
 
     /// What an approval can still do. Items that were struck or have failed are left out.
     async fn items_waiting_in(&self, approval: &Approval) -> Result<Vec<CommandAction>, AppError> {
-        let action: Action = canonical::from_slice(&approval.payload)
-            .map_err(|error| InternalError::Corrupt { what: "approval", problem: error.to_string() })?;
+        let action = approval.action().map_err(InternalError::Store)?;
         let states = if matches!(action, Action::Set(_)) {
             self.store.approvals().item_states(&approval.id).await.map_err(InternalError::Store)?
         } else {

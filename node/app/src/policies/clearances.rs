@@ -5,9 +5,11 @@ use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{Marking, MemberId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
+use comity_store::markings::HiddenMarkings;
 use comity_store::records::StoredRecord;
 
-use crate::error::AppError;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
 
 impl Policies {
@@ -62,9 +64,19 @@ impl Policies {
         RecordHeader { tier, about: row.document.about(), ..header }
     }
 
-    /// Whether a person may learn how many records there are, without knowing which: they are cleared for this node's highest tier.
-    pub fn may_count_records(&self, person: &SpiffeId) -> bool {
-        self.clearance(person).tier >= self.members.roster_row().ceiling
+    /// What a person's counts of records leave out. `None` if they get no counts, because they are not cleared for this
+    /// node's highest tier.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn uncounted(&self, person: &SpiffeId) -> Result<Option<HiddenMarkings>, AppError> {
+        let clearance = self.clearance(person);
+        if clearance.tier < self.members.roster_row().ceiling {
+            return Ok(None);
+        }
+        let is_hidden = |marking: &Marking| clearance.lacks(marking.tier, marking).is_some();
+        Ok(Some(self.store.markings().hidden(&is_hidden).await.map_err(InternalError::Store)?))
     }
 
     pub(crate) fn is_cleared(&self, person: &SpiffeId, originator: MemberId, marking: &Marking, at: Timestamp) -> bool {

@@ -36,7 +36,7 @@ impl Recalls {
         self.answer(origin, statement.recall, statement.record, envelope.to_vec(), None).await
     }
 
-    pub(super) async fn answer(
+    pub(crate) async fn answer(
         &self,
         origin: MemberId,
         recall: RecordId,
@@ -44,8 +44,6 @@ impl Recalls {
         envelope: Vec<u8>,
         cannot: Option<String>,
     ) -> Result<(), AppError> {
-        // Save the marking: after the copy is destroyed, it still decides who may see the recall.
-        let marking = self.records.marking_of_copy(record).await?.map(|(marking, _)| marking);
         let sign = |answer, because| self.sign_and_record(origin, recall, record, answer, Some(because));
         for _ in 0..ANSWER_ATTEMPTS_MAX {
             let hold = self.store.received_recalls().hold(record).await.map_err(InternalError::Store)?;
@@ -58,8 +56,8 @@ impl Recalls {
                     NewAnswer::Destroyed
                 }
             };
-            let (envelope, marking) = (envelope.clone(), marking.clone());
-            let new = NewReceivedRecall { recall, record, origin, envelope, at: comity_system::now(), answer, marking };
+            let envelope = envelope.clone();
+            let new = NewReceivedRecall { recall, record, origin, envelope, at: comity_system::now(), answer };
             if self.store.received_recalls().take(new).await.map_err(InternalError::Store)? == TakenRecall::Taken {
                 self.answered.send_modify(|n| *n = n.wrapping_add(1));
                 return Ok(());

@@ -2,6 +2,7 @@
 
 use comity_core::action::RecallAction;
 use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::recalls::CopyHold;
@@ -38,7 +39,7 @@ impl Recalls {
                 self.records.record(author, record).await?;
                 format!("retain the copy of {record} against its recall")
             }
-            None if held && self.records.may_know(author, record).await? => {
+            None if held && self.records.may_know_existing(author, record).await? => {
                 format!("stop retaining the copy of {record}")
             }
             None => return Err(AppError::NotFound("hold")),
@@ -86,6 +87,10 @@ impl Recalls {
         let found = found.first().ok_or(AppError::NotFound("recall"))?;
         if !self.records.may_know_recall(author, found).await? {
             return Err(AppError::NotFound("recall"));
+        }
+        if !self.records.may_know_existing(author, found.record).await? {
+            let problem = "a colleague with a higher clearance must answer this recall: tell them what you still have";
+            return Err(AppError::Forbidden { reason: Reason::NotCleared, problem: problem.to_owned() });
         }
         let summary = format!("answer the recall of {} by {}: cannot comply", found.record, found.origin);
         Ok(Asked::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, None))

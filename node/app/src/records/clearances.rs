@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::release::{Action as View, RecordHeader};
 use comity_core::view::{LinksView, ViewName};
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, canonical};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
 use comity_policy::Held;
+use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::records::StoredRecord;
 
@@ -49,37 +50,39 @@ impl Records {
     /// INVARIANT: anything about a record is shown, named or counted only for people cleared for it, even after its
     /// content is gone.
     pub(crate) async fn may_know(&self, person: &SpiffeId, record: RecordId) -> Result<bool, AppError> {
-        if let Some(row) = self.store.records().get(record).await.map_err(InternalError::Store)? {
-            return Ok(self.policies.may_see(person, View::Discover, &self.policies.header_of(&row), None));
-        }
-        if let Some((marking, at)) = self.marking_of_copy(record).await? {
-            return Ok(self.policies.is_cleared(person, record.originator(), &marking, at));
+        Ok(self.is_cleared_for(person, record).await?.unwrap_or(false))
+    }
+
+    /// As [`Self::may_know`], for a record that is known to have existed. Without a marking it counts as lost.
+    pub(crate) async fn may_know_existing(&self, person: &SpiffeId, record: RecordId) -> Result<bool, AppError> {
+        Ok(self.is_cleared_for(person, record).await?.unwrap_or_else(|| self.may_see_lost(person)))
+    }
+
+    /// Decides by a record's last marking. `None` if this node knows nothing of the record.
+    async fn is_cleared_for(&self, person: &SpiffeId, record: RecordId) -> Result<Option<bool>, AppError> {
+        if let Some(last) = self.marking_history(record).await?.last() {
+            return Ok(Some(self.policies.is_cleared(person, record.originator(), &last.marking, last.since)));
         }
         let recalled = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
-        match recalled.first() {
-            Some(recall) => self.may_know_recall(person, recall).await,
-            // Its marking is unknown here.
-            None => Ok(self.may_see_lost(person)),
-        }
+        let Some(recall) = recalled.first() else { return Ok(None) };
+        self.may_know_recall(person, recall).await.map(Some)
     }
 
-    /// Whether a person may learn of a recall that reached this node.
+    /// Whether a person may learn of a recall that reached this node. Whoever is cleared for any version of the copy
+    /// may have printed it.
     pub(crate) async fn may_know_recall(&self, person: &SpiffeId, recall: &ReceivedRecall) -> Result<bool, AppError> {
-        let marked = match &recall.marking {
-            Some(marking) => Some((marking.clone(), recall.received)),
-            None => self.marking_of_copy(recall.record).await?,
-        };
-        Ok(match marked {
-            Some((marking, at)) => self.policies.is_cleared(person, recall.origin, &marking, at),
-            None => self.may_see_lost(person),
-        })
+        let history = self.marking_history(recall.record).await?;
+        let mut markings = Vec::from_iter(history.iter().map(|it| (&it.marking, it.since)));
+        markings.extend(recall.marking.as_ref().map(|marking| (marking, recall.received)));
+        if markings.is_empty() {
+            return Ok(self.may_see_lost(person));
+        }
+        Ok(markings.into_iter().any(|(marking, at)| self.policies.is_cleared(person, recall.origin, marking, at)))
     }
 
-    /// The marking of a partner's record, and when it came; `None` if there is no copy, and none is retained.
-    pub(crate) async fn marking_of_copy(&self, record: RecordId) -> Result<Option<(Marking, Timestamp)>, AppError> {
-        let copy = self.store.copies().get_or_retained(record).await.map_err(InternalError::Store)?;
-        let copy = copy.map(ReceivedCopy::read).transpose()?;
-        Ok(copy.map(|copy| (copy.discover.marking, copy.received)))
+    async fn marking_history(&self, record: RecordId) -> Result<Vec<MarkedVersion>, AppError> {
+        let mut histories = self.store.markings().histories(&[record]).await.map_err(InternalError::Store)?;
+        Ok(histories.remove(&record).unwrap_or_default())
     }
 
     /// Removes a document's links to records that a person may not know of.
@@ -121,6 +124,7 @@ impl Records {
         Ok(())
     }
 
+    /// INVARIANT: a link to an unknown record is hidden like one to a denied record.
     pub(super) async fn hidden_among(
         &self,
         person: &SpiffeId,
@@ -128,9 +132,11 @@ impl Records {
     ) -> Result<BTreeSet<LinkTarget>, AppError> {
         let mut hidden = BTreeSet::new();
         for link in links {
-            if let LinkTarget::Record(record) = link
-                && !self.may_know(person, *record).await?
-            {
+            let LinkTarget::Record(record) = *link else { continue };
+            // A partner's ballot shows that its proposal exists, whether or not this node has a copy.
+            let is_tabled = record.originator() != self.members.member()
+                && self.consensus.read(|list| list.ballot_of(record).is_some());
+            if !((is_tabled && self.may_see_lost(person)) || self.may_know(person, record).await?) {
                 hidden.insert(link.clone());
             }
         }
@@ -142,7 +148,7 @@ impl Records {
         Marking::originator_only(self.members.roster_row().ceiling)
     }
 
-    /// Whether a person is cleared for every record that may be lost.
+    /// Whether a person may see and recall records whose marking is lost.
     pub(crate) fn may_see_lost(&self, person: &SpiffeId) -> bool {
         let any = RecordId::new(self.members.member(), RecordKind::Recall, [0; 10]);
         self.policies.may_see(person, View::ReadSources, &RecordHeader::new(any, self.marking_of_lost()), None)

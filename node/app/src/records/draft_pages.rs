@@ -54,13 +54,13 @@ impl Records {
                 (proposal.assessment, proposal.sources) = (None, Vec::new());
                 if let Some(last) = page.last().filter(|_| page.len() >= size || bytes >= PAGE_MAX_BYTES) {
                     let next = self.tokens.seal(LIST, person.name(), last.position);
-                    return Ok((self.own_all(page).await?, next));
+                    return Ok((self.own_all(person, page).await?, next));
                 }
                 bytes += row.document.to_json().len();
                 page.push(row);
             }
             if is_last {
-                return Ok((self.own_all(page).await?, String::new()));
+                return Ok((self.own_all(person, page).await?, String::new()));
             }
         }
     }

@@ -58,7 +58,7 @@ impl Records {
                 let problem = format!("{record}: expected a proposal, an incident or an evidence reference");
                 return Err(Violations::one("records", Cause::RecordKind.explained(problem)).into());
             }
-            let own = self.own(self.current(author, record, version).await?).await?;
+            let own = self.own(author, self.current(author, record, version).await?).await?;
             ensure_use_allowed(record, own.row.document.marking(), Some(inquiry.intended_use))?;
             let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
             part.push(SharedVersion { record, version: own.row.version });
@@ -92,7 +92,7 @@ impl Records {
             let row = self.current(author, shared.record, Some(shared.version)).await?;
             ensure_not_taken_back(&row)?;
             if planned.shared_before.contains(shared) {
-                if !self.own(row).await?.is_seen_by(asker) {
+                if !self.own(author, row).await?.is_seen_by(asker) {
                     return Err(hidden(shared.record, "its earlier access has ended"));
                 }
             // INVARIANT: an answer never lifts the end or the purpose of a share.

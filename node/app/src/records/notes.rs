@@ -1,5 +1,7 @@
 //! What this node remembers about its drafts beside their documents. No partner gets it.
 
+use std::collections::BTreeMap;
+
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{RecordId, SpiffeId, VersionId, canonical};
@@ -61,7 +63,26 @@ impl Note for Exported {
     const KIND: &'static str = "exported";
 }
 
+/// Whether one person may see each set that was looked at so far, by its id.
+pub(crate) type VisibleSets = BTreeMap<String, bool>;
+
 impl Records {
+    /// Whether the set from which a draft was struck may be named to a person.
+    pub(crate) async fn may_see_set(
+        &self,
+        person: &SpiffeId,
+        id: &str,
+        known: &mut VisibleSets,
+    ) -> Result<bool, AppError> {
+        if !known.contains_key(id)
+            && let Some(set) = self.store.approvals().get(id).await.map_err(InternalError::Store)?
+        {
+            let action = set.action().map_err(InternalError::Store)?;
+            known.insert(id.to_owned(), self.visible_basis(person, &set, &action).await?.is_some());
+        }
+        Ok(known.get(id) == Some(&true))
+    }
+
     /// Stores all of them or none.
     pub(crate) async fn add_notes<K: ToString, T: Note>(
         &self,

@@ -73,7 +73,7 @@ impl Records {
     ) -> Result<Vec<RecordView>, AppError> {
         let mut found = Vec::new();
         loop {
-            let rows = self.rows_from(Some(kind), place).await?;
+            let rows = self.rows_from(person, Some(kind), place).await?;
             place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
             found.extend(
                 rows.into_iter()

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 
@@ -18,22 +17,5 @@ impl Records {
     ) -> Result<BTreeMap<RecordId, StoredRecord>, AppError> {
         let rows = self.store.records().get_many(ids).await.map_err(InternalError::Store)?;
         Ok(rows.into_iter().filter(|row| self.may_see_own(person, row)).map(|row| (row.id, row)).collect())
-    }
-
-    /// Whether a person may see every one of these own proposals.
-    pub(crate) async fn may_see_all_proposals(&self, person: &SpiffeId, ids: &[RecordId]) -> Result<bool, AppError> {
-        let markings = self.store.records().markings(ids).await.map_err(InternalError::Store)?;
-        if markings.len() < ids.len() && !self.may_see_lost(person) {
-            return Ok(false);
-        }
-        Ok(markings.into_iter().all(|(id, marking, written)| {
-            let tier = self.policies.equivalences.tier(id.originator(), &marking, written);
-            self.policies.may_see(
-                person,
-                View::ReadSources,
-                &RecordHeader { tier, ..RecordHeader::new(id, marking) },
-                None,
-            )
-        }))
     }
 }

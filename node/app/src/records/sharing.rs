@@ -11,6 +11,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::share_of;
+use crate::records::notes::VisibleSets;
 use crate::records::view::OwnRecord;
 use crate::records::{Records, ensure_not_taken_back};
 
@@ -187,25 +188,28 @@ impl Records {
     }
 
     /// Own records as this member's people are shown them: with their ballots, and with the partners that see nothing of them.
-    pub(crate) async fn own_all(&self, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
+    pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
         let mut shares = Vec::new();
         for row in &rows {
             shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
         }
         let blind = self.policies.shares_without_access(shares).await?;
-        let mut own = Vec::with_capacity(rows.len());
+        let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
         for row in rows {
             let of = row.id;
             let blind = row.shares.keys().filter_map(|party| Some((*party, *blind.get(&(of, *party))?))).collect();
-            let struck_from = self.struck_from(&row).await?;
-            own.push(OwnRecord { ballot: self.ballot_of(of), blind, struck_from, row });
+            let (is_struck, struck_from) = match self.struck_from(&row).await? {
+                Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
+                None => (false, None),
+            };
+            own.push(OwnRecord { ballot: self.ballot_of(of), blind, is_struck, struck_from, row });
         }
         Ok(own)
     }
 
-    pub(crate) async fn own(&self, row: StoredRecord) -> Result<OwnRecord, AppError> {
+    pub(crate) async fn own(&self, person: &SpiffeId, row: StoredRecord) -> Result<OwnRecord, AppError> {
         let missing = || InternalError::Corrupt { what: "record", problem: "one was asked for, and none came".into() };
-        Ok(self.own_all(vec![row]).await?.pop().ok_or_else(missing)?)
+        Ok(self.own_all(person, vec![row]).await?.pop().ok_or_else(missing)?)
     }
 }
 

@@ -22,7 +22,9 @@ pub struct OwnRecord {
     pub ballot: Option<BallotId>,
     /// The partners with which it is shared but that see nothing of it.
     pub blind: BTreeMap<MemberId, NoAccess>,
-    /// The set from which an approver struck this version.
+    /// Whether an approver struck this version from a set.
+    pub is_struck: bool,
+    /// That set, if the reader may see it.
     pub struck_from: Option<String>,
 }
 

@@ -84,7 +84,10 @@ pub struct Record {
     /// The entry that a proposal was drafted to amend. Not in lists.
     #[serde(skip)]
     pub amends: Option<EntryId>,
-    /// The set from which an approver struck this version of a proposal.
+    /// Whether an approver struck this version of a proposal from a set.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_struck: bool,
+    /// That set, if the reader may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub struck_from: Option<ApprovalId>,
     #[serde(skip)]
@@ -240,6 +243,7 @@ impl Record {
             views: record.views.into_iter().map(view).collect(),
             bytes: record.document,
             amends: parse_optional("amends", &record.amends)?,
+            is_struck: record.is_struck || !record.struck_from.is_empty(),
             struck_from: parse_optional("struck_from", &record.struck_from)?,
             own_marking: canonical::from_slice(&record.marking).ok(),
             ballot: parse_optional("ballot", &record.ballot)?,

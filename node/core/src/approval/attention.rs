@@ -26,6 +26,9 @@ crate::code::codes! {
         OtherAuthor = "OTHER_AUTHOR" { author: String },
         #[error("an approver struck it from {approval}, and it has not been edited since")]
         StruckBefore = "STRUCK_BEFORE" { approval: String },
+        /// The same, for a reader who may not see that set.
+        #[error("an approver struck it, and it has not been edited since")]
+        Struck = "STRUCK",
         /// `a` and `b` are official records, such as `us-ofac-sdn:9352`.
         #[error("a person joined {a} and {b} by name alone")]
         JoinedByName = "JOINED_BY_NAME" { a: String, b: String },

@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use comity_core::action::Action;
 use comity_core::approval::ApprovalKind;
+use comity_core::canonical::Hex32;
 use comity_core::outcome::Outcome;
 use comity_core::{KeyId, SpiffeId, Timestamp, VersionId, canonical};
 
@@ -100,12 +101,24 @@ pub struct Approval {
     pub decided: Option<Timestamp>,
     /// The result or the error of the action, or the reason for refusing it.
     pub outcome: Option<StoredOutcome>,
+    /// The digest of the text that its entry had at the decision. Versions before 0.5.0 stored none.
+    pub entry_text: Option<Hex32>,
 }
 
 impl Approval {
+    /// Parses the payload.
+    pub fn action(&self) -> Result<Action, StoreError> {
+        canonical::from_slice(&self.payload).map_err(|_| StoreError::Corrupt { column: "payload" })
+    }
+
+    /// When it was decided or expired. `None` while it can be approved.
+    pub fn closed(&self, now: Timestamp) -> Option<Timestamp> {
+        self.decided.or_else(|| self.has_expired(now).then_some(self.expires))
+    }
+
     /// Whether it is too late to approve it. A set that was begun cannot be refused, so it can always be continued.
     pub fn has_expired(&self, at: Timestamp) -> bool {
-        let is_set = || matches!(canonical::from_slice(&self.payload), Ok(Action::Set(_)));
+        let is_set = || matches!(self.action(), Ok(Action::Set(_)));
         at >= self.expires && !(self.outcome.is_some() && is_set())
     }
 }

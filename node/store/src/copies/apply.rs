@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::view::{Change, PageItem, SealedItem};
-use comity_core::{MemberId, RecordId, Timestamp};
+use comity_core::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
+use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
+use crate::markings::{self, MarkedVersion};
 use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 
@@ -112,6 +113,10 @@ pub(super) async fn apply(
         .execute(&mut *connection)
         .await?;
     let applied = fresh.len();
+    let mut marked = BTreeMap::new();
+    for ReceivedItem { item, .. } in &fresh {
+        marked.extend(marked_version(item, at)?.map(|version| (item.record, version)));
+    }
     // If a page has several items about a record, the last one counts.
     let latest: BTreeMap<RecordId, ReceivedItem> = fresh.into_iter().map(|r| (r.item.record, r)).collect();
     let keys: Vec<String> = latest.keys().map(ToString::to_string).collect();
@@ -121,6 +126,7 @@ pub(super) async fn apply(
         select_in(connection, "SELECT record, page, position FROM copy WHERE record IN ", None, &keys, "").await?;
     if !standing.is_empty() {
         connection.note_erasure();
+        markings::keep_of_copies(connection, &keys).await?;
     }
     let mut positions: BTreeMap<RecordId, i64> = BTreeMap::new();
     for row in &standing {
@@ -139,17 +145,31 @@ pub(super) async fn apply(
         destroyed.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
     let (mut upserts, mut gone) = (Vec::new(), Vec::new());
     let mut next = next_position(connection).await?;
+    let mut numbers: Vec<(Marking, i64)> = Vec::new();
     for (record, received) in latest {
-        match received.item.change {
-            Change::Upsert(_) if !destroyed.contains(&record) => {
+        match (&received.item.change, marked.remove(&record)) {
+            (Change::Upsert(_), Some(MarkedVersion { version, marking, .. })) if !destroyed.contains(&record) => {
+                let number = match numbers.iter().find(|(known, _)| *known == marking) {
+                    Some((_, number)) => *number,
+                    None => {
+                        let number = markings::intern(connection, &marking).await?;
+                        numbers.push((marking, number));
+                        number
+                    }
+                };
                 let position = *positions.entry(record).or_insert_with(|| {
                     next += 1;
                     next - 1
                 });
-                upserts.push(row(sealer, from, first, position, received)?);
+                upserts.push(row(sealer, from, first, position, (version, number), received)?);
             }
             // INVARIANT: a record that was destroyed because its originator asked for it is not stored again, whoever sends it.
-            Change::Upsert(_) | Change::Retract => gone.push(record.to_string()),
+            (_, not_stored) => {
+                if let Some(version) = not_stored {
+                    markings::keep(connection, record, &version).await?;
+                }
+                gone.push(record.to_string());
+            }
         }
     }
     // Copies that must not be destroyed are retained. From now on nobody may read them.
@@ -160,8 +180,10 @@ pub(super) async fn apply(
     select_in(connection, "DELETE FROM copy WHERE record IN ", None, &gone, "").await?;
     insert_rows(
         connection,
-        "INSERT INTO copy (record, position, kind, origin, page, number, leaf_index, path, seal_key, item)",
+        "INSERT INTO copy (record, position, kind, origin, page, number, leaf_index, path, seal_key, item,
+             version, marking)",
         " ON CONFLICT (record) DO UPDATE SET page = excluded.page, number = excluded.number,
+             version = excluded.version, marking = excluded.marking,
              leaf_index = excluded.leaf_index, path = excluded.path, seal_key = excluded.seal_key, item = excluded.item, retained = 0",
         upserts,
     )
@@ -179,6 +201,14 @@ pub(super) async fn apply(
     Ok(AppliedPage { applied, repeated, last_number })
 }
 
+/// The version and the marking in an item. `None` for a retraction.
+pub(crate) fn marked_version(item: &PageItem, since: Timestamp) -> Result<Option<MarkedVersion>, StoreError> {
+    let Change::Upsert(documents) = &item.change else { return Ok(None) };
+    let discover = documents.iter().find(|it| it.view == ViewName::Discover).map_or("", |it| &it.text);
+    let DiscoverView { version, marking, .. } = columns::document(discover.as_bytes(), ITEM)?;
+    Ok(Some(MarkedVersion { version, marking, since }))
+}
+
 async fn next_position(connection: &mut Connection) -> Result<i64, StoreError> {
     let row = query("SELECT COALESCE(MAX(position), 0) + 1 AS next FROM copy").fetch_one(connection).await?;
     row.get("next")
@@ -190,8 +220,9 @@ fn row(
     from: MemberId,
     page: u64,
     position: i64,
+    (version, marking): (VersionId, i64),
     received: ReceivedItem,
-) -> Result<[Value; 10], StoreError> {
+) -> Result<[Value; 12], StoreError> {
     let record = received.item.record;
     let (key, wrapped) = sealer.new_key(&record.to_string())?;
     let sealed = key.seal(ITEM, &[received.sealed.salt.0.as_slice(), &received.sealed.bytes].concat())?;
@@ -207,6 +238,8 @@ fn row(
         path.into(),
         wrapped.into(),
         sealed.into(),
+        version.to_string().into(),
+        marking.into(),
     ])
 }
 

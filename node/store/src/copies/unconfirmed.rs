@@ -6,6 +6,7 @@ use comity_core::MemberId;
 use crate::columns;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::markings::HiddenMarkings;
 use crate::sql::query;
 
 /// Hides the copies of every originator.
@@ -26,8 +27,10 @@ pub(super) async fn confirm(database: &Database, origin: MemberId) -> Result<boo
 }
 
 /// The originators of which a copy is hidden.
-pub(super) async fn origins(connection: &mut Connection) -> Result<Vec<MemberId>, StoreError> {
+pub(super) async fn origins(connection: &mut Connection, hidden: &HiddenMarkings) -> Result<Vec<MemberId>, StoreError> {
     let select = "SELECT u.origin FROM copy_unconfirmed u
-                  WHERE EXISTS (SELECT 1 FROM copy c WHERE c.origin = u.origin AND c.retained = 0) ORDER BY u.origin";
-    query(select).fetch_all(connection).await?.iter().map(|row| columns::parsed(row, "origin")).collect()
+                  WHERE EXISTS (SELECT 1 FROM copy c WHERE c.origin = u.origin AND c.retained = 0
+                                AND $1 NOT LIKE '%,' || c.marking || ',%') ORDER BY u.origin";
+    let rows = query(select).bind(hidden.to_sql()).fetch_all(connection).await?;
+    rows.iter().map(|row| columns::parsed(row, "origin")).collect()
 }

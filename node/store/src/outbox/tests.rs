@@ -72,7 +72,10 @@ async fn the_queue_is_read_in_pages_in_the_order_of_ids() {
     assert_eq!(queued(Some(record("FR", 1)), 1).await, [record("FR", 2)]);
     assert_eq!(queued(Some(record("FR", 2)), 2).await, [record("FR", 3)]);
     assert!(queued(Some(record("FR", 3)), 2).await.is_empty());
-    assert_eq!(outbox.lag(de).await.unwrap(), Lag { queued: 3, last_number: 0, receipted: 0, receipt_at: None });
+    assert_eq!(
+        outbox.lag(de, &Default::default()).await.unwrap(),
+        Lag { queued: 3, unacknowledged: 0, receipt_at: None }
+    );
 }
 
 #[tokio::test]
@@ -111,7 +114,12 @@ async fn receipts_are_kept_for_what_was_sent() {
     pull(outbox, version(1), Some(Action::Read)).await;
     outbox.record_receipt(de, receipt(2)).await.unwrap();
     outbox.record_receipt(de, receipt(1)).await.unwrap();
-    assert_eq!(outbox.lag(de).await.unwrap(), Lag { queued: 0, last_number: 2, receipted: 2, receipt_at: Some(at(9)) });
+    assert_eq!(
+        outbox.lag(de, &Default::default()).await.unwrap(),
+        Lag { queued: 0, unacknowledged: 0, receipt_at: Some(at(9)) }
+    );
+    let all = test.store.markings().hidden(&|_| true).await.unwrap();
+    assert_eq!(outbox.lag(de, &all).await.unwrap().receipt_at, None);
     assert_eq!(outbox.receipts(de, 0, 10).await.unwrap(), [receipt(1), receipt(2)]);
     assert_eq!(outbox.receipts(de, 1, 10).await.unwrap(), [receipt(2)]);
 }

@@ -114,10 +114,9 @@ pub struct Receipt {
 pub struct Lag {
     /// The number of records that wait for a decision.
     pub queued: u64,
-    /// The last number that this store gave the party.
-    pub last_number: u64,
-    /// The highest number in the party's receipts.
-    pub receipted: u64,
+    /// The number of released changes for which there is no receipt.
+    pub unacknowledged: u64,
+    /// When the last acknowledged change got its receipt.
     pub receipt_at: Option<Timestamp>,
 }
 

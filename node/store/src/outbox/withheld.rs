@@ -11,6 +11,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
+use crate::markings::HiddenMarkings;
 use crate::outbox::handle::Outbox;
 use crate::outbox::queue;
 use crate::sql::{query, select_in};
@@ -102,11 +103,14 @@ impl Outbox {
 
     /// How many records are withheld from each party, of those that [`Self::withheld`] lists.
     #[boxed]
-    pub async fn withheld_counts(&self) -> Result<BTreeMap<MemberId, u64>, StoreError> {
+    pub async fn withheld_counts(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, StoreError> {
         let rows = query(
             "SELECT w.party, COUNT(*) AS n FROM outbox_withheld w JOIN outbox_taken_up t ON t.party = w.party
-             WHERE t.answered_at IS NOT NULL OR t.cannot_say = 1 GROUP BY w.party",
+             JOIN record r ON r.id = w.record
+             WHERE (t.answered_at IS NOT NULL OR t.cannot_say = 1) AND $1 NOT LIKE '%,' || r.marking || ',%'
+             GROUP BY w.party",
         )
+        .bind(hidden.to_sql())
         .fetch_all(&mut self.database.read().await?)
         .await?;
         rows.iter().map(|row| Ok((columns::parsed(row, "party")?, columns::count(row, "n")?))).collect()

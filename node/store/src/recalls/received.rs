@@ -1,6 +1,5 @@
 //! Recalls by partners.
 
-use comity_core::canonical;
 use comity_core::recall::Answer;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 
@@ -10,6 +9,7 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::markings;
 use crate::sql::{Row, query};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.
@@ -264,10 +264,9 @@ async fn take(connection: &mut Connection, new: NewReceivedRecall) -> Result<Tak
         NewAnswer::Destroyed | NewAnswer::Retained { .. } => return Ok(TakenRecall::Overtaken),
     };
     query(
-        "INSERT INTO recall_received (recall, record, origin, envelope, received_at, answer, reply, marking)
-         VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
-         ON CONFLICT (recall) DO UPDATE SET answer = excluded.answer, reply = excluded.reply, delivered_at = NULL,
-             marking = COALESCE(excluded.marking, recall_received.marking)",
+        "INSERT INTO recall_received (recall, record, origin, envelope, received_at, answer, reply)
+         VALUES ($1, $2, $3, $4, $5, $6, $7)
+         ON CONFLICT (recall) DO UPDATE SET answer = excluded.answer, reply = excluded.reply, delivered_at = NULL",
     )
     .bind(new.recall.to_string())
     .bind(new.record.to_string())
@@ -276,7 +275,6 @@ async fn take(connection: &mut Connection, new: NewReceivedRecall) -> Result<Tak
     .bind(new.at.as_micros())
     .bind(answer.as_str())
     .bind(reply)
-    .bind(new.marking.map(|marking| canonical::to_vec(&marking)))
     .execute(&mut *connection)
     .await?;
     if answer == Answer::Destroyed {
@@ -303,6 +301,7 @@ async fn destroy(connection: &mut Connection, record: RecordId) -> Result<(), St
         .await?;
     let Some(row) = row else { return Ok(()) };
     connection.note_erasure();
+    markings::keep_of_copies(connection, &[record.to_string()]).await?;
     query("DELETE FROM copy WHERE record = $1").bind(record.to_string()).execute(&mut *connection).await?;
     query(
         "DELETE FROM copy_page WHERE origin = $1 AND first_number = $2

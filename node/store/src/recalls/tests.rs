@@ -88,7 +88,6 @@ fn received(n: u8, answer: Answer) -> NewReceivedRecall {
             Answer::Retained => NewAnswer::Retained { reply: vec![n] },
             Answer::CannotComply => NewAnswer::CannotComply { reply: vec![n] },
         },
-        marking: Some(comity_core::Marking::originator_only(comity_core::Tier::Secret)),
     }
 }
 
@@ -121,7 +120,8 @@ async fn a_recall_has_no_answer_while_a_reader_keeps_the_copy_in_the_write_ahead
         assert_eq!(recalls.undelivered(member("DE"), 10).await.unwrap(), []);
         let listed = recalls.list(Some(record("DE", 1)), 10).await.unwrap();
         assert_eq!(listed.iter().map(ReceivedRecall::standing).collect::<Vec<_>>(), ["deleted"]);
-        assert_eq!(listed[0].marking, received(1, Answer::Destroyed).marking);
+        let histories = test.store.markings().histories(&[record("DE", 1)]).await.unwrap();
+        assert_eq!(histories[&record("DE", 1)][0].marking, *crate::test_store::proposal("One").marking());
         assert_eq!(recalls.list_after(None, 10).await.unwrap(), listed);
 
         sqlx::raw_sql("COMMIT").execute(&mut reader).await.unwrap();

@@ -59,8 +59,6 @@ pub struct NewReceivedRecall {
     pub envelope: Vec<u8>,
     pub at: Timestamp,
     pub answer: NewAnswer,
-    /// The marking of the copy, if there is one. When the copy is destroyed, it still decides who may learn of the recall.
-    pub marking: Option<Marking>,
 }
 
 /// What is done about a recall. `reply` is the signed answer.
@@ -99,7 +97,7 @@ pub struct ReceivedRecall {
     pub reply: Vec<u8>,
     /// When the originator received the answer.
     pub delivered: Option<Timestamp>,
-    /// The marking of the copy, if there was one.
+    /// The marking of the copy, if a version before 0.5.0 stored it with the recall.
     pub marking: Option<Marking>,
 }
 

@@ -3,7 +3,7 @@
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
-use comity_core::canonical::{self, Hex32};
+use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
@@ -82,24 +82,6 @@ pub(super) async fn insert_version(
     links.dedup();
     let rows = links.into_iter().map(|target| [Value::from(id.to_string()), target.into()]).collect();
     insert_rows(connection, "INSERT INTO record_link (record, target)", "", rows).await
-}
-
-/// The number of a marking. A new marking gets one.
-pub(super) async fn intern(connection: &mut Connection, document: &Document) -> Result<i64, StoreError> {
-    // INVARIANT: what `to_vec` writes is UTF-8.
-    let text = String::from_utf8_lossy(&canonical::to_vec(document.marking())).into_owned();
-    let found =
-        query("SELECT id FROM marking WHERE text = $1").bind(text.as_str()).fetch_optional(&mut *connection).await?;
-    if let Some(row) = found {
-        return row.get("id");
-    }
-    let row = query(
-        "INSERT INTO marking (id, text) VALUES ((SELECT COALESCE(MAX(id), 0) + 1 FROM marking), $1) RETURNING id",
-    )
-    .bind(text)
-    .fetch_one(connection)
-    .await?;
-    row.get("id")
 }
 
 pub(super) async fn next_position(connection: &mut Connection) -> Result<i64, StoreError> {
@@ -362,7 +344,7 @@ pub(crate) fn open_views(
     unpack(id, version, &views).ok_or(StoreError::Corrupt { column: VIEWS })
 }
 
-pub(super) async fn document(
+pub(crate) async fn document(
     connection: &mut Connection,
     sealer: &Sealer,
     id: RecordId,

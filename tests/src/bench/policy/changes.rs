@@ -63,7 +63,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
         let begin = Instant::now();
         field.node.approvals.decide(&approver, &asked.approval.id, Decided::Yes(None)).await?;
         let rebuilt = begin.elapsed();
-        let queued = field.node.exchange.outbox_lag(field.partner).await?.queued;
+        let queued = field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         if queued != records as u64 {
             return Err(format!("{queued} of {records} records wait for a decision").into());
         }
@@ -104,7 +104,7 @@ pub(super) async fn one(records: usize) -> Result<(Row, String), Problem> {
         };
         let begin = Instant::now();
         field.node.records.update_record(&author, id, own.row.version, &document).await?;
-        queued += field.node.exchange.outbox_lag(field.partner).await?.queued;
+        queued += field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         let pulled = field.pull(begin).await?;
         took.push(begin.elapsed());
         pages += pulled.pages;

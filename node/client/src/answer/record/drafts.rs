@@ -28,6 +28,8 @@ pub struct Draft {
     pub author: String,
     /// The set from which an approver struck this version.
     pub struck_from: Option<ApprovalId>,
+    /// Whether it was struck, also from a set that the reader may not see.
+    pub is_struck: bool,
     /// The parties that lose it if it is changed.
     pub shared_with: Vec<MemberId>,
     /// Without the assessment and the sources, unless it is from [`Self::whole`].
@@ -120,8 +122,8 @@ impl Draft {
 
     fn of(record: Record) -> Result<Self, CallError> {
         let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
-        let Record { id, etag: version, state, author, struck_from, shared_with, .. } = record;
-        Ok(Self { id, version, state, author, struck_from, shared_with, proposal })
+        let Record { id, etag: version, state, author, struck_from, is_struck, shared_with, .. } = record;
+        Ok(Self { id, version, state, author, struck_from, is_struck, shared_with, proposal })
     }
 }
 

@@ -12,8 +12,8 @@ use super::drafts::Draft;
 pub enum NeedsItsId {
     /// It has a higher tier or more caveats than most that fit the filter.
     HigherMarking,
-    /// An approver struck it from this set, and it was not edited since.
-    Struck(ApprovalId),
+    /// An approver struck it from a set, and it was not edited since. `None` if the reader may not see that set.
+    Struck(Option<ApprovalId>),
 }
 
 /// All drafts that fit a filter.
@@ -30,15 +30,15 @@ impl Filtered {
     }
 
     pub fn draft(&self, draft: &Draft) -> Option<NeedsItsId> {
-        self.check(Some(&draft.proposal.marking), draft.struck_from.as_ref())
+        self.check(Some(&draft.proposal.marking), draft.is_struck, draft.struck_from.as_ref())
     }
 
     pub fn record(&self, record: &Record) -> Option<NeedsItsId> {
-        self.check(record.marking().as_ref(), record.struck_from.as_ref())
+        self.check(record.marking().as_ref(), record.is_struck, record.struck_from.as_ref())
     }
 
-    fn check(&self, marking: Option<&Marking>, struck_from: Option<&ApprovalId>) -> Option<NeedsItsId> {
+    fn check(&self, marking: Option<&Marking>, is_struck: bool, set: Option<&ApprovalId>) -> Option<NeedsItsId> {
         let is_higher = marking.is_some_and(|marking| self.0.is_exceeded_by(marking));
-        is_higher.then_some(NeedsItsId::HigherMarking).or_else(|| struck_from.cloned().map(NeedsItsId::Struck))
+        is_higher.then_some(NeedsItsId::HigherMarking).or_else(|| is_struck.then(|| NeedsItsId::Struck(set.cloned())))
     }
 }

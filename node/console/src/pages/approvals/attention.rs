@@ -75,7 +75,7 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::SecretWords { .. }) => words.secret,
         Some(Attention::HigherMarking { .. }) => words.higher,
         Some(Attention::OtherAuthor { .. }) => words.other_author,
-        Some(Attention::StruckBefore { .. }) => words.struck_before,
+        Some(Attention::StruckBefore { .. } | Attention::Struck) => words.struck_before,
         Some(Attention::JoinedByName { .. }) => words.by_name,
         Some(Attention::TypedDate { .. }) => words.typed_date,
         Some(Attention::Replaces { .. }) => words.replaces,
@@ -116,6 +116,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(
             Attention::OtherAuthor { .. }
+            | Attention::Struck
             | Attention::NoOwnReasons
             | Attention::VoteAdopts
             | Attention::VoteRejects

@@ -65,7 +65,7 @@ fn name(language: Language, record: &Record) -> Cell {
 fn status(language: Language, record: &Record) -> Cell {
     let words = Words::of(language);
     match record.state {
-        _ if record.struck_from.is_some() => Cell::tag(words.struck, Tone::Alarm),
+        _ if record.is_struck => Cell::tag(words.struck, Tone::Alarm),
         RecordState::Shared => Cell::tag(words.shared, Tone::Active),
         RecordState::Tabled => Cell::tag(words.before, Tone::Alarm),
         _ => Cell::tag(words.draft, Tone::Neutral),

@@ -1,0 +1,176 @@
+//! Lists and shows the approvals that a person may see.
+
+use comity_core::action::{Action, CommandAction};
+use comity_core::list::Consequence;
+use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
+use comity_store::approvals::{Approval, ApprovalState};
+
+use crate::approvals::view::{ApprovalView, ApprovalWarnings};
+use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled, read_action};
+use crate::ballots::listed_already::ListedAlready;
+use crate::ballots::tabling::proposal_of;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::approval_basis::Basis;
+
+/// A page of approvals ends when its sets have so many items.
+const PAGE_MAX_ITEMS: usize = 20_000;
+
+impl Approvals {
+    /// An approval for the person who has just requested or decided it.
+    pub(super) async fn view_after_change(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
+        let action = read_action(&approval)?;
+        let basis = self.records.basis_of(&approval, &action).await?;
+        self.view(approval, action, basis, whole).await
+    }
+
+    async fn view(
+        &self,
+        mut approval: Approval,
+        action: Action,
+        basis: Basis,
+        whole: bool,
+    ) -> Result<ApprovalView, AppError> {
+        // The stored one is replaced a moment after an annulment.
+        let without_name =
+            self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
+        approval.summary = without_name.unwrap_or(approval.summary);
+        let signing = self.signing(&approval, &action, whole).await?;
+        let act = self.act(&action, &basis).await?;
+        let is_to_decide = whole && approval.state == ApprovalState::Pending;
+        let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
+        let set = self.set_view(&approval, &action).await?;
+        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })
+    }
+
+    /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry
+    /// or party of that id.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn approvals(
+        &self,
+        person: &SpiffeId,
+        all: bool,
+        about: Option<&str>,
+        token: &str,
+        size: usize,
+    ) -> Result<(Vec<ApprovalView>, String), AppError> {
+        let state = if all { None } else { Some(ApprovalState::Pending) };
+        let list = if all { "approvals/all" } else { "approvals" };
+        let mut below = match token {
+            "" => None,
+            token => Some(
+                self.tokens
+                    .open(list, person.name(), token)
+                    .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
+            ),
+        };
+        let (mut views, mut items) = (Vec::new(), 0);
+        loop {
+            let found = self.store.approvals().list(state, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
+            let last = found.len() < ROWS_PER_PAGE;
+            for approval in found {
+                let position = approval.position;
+                below = Some(position);
+                let action = read_action(&approval)?;
+                if about.is_some_and(|id| approval.resource != id && !is_about(&action, id)) {
+                    continue;
+                }
+                let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
+                let view = self.view(approval, action, basis, false).await?;
+                items += view.set.as_ref().map_or(0, |set| set.counts.items);
+                views.push(view);
+                if views.len() >= size || items >= PAGE_MAX_ITEMS {
+                    return Ok((views, self.tokens.seal(list, person.name(), position)));
+                }
+            }
+            if last {
+                return Ok((views, String::new()));
+            }
+        }
+    }
+
+    /// The ids and expiry times of the approvals that an approver can decide now.
+    pub(crate) async fn decidable_by(
+        &self,
+        approver: &SpiffeId,
+        now: Timestamp,
+    ) -> Result<Vec<(String, Timestamp)>, AppError> {
+        let (mut below, mut decidable) = (None, Vec::new());
+        loop {
+            let pending = Some(ApprovalState::Pending);
+            let found =
+                self.store.approvals().list(pending, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
+            let last = found.len() < ROWS_PER_PAGE;
+            for approval in found {
+                // All approvals have the same lifetime, so the older ones have expired, too.
+                if approval.expires <= now {
+                    return Ok(decidable);
+                }
+                below = Some(approval.position);
+                if !approval.author.is_same_person(approver)
+                    && self.records.visible_basis(approver, &approval, &read_action(&approval)?).await?.is_some()
+                {
+                    decidable.push((approval.id, approval.expires));
+                }
+            }
+            if last {
+                return Ok(decidable);
+            }
+        }
+    }
+
+    /// One approval.
+    ///
+    /// # Errors
+    /// It does not exist, or this person is not cleared for it. Both give the same error.
+    #[boxed]
+    pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
+        let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
+        let approval = found.ok_or(AppError::NotFound("approval"))?;
+        let action = read_action(&approval)?;
+        let basis = self.records.visible_basis(person, &approval, &action).await?;
+        self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, true).await
+    }
+
+    /// What the rules would do now with the answer or motion of a pending approval.
+    #[boxed]
+    pub async fn consequences(&self, view: &ApprovalView) -> Vec<Consequence> {
+        if view.approval.state != ApprovalState::Pending {
+            return Vec::new();
+        }
+        self.ballots.consequences_of_action(&view.action).await
+    }
+
+    /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same
+    /// subject. A colleague may have tabled one since the request.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn listed_already(&self, view: &ApprovalView) -> Result<Vec<ListedAlready>, AppError> {
+        let (ApprovalState::Pending, Action::Command(CommandAction::Table { proposal, amends: None, .. })) =
+            (view.approval.state, &view.action)
+        else {
+            return Ok(Vec::new());
+        };
+        let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
+        let part = proposal_of(&row.ok_or(AppError::NotFound("record"))?)?.public_part();
+        self.ballots.listed_already(*proposal, &part).await
+    }
+}
+
+/// Whether an action is about a record, a policy, or an item of a set with this id.
+fn is_about(action: &Action, id: &str) -> bool {
+    match action {
+        Action::Set(set) => set
+            .items()
+            .iter()
+            .map(CommandAction::about)
+            .any(|about| about.resource == id || about.entry.is_some_and(|entry| entry.to_string() == id)),
+        Action::Policy(action) => action.resources().iter().any(|resource| resource == id),
+        _ => action.records().iter().any(|record| record.to_string() == id),
+    }
+}

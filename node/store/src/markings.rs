@@ -1,0 +1,132 @@
+//! The markings of own records and of copies, also of versions that were replaced or deleted. Reading them decrypts
+//! nothing.
+
+use std::collections::BTreeMap;
+
+use comity_core::{Marking, RecordId, Timestamp, VersionId, canonical};
+
+use crate::boxed::boxed;
+use crate::columns;
+use crate::database::{Connection, Database};
+use crate::error::StoreError;
+use crate::sql::{Row, Value, insert_rows, query, select_in};
+
+/// The markings that this store knows.
+#[derive(Debug, Clone)]
+pub struct Markings {
+    database: Database,
+}
+
+/// One version of an own record or of a copy, with its marking.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct MarkedVersion {
+    pub version: VersionId,
+    pub marking: Marking,
+    /// When it was written or received.
+    pub since: Timestamp,
+}
+
+/// The markings whose records a count leaves out. By default, none.
+#[derive(Debug, Clone, Default)]
+pub struct HiddenMarkings(Vec<i64>);
+
+impl HiddenMarkings {
+    /// The parameter for the condition `$1 NOT LIKE '%,' || marking || ',%'`.
+    pub(crate) fn to_sql(&self) -> String {
+        format!(",{},", Vec::from_iter(self.0.iter().map(i64::to_string)).join(","))
+    }
+}
+
+const CURRENT: [&str; 2] = [
+    "SELECT r.id AS record, r.version, r.written_at AS since, m.text
+     FROM record r JOIN marking m ON m.id = r.marking WHERE r.id IN ",
+    "SELECT c.record, c.version, p.received_at AS since, m.text FROM copy c JOIN marking m ON m.id = c.marking
+     JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page WHERE c.record IN ",
+];
+const FORMER: &str = "SELECT f.record, f.version, f.since, m.text
+                      FROM former_marking f JOIN marking m ON m.id = f.marking WHERE f.record IN ";
+
+impl Markings {
+    pub(crate) fn new(database: Database) -> Self {
+        Self { database }
+    }
+
+    /// The versions of each record, the newest last. A record of which none is known is left out.
+    #[boxed]
+    pub async fn histories(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<MarkedVersion>>, StoreError> {
+        let mut histories = BTreeMap::<RecordId, Vec<MarkedVersion>>::new();
+        if ids.is_empty() {
+            return Ok(histories);
+        }
+        let (keys, mut connection) = (Vec::from_iter(ids.iter().map(RecordId::to_string)), self.database.read().await?);
+        // In this order, so that a version that is replaced meanwhile is not missed.
+        let mut current = Vec::new();
+        for select in CURRENT {
+            if current.len() < keys.len() {
+                current.extend(select_in(&mut connection, select, None, &keys, "").await?);
+            }
+        }
+        for row in select_in(&mut connection, FORMER, None, &keys, " ORDER BY f.since").await?.iter().chain(&current) {
+            let (version, since) = (columns::parsed(row, "version")?, columns::instant(row, "since")?);
+            let marked = MarkedVersion { version, marking: read(row)?, since };
+            histories.entry(columns::parsed(row, "record")?).or_default().push(marked);
+        }
+        Ok(histories)
+    }
+
+    /// Selects among all markings that records and copies have.
+    #[boxed]
+    pub async fn hidden(&self, is_hidden: &(dyn Fn(&Marking) -> bool + Sync)) -> Result<HiddenMarkings, StoreError> {
+        let mut hidden = Vec::new();
+        for row in query("SELECT id, text FROM marking").fetch_all(&mut self.database.read().await?).await? {
+            if is_hidden(&read(&row)?) {
+                hidden.push(row.get("id")?);
+            }
+        }
+        Ok(HiddenMarkings(hidden))
+    }
+}
+
+fn read(row: &Row) -> Result<Marking, StoreError> {
+    columns::document(columns::text(row, "text")?.as_bytes(), "text")
+}
+
+/// Keeps the marking of a version that is not, or no longer, the stored one.
+pub(crate) async fn keep(connection: &mut Connection, id: RecordId, former: &MarkedVersion) -> Result<(), StoreError> {
+    let (since, marking) = (former.since.as_micros(), intern(connection, &former.marking).await?);
+    let row = [Value::from(id.to_string()), since.into(), former.version.to_string().into(), marking.into()];
+    let insert = "INSERT INTO former_marking (record, since, version, marking)";
+    insert_rows(connection, insert, " ON CONFLICT DO NOTHING", vec![row]).await
+}
+
+/// Keeps the markings of copies.
+///
+/// INVARIANT: every transaction that replaces or deletes a copy calls this first.
+pub(crate) async fn keep_of_copies(connection: &mut Connection, records: &[String]) -> Result<(), StoreError> {
+    let insert = "INSERT INTO former_marking (record, since, version, marking)
+                  SELECT c.record, p.received_at, c.version, c.marking
+                  FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
+                  WHERE c.marking IS NOT NULL AND c.record IN ";
+    select_in(connection, insert, None, records, " ON CONFLICT DO NOTHING").await.map(drop)
+}
+
+/// The number of a marking. A new marking gets one.
+pub(crate) async fn intern(connection: &mut Connection, marking: &Marking) -> Result<i64, StoreError> {
+    // INVARIANT: what `to_vec` writes is UTF-8.
+    let text = String::from_utf8_lossy(&canonical::to_vec(marking)).into_owned();
+    let found =
+        query("SELECT id FROM marking WHERE text = $1").bind(text.as_str()).fetch_optional(&mut *connection).await?;
+    if let Some(row) = found {
+        return row.get("id");
+    }
+    let row = query(
+        "INSERT INTO marking (id, text) VALUES ((SELECT COALESCE(MAX(id), 0) + 1 FROM marking), $1) RETURNING id",
+    )
+    .bind(text)
+    .fetch_one(connection)
+    .await?;
+    row.get("id")
+}
+
+#[cfg(test)]
+mod tests;
