@@ -61,6 +61,7 @@ pub(crate) enum ApproveCommand {
     },
     /// Show everything that an approver needs in order to decide
     ///
+    /// More than 20 records come in pages. A decided approval shows the texts that were decided.
     /// A set of many items begins with a summary. Its texts follow in pages, first those that need attention.
     #[command(
         after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve show A-7K3M9QXT --page 2"
@@ -128,14 +129,19 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
         }
         ApproveCommand::Show { id, pages } => {
             let node = session.node().await?;
-            let approval = get(&node, &full_id(&node, id).await?).await?;
+            let (id, number) = (full_id(&node, id).await?, pages.number(session.output.format()));
+            let approval = match number {
+                Some(number) => Approval::get_page(&node, &id, number).await,
+                None => Approval::get_whole(&node, &id).await,
+            };
+            let approval = approval.map_err(|error| about(&id).refused(error))?;
             if approval.set.is_some() {
                 let node = session.node_for_long().await?;
                 return set_page::show(session, &node, &approval, pages).await;
             }
             let refused = DelistingRequest::refused_by(&node, &approval).await;
             let refused = refused.map_err(|error| about(&approval.id).refused(error))?;
-            show(session, &node, approval, refused.as_ref()).await
+            show(session, &node, approval, number.unwrap_or(1), refused.as_ref()).await
         }
         ApproveCommand::Yes { id, strike, yes } => approve(session, id, &strike, yes).await,
         ApproveCommand::Sign { id, yes } => sign(session, id, yes).await,
@@ -222,6 +228,7 @@ async fn show(
     session: &mut Session<'_>,
     node: &Node,
     view: Approval,
+    number: u32,
     refused: Option<&(DelistingRequest, String)>,
 ) -> Result<(), Failure> {
     let to_sign = view.to_sign(node)?;
@@ -251,6 +258,8 @@ async fn show(
             (Some(details), _) => {
                 if is_pending {
                     change::warn_if_incomplete(&mut page, details);
+                } else {
+                    change::note_erased_text(&mut page, details);
                 }
                 dossier::show(&mut page, details);
                 let rest = change::show(&mut page, details, is_pending);
@@ -274,6 +283,9 @@ async fn show(
     warnings::warn(session, &view);
     if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));
+    } else if number < view.pages {
+        let next = format!("comity approve show {} --page {}, or --all", view.id, number + 1);
+        session.output.note(&format!("page {number} of {}\nnext:  {next}", view.pages));
     } else if let Some(next) = outcome::next_step(&view) {
         session.output.note(&format!("next:  {next}"));
     }

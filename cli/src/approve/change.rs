@@ -20,6 +20,13 @@ pub(super) fn warn_if_incomplete(page: &mut Page, details: &Details) {
     }
 }
 
+/// Says so if the text on which an action was decided is gone.
+pub(super) fn note_erased_text(page: &mut Page, details: &Details) {
+    if details.lacks_text() {
+        page.prose("The text of its ballot or entry is no longer on this node.");
+    }
+}
+
 /// Shows the change and the partners, and returns the other fields. The old text of a decided approval may no longer exist.
 pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Value {
     let mut rest = details.clone();

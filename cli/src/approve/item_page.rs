@@ -32,6 +32,9 @@ pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&
 }
 
 fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>, is_open: bool) {
+    if !is_open {
+        change::note_erased_text(page, details);
+    }
     match details.action.commands() {
         [CommandAction::Table { amends, .. }] => {
             page.field(

@@ -18,15 +18,22 @@ use crate::sets::{id_in_cell, name_in_cell};
 
 const PAGE_ITEMS: usize = 20;
 
-/// Which texts of a set are shown.
+/// Which texts of an approval are shown.
 #[derive(Debug, Clone, Copy, Args)]
 pub(crate) struct Pages {
-    /// For a set: show this page of 20 texts [default: the first; all with -o json or -o yaml]
+    /// Show this page of 20 texts [default: the first; all with -o json or -o yaml]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000), value_name = "N")]
     page: Option<u32>,
-    /// For a set: show all texts
+    /// Show all texts
     #[arg(long, conflicts_with = "page")]
     all: bool,
+}
+
+impl Pages {
+    /// The number of the page to show; `None` for all.
+    pub(super) fn number(self, format: Format) -> Option<u32> {
+        self.page.or((!self.all && format == Format::Table).then_some(1))
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -44,7 +51,7 @@ pub(super) async fn show(
 ) -> Result<(), Failure> {
     let id = &approval.id;
     let refused = |error| about(id).refused(error);
-    let is_all = pages.all || (pages.page.is_none() && session.output.format() != Format::Table);
+    let is_all = pages.number(session.output.format()).is_none();
     let number = pages.page.map_or(1, |page| page as usize);
     session.output.working("reading the items");
     let mut read = seen::shown_items(session, id);

@@ -1,4 +1,4 @@
-//! The node's warnings about a waiting action, in words.
+//! The node's warnings about an action, in words.
 
 use comity_client::answer::Approval;
 use comity_core::approval::ApprovalWarning;
@@ -22,6 +22,13 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
                 "warning: these entries also name the subject, and the annulment does not change them: {}. Their proposers will get \
                  a task to amend them",
                 Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")
+            ),
+            ApprovalWarning::Superseded => {
+                "note: a text has been changed since: this shows the version that the request was about".to_owned()
+            }
+            ApprovalWarning::Gone(records) => format!(
+                "note: the version that the request was about can no longer be read on this node: {}",
+                Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")
             ),
             ApprovalWarning::TypedDate => {
                 "warning: the date of this measure was typed: it is not the date in the official list".to_owned()

@@ -3,6 +3,7 @@
 mod act;
 mod after_annulment;
 mod annulled;
+mod change;
 pub(crate) mod details;
 mod node_key;
 mod reading;
@@ -11,6 +12,7 @@ mod set_decision;
 pub(crate) mod set_items;
 mod set_signing;
 mod set_view;
+mod shown;
 mod signing;
 pub(crate) mod view;
 mod warnings;
@@ -150,7 +152,7 @@ impl Approvals {
                 return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }).into());
             }
             Decided::No(reason) => {
-                self.approval(approver, id).await?;
+                self.keep_entry_text(&self.approval(approver, id).await?).await?;
                 let refused = self
                     .store
                     .approvals()
@@ -179,7 +181,7 @@ impl Approvals {
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending
             && let Some(seen) = seen
-            && self.approval_etag(approver, &waiting.action).await? != seen
+            && self.approval_etag(approver, &waiting).await? != seen
         {
             return Err(AppError::Conflict {
                 reason: Reason::ApprovalChanged,
@@ -208,6 +210,7 @@ impl Approvals {
             }
             people = self.personal_signatures(&waiting, approver).await?;
         }
+        self.keep_entry_text(&waiting).await?;
         let claimed = self.store.approvals().claim(id, approver, comity_system::now()).await?;
         let outcome = self.carry_out(&waiting, approver, people).await.map_err(|error| match error {
             // A retry would fail again: the author must make a new request for the newer text.
@@ -254,6 +257,7 @@ impl Approvals {
                 problem: format!("{} requested it, and only they can withdraw it", waiting.approval.author),
             });
         }
+        self.keep_entry_text(&waiting).await?;
         let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
         self.view_after_change(withdrawn, false).await
     }
@@ -323,6 +327,8 @@ impl From<ApprovalError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod decided_tests;
 #[cfg(test)]
 mod dossier_tests;
 #[cfg(test)]

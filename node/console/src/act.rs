@@ -63,6 +63,10 @@ texts! { struct Words {
     set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
     set_withdraw: "Withdraw a set of proposals ({})", "Retirer un lot de propositions ({})";
     set_end_measures: "End a set of national measures ({})", "Lever un lot de mesures nationales ({})";
+    superseded: "A text has been changed since. You see the version that the request was about.",
+        "Un texte a été modifié depuis. Vous voyez la version sur laquelle portait la demande.";
+    gone: "The version that the request was about can no longer be read on this node: {}.",
+        "La version sur laquelle portait la demande n’est plus consultable sur ce nœud : {}.";
     typed_date: "The date of this measure was typed. It is not the date in your official list.", "La date de cette mesure a été saisie. Elle ne provient pas de votre liste officielle.";
     set_measures: "Impose a set of national measures ({})", "Imposer un lot de mesures nationales ({})";
     people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
@@ -75,7 +79,7 @@ texts! { struct Words {
 } }
 
 impl Language {
-    /// The node's warnings about a pending approval.
+    /// The node's warnings about an approval.
     pub(crate) fn warnings(self, approval: &Approval) -> Vec<String> {
         let words = Words::of(self);
         let sentence = |warning: &ApprovalWarning| match warning {
@@ -84,6 +88,10 @@ impl Language {
             }
             ApprovalWarning::StillNamed(entries) => {
                 fill(words.still_named, &[&Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")])
+            }
+            ApprovalWarning::Superseded => words.superseded.to_owned(),
+            ApprovalWarning::Gone(records) => {
+                fill(words.gone, &[&Vec::from_iter(records.iter().map(ToString::to_string)).join(", ")])
             }
             ApprovalWarning::TypedDate => words.typed_date.to_owned(),
             ApprovalWarning::UseNotNamed => words.use_not_named.to_owned(),

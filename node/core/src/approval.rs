@@ -60,6 +60,10 @@ pub enum ApprovalWarning {
     NamesInLinks { count: usize, first: Vec<String> },
     /// These entries name the subject of an annulment, in a link or in prose.
     StillNamed(Vec<crate::list::EntryId>),
+    /// A text that was decided on has been replaced since. The approval shows the one of its day.
+    Superseded,
+    /// The versions of these records that were decided on are gone.
+    Gone(Vec<crate::RecordId>),
 }
 
 #[cfg(test)]

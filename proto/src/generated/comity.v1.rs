@@ -106,7 +106,7 @@ pub struct Approval {
     /// If a proposal waits to be tabled as a new entry: what seems to be about its subject now, the surest first. Only from GetApproval.
     #[prost(message, repeated, tag = "19")]
     pub listed_already: ::prost::alloc::vec::Vec<ListedAlready>,
-    /// Only while it waits. Left out of lists.
+    /// Left out of lists.
     #[prost(message, optional, tag = "20")]
     pub warnings: ::core::option::Option<ApprovalWarnings>,
     /// The code of `outcome`. Missing while there is no outcome, and if an older version stored it.
@@ -123,6 +123,9 @@ pub struct Approval {
     /// is the same. Only while it waits, and only from GetApproval. It is not part of `etag`.
     #[prost(message, repeated, tag = "30")]
     pub consequences: ::prost::alloc::vec::Vec<Consequence>,
+    /// How many pages its records fill. `details` has one of them, and `etag` is the same for all. Only from GetApproval.
+    #[prost(uint32, tag = "31")]
+    pub pages: u32,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -203,6 +206,13 @@ pub struct ApprovalWarnings {
     /// It attaches a measure from a list, with a date that a person typed. In a set, such items need attention.
     #[prost(bool, tag = "6")]
     pub typed_date: bool,
+    /// It is decided or expired, and `details` has a version that was replaced since. Only from GetApproval.
+    #[prost(bool, tag = "7")]
+    pub superseded: bool,
+    /// It is decided or expired, and `details` lacks these records, whose version of that day is gone. Only from
+    /// GetApproval.
+    #[prost(string, repeated, tag = "8")]
+    pub gone: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// An entry or an open ballot that seems to be about the subject of a proposal.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -298,6 +308,9 @@ pub struct ListApprovalsResponse {
 pub struct GetApprovalRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
+    /// The page of 20 records that `details` is to have, from 1. 0 is the first, too. Not used for a set.
+    #[prost(uint32, tag = "2")]
+    pub page: u32,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DecideApprovalRequest {

@@ -365,7 +365,7 @@ async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing(
     }
     assert!(staff.get(copy).await.is_ok());
     for id in ["A-00000000", "A-", "everything"] {
-        let get = staff.approvals().get_approval(v1::GetApprovalRequest { id: id.into() }).await.unwrap_err();
+        let get = staff.approvals().get_approval(v1::GetApprovalRequest { id: id.into(), page: 0 }).await.unwrap_err();
         let decide = v1::DecideApprovalRequest { id: id.into(), approve: true, ..Default::default() };
         let decide = staff.approvals().decide_approval(decide).await.unwrap_err();
         assert_eq!((get.code(), get.message()), (decide.code(), decide.message()), "{id}");

@@ -116,9 +116,12 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         listed_already: Vec::new(),
         consequences: Vec::new(),
         set: view.set.map(set),
+        pages: 0,
         warnings: Some(v1::ApprovalWarnings {
             use_not_named: view.warnings.use_not_named,
             typed_date: view.warnings.typed_date,
+            superseded: false,
+            gone: Vec::new(),
             lose_earlier: view.warnings.lose_earlier.iter().map(ToString::to_string).collect(),
             names_in_links_count: item_count(view.warnings.names_in_links.len()),
             names_in_links: view.warnings.names_in_links.into_iter().take(50).collect(),

@@ -79,14 +79,13 @@ impl v1::approval_service_server::ApprovalService for Approvals {
 
     async fn get_approval(&self, request: Request<v1::GetApprovalRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let id = approval_id(&request.into_inner().id, &scope)?;
+        let v1::GetApprovalRequest { id, page } = request.into_inner();
+        let id = approval_id(&id, &scope)?;
         let found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
-        let ApprovalDetails { details, etag } =
-            self.node.approvals.approval_details(&caller.peer.id, &found.action).await.map_err(status::of)?;
-        // The documents that it is about are shown whole. Those of a set come with its items, and are recorded then.
-        if found.set.is_none() {
-            scope.touch_all(found.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
-        }
+        let ApprovalDetails { details, etag, pages, versions, is_superseded, gone } =
+            self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
+        // The documents of a set come with its items, and are recorded then.
+        scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
         let attention = self.node.approvals.attention_count(&found).await.map_err(status::of)?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
@@ -98,6 +97,9 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         answer.listed_already = already.into_iter().map(listed_already).collect();
         answer.consequences = convert::consequences(&consequences);
         answer.etag = etag;
+        answer.pages = u32::try_from(pages).unwrap_or(u32::MAX);
+        let warnings = answer.warnings.get_or_insert_default();
+        (warnings.superseded, warnings.gone) = (is_superseded, gone.iter().map(ToString::to_string).collect());
         answer.details = canonical::to_vec(&details);
         answer.obstacles = details.reaches.into_iter().map(obstacles).collect();
         Ok(Response::new(answer))
@@ -133,7 +135,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             let decided = node.approvals.decide_as_seen(&author, &approval, decided, seen).await;
             // The receiver is gone if the caller's deadline has passed.
             let _ = made.send(decided.map_err(status::of)?);
-            Ok(v1::GetApprovalRequest { id: approval })
+            Ok(v1::GetApprovalRequest { id: approval, page: 0 })
         };
         call.answer_once(decide).await?;
         let done = match done.try_recv() {
@@ -166,7 +168,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
                 None => node.approvals.sign_items(&author, &approval, &of_items).await,
             };
             signed.map_err(status::of)?;
-            Ok(v1::GetApprovalRequest { id: approval })
+            Ok(v1::GetApprovalRequest { id: approval, page: 0 })
         };
         call.answer_once(sign).await?;
         let signed = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
@@ -183,7 +185,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let approval = id.clone();
         let withdraw = move |node: Arc<Node>, author| async move {
             node.approvals.withdraw(&author, &approval).await.map_err(status::of)?;
-            Ok(v1::GetApprovalRequest { id: approval })
+            Ok(v1::GetApprovalRequest { id: approval, page: 0 })
         };
         call.answer_once(withdraw).await?;
         let withdrawn = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;

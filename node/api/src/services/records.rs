@@ -142,7 +142,7 @@ impl v1::record_service_server::RecordService for Records {
                 None => String::new(),
                 Some(asked) => node.approvals.ask(asked).await.map_err(status::of)?.approval.id,
             };
-            Ok(v1::GetApprovalRequest { id })
+            Ok(v1::GetApprovalRequest { id, page: 0 })
         };
         let result = match call.answer_once(add).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),
@@ -298,7 +298,7 @@ impl v1::record_service_server::RecordService for Records {
                 Withdrawal::Done(_) => String::new(),
                 Withdrawal::Waits(asked) => node.approvals.ask(*asked).await.map_err(status::of)?.approval.id,
             };
-            Ok(v1::GetApprovalRequest { id })
+            Ok(v1::GetApprovalRequest { id, page: 0 })
         };
         let result = match call.answer_once(withdraw).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),

@@ -173,7 +173,7 @@ impl v1::set_service_server::SetService for Sets {
         let (items, next_page_token) = found.map_err(status::of)?;
         let view = if without_texts { "name" } else { "approval" };
         for item in &items {
-            scope.touch(Touched::resource(&item.id).by(view));
+            scope.touch(Touched { version: item.version, ..Touched::resource(&item.id).by(view) });
             scope.touch_all(item.tabled_proposal.map(|proposal| Touched::record(proposal, None).by("public_part")));
         }
         let items = items.into_iter().map(convert::approval_item).collect();

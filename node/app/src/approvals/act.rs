@@ -3,18 +3,17 @@
 use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Purpose};
-use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;
-use crate::error::{AppError, InternalError};
-use crate::records::approval_basis::Basis;
+use crate::approvals::shown::Shown;
+use crate::error::AppError;
 
 impl Approvals {
     /// The fields that describe an action, including the names in its summary.
-    pub(super) async fn act(&self, action: &Action, basis: &Basis) -> Result<Act, AppError> {
-        let about = action.about();
+    pub(super) async fn act(&self, shown: Shown<'_>) -> Result<Act, AppError> {
+        let (action, about) = (shown.action, shown.action.about());
         let records = if let Action::Set(set) = action { set.items().len() } else { about.records.len() };
         let entry = about.entry.clone();
         let mut act = Act { entry, records, ..action.act() };
@@ -26,15 +25,13 @@ impl Approvals {
             act.subject = self.subject_of_text(text).await?;
             act.motion = Some(motion);
         }
-        let entry = act.entry.as_ref().or(act.motion.as_ref().and_then(Motion::entry));
-        let text = entry.and_then(|entry| list.read(|list| list.entry(entry).map(|entry| entry.public_part)));
+        let text = list.read(|list| shown.entry_text(list));
         if let (true, Some(text)) = (act.subject.is_empty(), text) {
             act.subject = self.subject_of_text(text).await?;
         }
         // A partner's record is not among the own ones, so its title stays empty.
         if let [record] = *about.records
-            && let Some(version) = basis.shown(record, basis.closed.is_some())
-            && let Some(document) = self.store.records().version(record, version).await.map_err(InternalError::Store)?
+            && let Some(document) = self.own_document(shown, record).await?
         {
             if act.subject.is_empty() {
                 act.subject = document.title();

@@ -5,6 +5,7 @@ use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
+use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled, read_action};
 use crate::ballots::listed_already::ListedAlready;
@@ -36,8 +37,8 @@ impl Approvals {
             self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
         approval.summary = without_name.unwrap_or(approval.summary);
         let signing = self.signing(&approval, &action, whole).await?;
-        let act = self.act(&action, &basis).await?;
-        let is_to_decide = whole && approval.state == ApprovalState::Pending;
+        let act = self.act(Shown::new(&approval, &action, &basis)).await?;
+        let is_to_decide = whole && basis.closed.is_none();
         let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
         let set = self.set_view(&approval, &action).await?;
         Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })

@@ -6,11 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{Attention, ItemState};
-use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, Violations, canonical};
+use comity_core::document::Document;
+use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
 use crate::approvals::set_signing::ensure_items_exist;
+use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -37,6 +39,8 @@ pub struct ItemView {
     pub name: String,
     /// The id of the proposal, ballot or entry.
     pub id: String,
+    /// The version of the proposal that is shown.
+    pub version: Option<VersionId>,
     /// The title, marking and author of the draft that it tables.
     pub draft: Option<(String, Marking, SpiffeId)>,
     pub state: ItemState,
@@ -136,15 +140,27 @@ impl Approvals {
         let mut signatures = self.store.approvals().item_signatures(id).await.map_err(InternalError::Store)?;
         let is_to_sign = is_pending && view.signing.is_some() && !query.without_texts;
         let (mut page, mut bytes) = (Vec::new(), 0);
-        for item in items.into_iter().skip(place.offset) {
+        for mut item in items.into_iter().skip(place.offset) {
             if page.len() >= query.size || bytes >= PAGE_MAX_BYTES {
                 let next = place.token(page.len());
                 return Ok((page, next));
             }
+            // An interrupted set waits again, although some of its items have their results.
+            let closed = view.basis.closed.or_else(|| (!item.state.is_open()).then(comity_system::now));
+            let action = Action::Command(item.action.clone());
+            let (shown, records) = (Shown { action: &action, closed, ..Shown::of(&view) }, action.records());
+            if closed.is_some() && item.has_changed {
+                let decided = self.details(person, shown, &records).await?;
+                item.part = decided.new_text();
+                item.proposal = match decided.records.first().and_then(|record| record.own_document()) {
+                    Some(Document::Proposal(proposal)) => Some(*proposal),
+                    _ => None,
+                };
+            }
             let (details, tabled_proposal) = if query.without_texts {
                 (Vec::new(), None)
             } else {
-                let details = self.details(person, &Action::Command(item.action.clone())).await?;
+                let details = self.details(person, shown, &records).await?;
                 (canonical::to_vec(&details), details.motion.and_then(|motion| motion.proposal()))
             };
             let to_sign = match item.prepared().filter(|_| is_to_sign) {
@@ -156,6 +172,7 @@ impl Approvals {
                 number: item.number,
                 name: item.name().to_owned(),
                 id: item.action.about().resource,
+                version: records.first().and_then(|record| shown.version(*record)),
                 draft: item.proposal.zip(item.author).map(|(draft, author)| (draft.title, draft.marking, author)),
                 state: item.state,
                 details,

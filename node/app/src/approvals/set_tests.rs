@@ -84,13 +84,13 @@ async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
     let node = TestNode::new().await;
     let ids = drafts(&node, &NAMES).await;
     let id = waiting_tablings(&node, &ids).await;
-    let action = node.approvals.approval(&approver(), &id).await.unwrap().action;
-    let etag = node.approvals.approval_details(&approver(), &action).await.unwrap().etag;
+    let view = async || node.approvals.approval(&approver(), &id).await.unwrap();
+    let etag = node.approvals.approval_details(&approver(), &view().await, 1).await.unwrap().etag;
     edit(&node, ids[2]).await;
     let shown = items(&node, &id).await;
     assert_eq!((shown[0].number, &shown[0].attention), (3, &vec![Attention::Changed]));
     assert_eq!(Details::from_json(&shown[1].details).unwrap().new_text().unwrap().subject.primary_name(), NAMES[0]);
-    assert_eq!(node.approvals.approval_etag(&approver(), &action).await.unwrap(), etag);
+    assert_eq!(node.approvals.approval_etag(&approver(), &view().await).await.unwrap(), etag);
 
     let done = node.approve_with(&id, striking(&[2])).await.unwrap();
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 2, not_done: 1, struck: 1 });
@@ -98,6 +98,8 @@ async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
     let states: Vec<_> = ended.iter().map(|item| item.state).collect();
     assert_eq!(states, [ItemState::Done, ItemState::Struck, ItemState::NotDone, ItemState::Done]);
     assert_eq!(failure(&ended[2]), Some(Reason::VersionChanged));
+    let decided = Details::from_json(&ended[2].details).unwrap().new_text().unwrap();
+    assert_eq!([ended[2].name.as_str(), decided.subject.primary_name()], [NAMES[2]; 2]);
     assert_eq!(node.ballots.ballots(true, None, 10).await.unwrap().len(), 2);
     assert_eq!(
         (node.stored(ids[0]).await.state, node.stored(ids[1]).await.state),

@@ -61,7 +61,7 @@ async fn a_client_reads_the_details_as_the_node_wrote_them() {
     let node = TestNode::new().await;
     let (record, id) = waiting_share(&node).await;
     let waiting = node.approvals.approval(&approver(), &id).await.unwrap();
-    let written = node.approvals.approval_details(&approver(), &waiting.action).await.unwrap();
+    let written = node.approvals.approval_details(&approver(), &waiting, 1).await.unwrap();
     let read = Details::from_json(&canonical::to_vec(&written.details)).unwrap();
     assert_eq!(read.etag(), written.etag);
     assert_eq!((read.records[0].id, read.reaches[0].party), (record, member("DE")));

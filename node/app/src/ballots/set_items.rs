@@ -31,9 +31,9 @@ pub(crate) struct SetItem {
     /// The ballot that it votes on or withdraws.
     pub(super) ballot: Option<Ballot>,
     /// The text of the proposal, the ballot or the entry.
-    pub(super) part: Option<PublicPart>,
+    pub(crate) part: Option<PublicPart>,
     /// Whether its proposal or its entry has another text than at the request.
-    pub(super) has_changed: bool,
+    pub(crate) has_changed: bool,
     pub(crate) next: Next,
 }
 

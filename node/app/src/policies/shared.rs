@@ -1,6 +1,6 @@
 //! One policy for several partners: the request, and what the approver sees of it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::action::{PolicyAction, SharedPolicy};
 use comity_core::party_group::{Expansion, GroupName, PartyGroup, PartyOrGroup, UnusableGroup};
@@ -102,13 +102,6 @@ impl Policies {
         Ok((previews, (all > 0).then(|| GainedRecords { records: records.collect(), has_more: listed < all })))
     }
 
-    /// The text that is replaced, if all the partners have the same one.
-    pub(crate) async fn common_text(&self, shared: &SharedPolicy) -> Result<Option<String>, AppError> {
-        let in_force = self.versions_in_force().await?;
-        let texts: BTreeSet<_> = shared.replaces.keys().map(|party| in_force.get(party).map(|it| &it.text)).collect();
-        Ok(texts.first().filter(|_| texts.len() == 1).and_then(|text| text.cloned()))
-    }
-
     /// The text as each partner's policy.
     pub(super) async fn parse_for_all(&self, shared: &SharedPolicy) -> Result<Vec<PartnerPolicy>, AppError> {
         let mut policies = Vec::with_capacity(shared.replaces.len());
@@ -130,7 +123,7 @@ impl Policies {
     }
 
     /// Also has the clearances, under this member's own code.
-    pub(super) async fn versions_in_force(&self) -> Result<BTreeMap<MemberId, PolicyVersion>, AppError> {
+    pub(crate) async fn versions_in_force(&self) -> Result<BTreeMap<MemberId, PolicyVersion>, AppError> {
         let all = self.store.policies().all_current().await.map_err(InternalError::Store)?;
         Ok(all.into_iter().map(|version| (version.party, version)).collect())
     }

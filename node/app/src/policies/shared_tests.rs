@@ -52,7 +52,8 @@ async fn one_approval_replaces_each_policy_and_names_what_each_partner_gains_or_
     node.approve(node.records.ask_share(&operator(), vec![(record, None)], both, None).await.unwrap()).await;
     let asked = ask(&node, "DE,CA,DE", DISCOVER).await.unwrap();
     assert_eq!(asked.summary, "apply one policy for 2 partners: CA, DE");
-    let details = node.approvals.approval_details(&approver(), &asked.action).await.unwrap().details;
+    let waiting = node.approvals.ask(asked.clone()).await.unwrap();
+    let details = node.approvals.approval_details(&approver(), &waiting, 1).await.unwrap().details;
     let (previews, gained) = (details.policies, details.gained.unwrap());
     let records: Vec<_> = gained.records.into_iter().map(|it| (it.record, it.parties)).collect();
     assert_eq!((records, gained.has_more), (vec![(record, vec![member("CA")])], false));
@@ -69,7 +70,7 @@ async fn if_one_policy_has_changed_since_none_is_applied() {
     let node = TestNode::new().await;
     let late = node.approvals.ask(ask(&node, "CA,DE", READ).await.unwrap()).await.unwrap();
     apply_alone(&node, "DE", &["discover"]).await;
-    let details = node.approvals.approval_details(&approver(), &late.action).await.unwrap().details;
+    let details = node.approvals.approval_details(&approver(), &late, 1).await.unwrap().details;
     assert_eq!(details.changed_since, ["policy/DE"]);
     let refused = node.approve_with(&late.approval.id, Default::default()).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");

@@ -25,11 +25,6 @@ pub(crate) struct Basis {
 }
 
 impl Basis {
-    /// The version that is shown: the decided one, or the newest one while an approver can still decide.
-    pub(crate) fn shown(&self, record: RecordId, is_closed: bool) -> Option<VersionId> {
-        if is_closed { &self.decided } else { &self.newest }.get(&record).copied()
-    }
-
     /// The banner line that covers all markings; empty if there are none.
     pub(crate) fn banner(&self) -> String {
         let markings = self.markings.iter().map(|(_, marking, _)| marking.clone());

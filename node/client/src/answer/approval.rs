@@ -83,7 +83,7 @@ pub struct Approval {
     /// The content of `summary` in separate fields. `None` from older nodes, and if this client cannot read all of them.
     #[serde(skip)]
     pub act: Option<Act>,
-    /// The marking of the record that it is about, in one line. Empty if it is about none.
+    /// The marking of the records that it is about, in one line. Empty if it is about none.
     #[serde(skip)]
     pub banner: String,
     /// The version of what an approver sees. Empty from older nodes.
@@ -92,7 +92,10 @@ pub struct Approval {
     /// Entries and open ballots that seem to be about the same subject.
     #[serde(skip)]
     pub listed_already: Vec<ListedAlready>,
-    /// What author and approver should know while it is pending. Not in lists.
+    /// How many pages its records fill. 0 in lists, and from older nodes.
+    #[serde(skip)]
+    pub pages: u32,
+    /// What author and approver should know. Not in lists.
     #[serde(skip)]
     pub warnings: Vec<ApprovalWarning>,
     /// What the rules would do now with its answer or motion. Only while it is pending, and only after [`Self::get`].
@@ -235,6 +238,7 @@ impl TryFrom<v1::Approval> for Approval {
             act: approval.act.and_then(read_act).map(|act| with_title(act, details.as_ref())),
             details,
             etag: approval.etag,
+            pages: approval.pages,
             listed_already: approval.listed_already.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
             warnings: read_warnings(&approval.warnings.unwrap_or_default())?,
             consequences: Consequences::read(approval.consequences),
@@ -283,7 +287,10 @@ fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>
     let shortened = (!parties.is_empty()).then_some(ApprovalWarning::ShareShortened(parties));
     let (count, entries) =
         (warnings.names_in_links_count as usize, parse_all("warnings.still_named_in", &warnings.still_named_in)?);
+    let gone = parse_all("warnings.gone", &warnings.gone)?;
     let all = [
+        warnings.superseded.then_some(ApprovalWarning::Superseded),
+        (!gone.is_empty()).then_some(ApprovalWarning::Gone(gone)),
         warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed),
         warnings.typed_date.then_some(ApprovalWarning::TypedDate),
         shortened,

@@ -20,7 +20,7 @@ use crate::record::{RecordId, RecordKind};
 #[serde(deny_unknown_fields)]
 pub struct Details {
     pub action: Action,
-    /// What it is about, in the version that is decided on: one record, or the first of many.
+    /// What it is about, in the version that is decided on: one record, or one page of many.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub records: Vec<RecordDetails>,
     /// What the ballot that it acts on decides.
@@ -41,8 +41,8 @@ pub struct Details {
     /// The parties that get the tabled text or the recall, regardless of policies.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub parties: Vec<MemberId>,
-    /// Records and policies that changed after the request. Their newer version is shown, and the action can no longer
-    /// be approved.
+    /// Records and policies that changed after the request. While the action waits, their newer version is shown, and
+    /// it can no longer be approved.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub changed_since: Vec<String>,
     /// How its ballot ended, in English, if that has closed. The action can then no longer be approved.
@@ -98,10 +98,16 @@ impl Details {
         Hex32(sha256(&canonical::to_vec(self))).to_string()
     }
 
-    /// How many records are shown and how many are approved, if only the first ones are shown.
+    /// How many records are shown and how many are approved, if not all are shown.
     pub fn partly_shown(&self) -> Option<(usize, usize)> {
         let (shown, all) = (self.records.len(), self.action.records().len());
         (1..all).contains(&shown).then_some((shown, all))
+    }
+
+    /// Whether the text of its ballot or entry is missing. A text is erased if it was not adopted, or was annulled.
+    pub fn lacks_text(&self) -> bool {
+        let about = self.action.about();
+        (about.ballot.is_some() || about.entry.is_some()) && self.public_part.is_none() && self.statement.is_none()
     }
 
     /// The text that is tabled, or that of the ballot or entry that is acted on.

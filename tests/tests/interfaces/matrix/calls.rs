@@ -260,7 +260,9 @@ impl Caller<'_> {
             "ApprovalService/ListApprovals" => {
                 v1::ListApprovalsRequest { all: true, page_size: 100, ..Default::default() }.encode_to_vec()
             }
-            "ApprovalService/GetApproval" => v1::GetApprovalRequest { id: subject.approval.clone() }.encode_to_vec(),
+            "ApprovalService/GetApproval" => {
+                v1::GetApprovalRequest { id: subject.approval.clone(), page: 0 }.encode_to_vec()
+            }
             "ApprovalService/DecideApproval" => v1::DecideApprovalRequest {
                 id: subject.approval.clone(),
                 approve: false,

@@ -15,7 +15,31 @@ use crate::wire::item_number;
 
 impl Approval {
     pub async fn get(node: &Node, id: &ApprovalId) -> Result<Self, CallError> {
-        Self::read(node.approvals().get_approval(v1::GetApprovalRequest { id: id.to_string() }).await?)
+        Self::get_page(node, id, 1).await
+    }
+
+    /// An approval with one page of its records, from 1.
+    pub async fn get_page(node: &Node, id: &ApprovalId, page: u32) -> Result<Self, CallError> {
+        Self::read(node.approvals().get_approval(v1::GetApprovalRequest { id: id.to_string(), page }).await?)
+    }
+
+    /// An approval with the records of all its pages.
+    pub async fn get_whole(node: &Node, id: &ApprovalId) -> Result<Self, CallError> {
+        let mut whole = Self::get(node, id).await?;
+        for page in 2..=whole.pages {
+            let Some(details) = &mut whole.details else { return Ok(whole) };
+            let mut next = Self::get_page(node, id, page).await?;
+            if let Some(more) = next.details {
+                details.records.extend(more.records);
+                details.reaches.extend(more.reaches);
+            }
+            next.warnings.retain(|warning| !whole.warnings.contains(warning));
+            whole.warnings.extend(next.warnings);
+        }
+        if whole.pages > 1 {
+            (whole.pages, whole.details_json) = (1, Some(serde_json::json!(whole.details)));
+        }
+        Ok(whole)
     }
 
     /// The newest approvals, and whether there are more.

@@ -51,6 +51,8 @@ pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
             ];
             about.extend(Fact::several(words.outdated, reasons.into_iter().flatten()));
         }
+    } else {
+        about.extend(Fact::several(words.warning, language.warnings(approval)));
     }
     if let Some(ballot) = approval.ballot() {
         about.push(Fact::new(words.ballot, Cell::link(words.see_ballot, format!("/ballots/{ballot}"))));

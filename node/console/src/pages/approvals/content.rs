@@ -43,6 +43,8 @@ texts! { pub(crate) struct Words {
     read_sources: "the text with its sources", "le texte avec ses sources";
     details: "Full details of the request", "Détail complet de la demande (termes techniques en anglais)";
     other_text: "the text shown differs from the text that you are asked to sign", "le texte affiché diffère de celui qu’il vous est demandé de signer";
+    erased: "The text of its ballot or entry is no longer on this node.",
+        "Le texte du scrutin ou de l’inscription ne se trouve plus sur ce nœud.";
     more_records: "Only {} of {} records are shown here, but your approval covers all of them. Their numbers are in the full details below.", "Seuls {} documents sur {} sont affichés, mais votre approbation porte sur la totalité. Leurs numéros figurent dans le détail ci-dessous.";
     more_reached: "This policy affects more records than are listed here. Not listed: {}.", "Cette politique concerne plus de documents que ceux qui sont affichés ici. Non affichés : {}.";
     unknown_details: "This request has details that this version of the console does not know. They are all shown below, as the node sent them. Read them before you decide, or ask your administrator to upgrade the console.", "Cette demande contient des détails que cette version de la console ne connaît pas. Ils sont tous affichés ci-dessous, tels que le nœud les a envoyés. Lisez-les avant de décider, ou demandez à votre administrateur de mettre la console à jour.";
@@ -69,6 +71,8 @@ pub(super) struct Content {
     pub(super) details: Vec<Fact>,
     /// Then `details` are the only description, and are not folded away.
     pub(super) has_unknown_details: bool,
+    /// Whether the text on which it was decided is gone.
+    pub(super) is_erased: bool,
     /// What is approved without being on the page.
     pub(super) omissions: Vec<String>,
 }
@@ -112,6 +116,7 @@ impl Content {
                 .or_else(|| policies::gained(language, pending?)),
             details: source.details_json.map(facts_of).unwrap_or_default(),
             has_unknown_details: details.is_none() && source.details_json.is_some(),
+            is_erased: !source.is_pending && details.is_some_and(Details::lacks_text),
             omissions: pending.map(|details| omissions(language, details)).unwrap_or_default(),
         })
     }

@@ -12,14 +12,16 @@ use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::requests;
-use crate::parts::{Cell, Fact, Item};
+use crate::parts::{Cell, Fact, Item, NextPage};
 use crate::problem::Problem;
-use crate::texts::texts;
+use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
     decide_below: "Read the request, then decide at the bottom of this page", "Lisez la demande, puis prononcez-vous au bas de cette page";
     refuses: "Refuses the request to delist", "Refuse la demande de radiation de";
+    records: "Records", "Documents";
+    position: "Page {} of {}", "Page {} sur {}";
     effect: "If this is approved now", "En cas d’approbation immédiate";
 } }
 
@@ -33,12 +35,14 @@ struct One {
     /// The class of the box with the effect.
     tone: &'static str,
     content: Content,
+    next_page: NextPage,
     decision: Decision,
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let language = visit.language;
-    let approval = Approval::get(visit.node(), &visit.parsed_id("id")?).await?;
+    let number = visit.asked(NextPage::TOKEN).parse().unwrap_or(1).max(1);
+    let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;
     if approval.set.is_some() {
         return set::show(visit, &approval).await;
     }
@@ -57,7 +61,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let groups = approval.details.iter().flat_map(|details| policies::groups(language, details));
     let refused = Box::pin(DelistingRequest::refused_by(visit.node(), &approval)).await?;
-    let marking = HighestMarking::within(approval.details_json.as_ref());
+    let marking =
+        HighestMarking::within(approval.details_json.as_ref()).and(&HighestMarking::of([approval.banner.as_str()]));
     let marking = refused
         .iter()
         .fold(marking, |marking, (request, _)| marking.and(&HighestMarking::of([request.banner.as_str()])));
@@ -65,9 +70,19 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         let name = Fact::new(Words::of(language).refuses, Cell::link(name, format!("/requests/{}", request.id)));
         [name].into_iter().chain(requests::facts(visit, &request))
     });
+    let words = Words::of(language);
+    let position =
+        (approval.pages > 1).then(|| fill(words.position, &[&number.to_string(), &approval.pages.to_string()]));
+    let next = if number < approval.pages { (number + 1).to_string() } else { String::new() };
     let mut page = One {
-        words: Words::of(language),
-        about: about(visit, &approval).into_iter().chain(groups).chain(refused).collect(),
+        words,
+        next_page: visit.next_page(&next),
+        about: about(visit, &approval)
+            .into_iter()
+            .chain(groups)
+            .chain(refused)
+            .chain(Fact::several(words.records, position))
+            .collect(),
         effect: consequences::in_words(language, &approval.consequences),
         tone: if approval.consequences.needs_warning() || approval.consequences.is_refused() {
             "warning"

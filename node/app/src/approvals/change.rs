@@ -1,0 +1,118 @@
+//! The old and the new text of an action that replaces something.
+
+use comity_core::action::{Action, CommandAction, PolicyAction, RecordAction};
+use comity_core::approval::Change;
+use comity_core::document::Document;
+use comity_core::list::{BallotId, Motion};
+use comity_core::{MemberId, canonical};
+use comity_store::PAGE_MAX_ROWS;
+use comity_store::policies::PolicyVersion;
+use serde_json::Value;
+
+use crate::approvals::Approvals;
+use crate::approvals::shown::Shown;
+use crate::error::{AppError, InternalError};
+
+impl Approvals {
+    /// The old and the new text, if the action replaces something.
+    pub(super) async fn change(&self, shown: Shown<'_>) -> Result<Option<Change>, AppError> {
+        let (before, after) = match shown.action {
+            Action::Command(CommandAction::Table { proposal, .. }) => {
+                let Some(Document::Proposal(proposal)) = self.own_document(shown, *proposal).await? else {
+                    return Ok(None);
+                };
+                (self.text_of_entry(shown).await?, Some(json(&canonical::to_vec(&proposal.public_part()))?))
+            }
+            Action::Command(CommandAction::EndMeasure { entry, measure, ended, .. }) => {
+                let own = self.members.member();
+                let found = self.agreed_list.consensus().read(|list| {
+                    let known =
+                        list.entry(entry)?.measures.iter().find(|m| m.member == own && m.measure.id == *measure)?;
+                    Some(known.measure.clone())
+                });
+                let Some(measure) = found else { return Ok(None) };
+                let before = json(&canonical::to_vec(&measure))?;
+                let mut after = before.clone();
+                if let Value::Object(fields) = &mut after {
+                    fields.insert("ended".to_owned(), Value::from(ended.to_string()));
+                }
+                (Some(before), Some(after))
+            }
+            Action::Policy(PolicyAction::Policy { party, text, replaces }) => {
+                let before = self.replaced_policy(shown, *party, text, *replaces).await?;
+                (before.map(Value::from), Some(Value::from(text.clone())))
+            }
+            Action::Policy(PolicyAction::Policies(shared)) => {
+                let mut texts = Vec::new();
+                for (party, ordinal) in &shared.replaces {
+                    texts.push(self.replaced_policy(shown, *party, &shared.text, Some(*ordinal)).await?);
+                }
+                texts.dedup();
+                let common = texts.pop().flatten().filter(|_| texts.is_empty());
+                (common.map(Value::from), Some(Value::from(shared.text.clone())))
+            }
+            Action::Policy(PolicyAction::People { document, replaces }) => {
+                let before = self.replaced_policy(shown, self.members.member(), document, *replaces).await?;
+                (before.map(|before| json(before.as_bytes())).transpose()?, Some(json(document.as_bytes())?))
+            }
+            Action::Record(RecordAction::Custody { event, .. }) => {
+                (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))
+            }
+            action => match action.about().ballot {
+                Some(ballot) => return self.change_by(shown, ballot).await,
+                None => return Ok(None),
+            },
+        };
+        Ok(Some(Change { before, after }))
+    }
+
+    /// What a ballot would change.
+    async fn change_by(&self, shown: Shown<'_>, ballot: BallotId) -> Result<Option<Change>, AppError> {
+        let found =
+            self.agreed_list.consensus().read(|list| list.ballot(&ballot).map(|b| (b.motion.clone(), b.public_part)));
+        match found {
+            Some((Motion::Amend { .. }, digest)) => {
+                let after = self.agreed_list.public_bytes(digest).await?;
+                // The text of a ballot that was not adopted is erased. A comparison would wrongly show the whole old
+                // text as removed.
+                if after.is_empty() {
+                    return Ok(None);
+                }
+                Ok(Some(Change { before: self.text_of_entry(shown).await?, after: Some(json(&after)?) }))
+            }
+            _ => Ok(None),
+        }
+    }
+
+    async fn text_of_entry(&self, shown: Shown<'_>) -> Result<Option<Value>, AppError> {
+        let digest = self.agreed_list.consensus().read(|list| shown.entry_text(list));
+        let Some(digest) = digest else { return Ok(None) };
+        let text = self.agreed_list.public_bytes(digest).await?;
+        if text.is_empty() { Ok(None) } else { json(&text).map(Some) }
+    }
+
+    /// The policy that `text` replaces for a party, or the table of people for this member itself.
+    async fn replaced_policy(
+        &self,
+        shown: Shown<'_>,
+        party: MemberId,
+        text: &str,
+        replaces: Option<u64>,
+    ) -> Result<Option<String>, AppError> {
+        let (before, limit) = match (shown.closed, replaces) {
+            (None, _) => (None, 1),
+            (Some(_), Some(ordinal)) => (Some(ordinal.saturating_add(1)), 1),
+            (Some(_), None) => (None, PAGE_MAX_ROWS),
+        };
+        let history = self.store.policies().history(party, before, limit).await.map_err(InternalError::Store)?;
+        // After a crash, an action is decided again when its own version is in force already.
+        let is_own = |it: &PolicyVersion| it.at >= shown.approval.created && it.text == text;
+        let was_in_force = |it: &PolicyVersion| shown.closed.is_none_or(|closed| it.at <= closed && !is_own(it));
+        Ok(history.into_iter().find(was_in_force).map(|it| it.text))
+    }
+}
+
+pub(super) fn json(document: &[u8]) -> Result<Value, AppError> {
+    let corrupt = |e: serde_json::Error| InternalError::Corrupt { what: "document", problem: e.to_string() };
+    Ok(serde_json::from_slice(document).map_err(corrupt)?)
+}

@@ -1,0 +1,98 @@
+//! What an approval shows after its decision, and on its further pages.
+
+use comity_core::testing::{member, proposal_id};
+use serde_json::json;
+
+use super::*;
+use crate::approvals::details::ApprovalDetails;
+use crate::approvals::link_tests::table;
+use crate::approvals::marking_tests::ask;
+use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
+
+async fn approved(node: &TestNode, asked: Result<Asked, AppError>) -> String {
+    node.approve_with(&ask(node, asked).await, SetDecision::default()).await.unwrap().approval.id
+}
+
+async fn page(node: &TestNode, id: &str, page: usize) -> Result<ApprovalDetails, AppError> {
+    node.approvals.approval_details(&approver(), &node.approvals.approval(&approver(), id).await?, page).await
+}
+
+#[tokio::test]
+async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
+    let (node, de) = (TestNode::new().await, member("DE"));
+    let texts = [policy("DE", &["discover"]), policy("DE", &["discover", "read"]), String::new()];
+    let apply = async |at: usize, replaces| {
+        approved(&node, node.policies.ask_policy(&policy_officer(), de, texts[at].clone(), replaces).await).await
+    };
+    let (first, draft) = (apply(0, None).await, node.draft().await);
+    let share =
+        approved(&node, node.records.ask_share(&operator(), vec![(draft.id, None)], vec![de], None).await).await;
+    let before = page(&node, &share, 1).await.unwrap();
+    assert_eq!((before.is_superseded, before.details.reaches.len()), (false, 1));
+    node.edit(draft.id, &proposal("Written later")).await;
+    let after = page(&node, &share, 1).await.unwrap();
+    assert_eq!((after.is_superseded, after.details.reaches.len()), (true, 0));
+    assert_eq!(
+        (after.details.records, after.versions),
+        (before.details.records, vec![(draft.id, Some(draft.version))])
+    );
+    assert_eq!(node.approvals.approval(&approver(), &share).await.unwrap().act.subject, "A title");
+
+    for (at, id) in [first, apply(1, None).await, apply(2, Some(2)).await].iter().enumerate() {
+        let change = page(&node, id, 1).await.unwrap().details.change.unwrap();
+        assert_eq!(
+            (change.before, change.after),
+            (at.checked_sub(1).map(|at| json!(texts[at])), Some(json!(texts[at])))
+        );
+    }
+}
+
+#[tokio::test]
+async fn an_amendment_keeps_the_text_that_it_replaced_also_if_an_older_version_stored_it() {
+    let node = TestNode::new().await;
+    let entry = table(&node, node.draft().await.id, None).await;
+    let mut drafts = Vec::new();
+    for name in ["SECOND", "THIRD"] {
+        let id = node.draft().await.id;
+        node.edit(id, &proposal("A title").replace("DOE", name)).await;
+        table(&node, id, Some(entry.clone())).await;
+        drafts.push(id.to_string());
+    }
+    for (draft, expected) in drafts.iter().zip([["DOE, Ada", "SECOND, Ada"], ["SECOND, Ada", "THIRD, Ada"]]) {
+        let mut view = node.approvals.approvals(&approver(), true, Some(draft), "", 1).await.unwrap().0.remove(0);
+        for kept in [Some(view.approval.entry_text.unwrap()), None] {
+            view.approval.entry_text = kept;
+            let change = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details.change.unwrap();
+            let names = <[_; 2]>::from(change.public_parts()).map(|it| it.unwrap().subject.primary_name().to_owned());
+            assert_eq!(names, expected);
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_replaced_copy_is_said_to_be_gone() {
+    let (node, record) = (TestNode::new().await, proposal_id(member("DE"), 1));
+    let receive = async |title| node.receive(record, Some(&proposal(title).replace(r#""DE""#, r#""FR""#))).await;
+    receive("First").await;
+    let id = approved(&node, node.recalls.ask_hold_copy(&operator(), record, Some("An order".into())).await).await;
+    assert_eq!(page(&node, &id, 1).await.unwrap().details.records.len(), 1);
+    receive("Second").await;
+    let later = page(&node, &id, 1).await.unwrap();
+    assert_eq!((later.details.records, later.versions, later.gone), (vec![], vec![], vec![record]));
+}
+
+#[tokio::test]
+async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
+    let (node, mut records) = (TestNode::new().await, Vec::new());
+    for _ in 0..21 {
+        records.push((node.draft().await.id, None));
+    }
+    let id = ask(&node, node.records.ask_share(&operator(), records, vec![member("DE")], None).await).await;
+    let [first, second] = [page(&node, &id, 1).await.unwrap(), page(&node, &id, 2).await.unwrap()];
+    assert_eq!((first.pages, &first.etag, second.details.reaches.len()), (2, &second.etag, 1));
+    let shown = Vec::from_iter(first.versions.iter().chain(&second.versions).map(|(id, _)| *id));
+    assert_eq!(shown, first.details.action.records());
+    assert_eq!(page(&node, &id, 3).await.unwrap_err().reason(), Reason::FieldInvalid);
+    node.edit(shown[20], &proposal("Written later")).await;
+    assert_ne!(page(&node, &id, 1).await.unwrap().etag, first.etag);
+}
