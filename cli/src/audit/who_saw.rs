@@ -212,6 +212,23 @@ mod tests {
     const RECORD: &str = "FR-P-0000000000000000";
 
     #[test]
+    fn whoever_got_nothing_in_an_answered_call_was_refused() {
+        let record: RecordId = RECORD.parse().unwrap();
+        for (action, view, refused) in [
+            ("RecordService/ListTitles", "no_title", 1),
+            ("RecordService/ListDrafts", "left_out", 1),
+            ("SetService/TableProposals", "nothing", 1),
+            ("SetService/TableProposals", "left_out", 0),
+            ("CaseService/GetNews", "no_title", 0),
+            ("ApprovalService/ListApprovals", "title", 0),
+        ] {
+            let mut seen = WhoSaw::new(record);
+            seen.take(&access(1, "operator/desk-1", action, vec![Touched::record(record, None).by(view)]));
+            assert_eq!((seen.view().refused.len(), seen.view().people.len()), (refused, 1 - refused), "{action}");
+        }
+    }
+
+    #[test]
     fn parties_people_and_refusals_are_listed_separately() {
         let record: RecordId = RECORD.parse().unwrap();
         let touched = |view: &str, because: &[&str]| Touched {

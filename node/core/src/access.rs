@@ -102,6 +102,9 @@ fn bounded(text: String) -> String {
     format!("{}... ({} bytes, sha256 {digest})", text.get(..end).unwrap_or_default(), text.len())
 }
 
+/// The view of a record that was asked for and refused in a call that was answered.
+pub const NOTHING_SHOWN: &str = "nothing";
+
 /// The action when a page is sent to a partner.
 pub const PAGE_SENT: &str = "PeerService/Exchange page";
 /// The action when a page from a partner is stored.

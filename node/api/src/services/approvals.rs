@@ -73,6 +73,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let found = self.node.approvals.approvals(&caller.peer.id, request.all, about, &request.page_token, size).await;
         let (found, next_page_token) = found.map_err(status::of)?;
         scope.touch_all(found.iter().map(|a| Touched::resource(&a.approval.id)));
+        scope.touch_all(found.iter().flat_map(ApprovalView::named_records));
         let approvals = found.into_iter().map(|a| convert::approval(a, false, now())).collect();
         Ok(Response::new(v1::ListApprovalsResponse { approvals, next_page_token }))
     }
@@ -85,6 +86,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let ApprovalDetails { details, etag, pages, versions, is_superseded, gone } =
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
         // The documents of a set come with its items, and are recorded then.
+        scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
         scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
         let attention = self.node.approvals.attention_count(&found).await.map_err(status::of)?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
@@ -172,6 +174,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         call.answer_once(sign).await?;
         let signed = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
+        scope.touch_all(signed.named_records());
         Ok(Response::new(convert::approval(signed, true, now())))
     }
 
@@ -189,6 +192,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         call.answer_once(withdraw).await?;
         let withdrawn = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
+        scope.touch_all(withdrawn.named_records());
         Ok(Response::new(convert::approval(withdrawn, true, now())))
     }
 }

@@ -2,7 +2,7 @@
 
 use comity_app::{NewsFilter, NewsLine};
 use comity_core::Cause;
-use comity_core::access::Touched;
+use comity_core::access::{NOTHING_SHOWN, Touched};
 use comity_core::code::{Code as _, RawCode};
 use comity_core::list::CaseId;
 use comity_core::news::NewsKind;
@@ -21,13 +21,16 @@ const LINES_DEFAULT: usize = 50;
 #[tonic::async_trait]
 impl v1::case_service_server::CaseService for Cases {
     async fn get_case(&self, request: Request<v1::GetCaseRequest>) -> Result<Response<v1::Case>, Status> {
-        let (_, scope) = context(&request)?;
+        let (caller, scope) = context(&request)?;
         let id: CaseId = convert::parse("id", &request.into_inner().id)?;
-        if let CaseId::Proposal(proposal) = &id {
+        let case = self.node.ballots.case(&id).await;
+        if let CaseId::Proposal(proposal) = id {
             // The answer has nothing of the record itself, which need not exist.
-            scope.touch(Touched::record(*proposal, None).by("no_title"));
+            let is_known = case.as_ref().is_ok_and(|(_, ballots)| !ballots.is_empty())
+                || self.node.records.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
+            scope.touch(Touched::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
         }
-        let (entry, ballots) = self.node.ballots.case(&id).await.map_err(status::of)?;
+        let (entry, ballots) = case.map_err(status::of)?;
         let entry = entry.map(|view| convert::entry(view, false));
         let ballots: Vec<v1::Ballot> = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
         let ids = entry.iter().map(|entry| &entry.id).chain(ballots.iter().map(|ballot| &ballot.id));

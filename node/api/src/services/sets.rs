@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
-use comity_core::access::Touched;
+use comity_core::access::{NOTHING_SHOWN, Touched};
 use comity_core::action::SetAction;
+use comity_core::reason::Reason;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -39,7 +40,8 @@ impl Sets {
             let now = comity_system::now();
             approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
         }
-        scope.touch_all(left_out.iter().map(|left| Touched::resource(&left.id).by("left_out")));
+        let view = |reason| if reason == Reason::NotFound { NOTHING_SHOWN } else { "left_out" };
+        scope.touch_all(left_out.iter().map(|left| Touched::resource(&left.id).by(view(left.reason))));
         Ok(Response::new(v1::RequestedSet {
             approval,
             left_out: left_out.into_iter().map(convert::left_out).collect(),

@@ -1,5 +1,6 @@
 //! What an approval shows after its decision, and on its further pages.
 
+use comity_core::access::Touched;
 use comity_core::testing::{member, proposal_id};
 use serde_json::json;
 
@@ -36,7 +37,9 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
         (after.details.records, after.versions),
         (before.details.records, vec![(draft.id, Some(draft.version))])
     );
-    assert_eq!(node.approvals.approval(&approver(), &share).await.unwrap().act.subject, "A title");
+    let listed = node.approvals.approvals(&approver(), true, None, "", 1).await.unwrap().0.remove(0);
+    assert_eq!(listed.act.subject, "A title");
+    assert_eq!(listed.named_records(), [Touched::record(draft.id, Some(draft.version)).by("title")]);
 
     for (at, id) in [first, apply(1, None).await, apply(2, Some(2)).await].iter().enumerate() {
         let change = page(&node, id, 1).await.unwrap().details.change.unwrap();

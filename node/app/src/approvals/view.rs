@@ -5,10 +5,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::MemberId;
+use comity_core::access::Touched;
 use comity_core::action::{Act, Action};
 use comity_core::approval::SetCounts;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Motion};
 use comity_store::approvals::Approval;
 
 use crate::ballots::Tabled;
@@ -33,6 +34,21 @@ impl ApprovalView {
     /// A banner line that covers the markings of its records, then and now. Empty if it is about none.
     pub fn banner(&self) -> String {
         self.basis.banner()
+    }
+
+    /// The records whose title or subject is in its summary and its act, for the access log. At most three.
+    pub fn named_records(&self) -> Vec<Touched> {
+        let mut named = Vec::new();
+        if let ([record], false) = (self.action.records().as_slice(), self.act.subject.is_empty()) {
+            // The summary is that of the request, also if the record was edited while it waits.
+            let newest = self.basis.newest.get(record).filter(|_| self.basis.closed.is_none());
+            let versions = self.basis.decided.get(record).into_iter().chain(newest);
+            named.extend(versions.map(|version| Touched::record(*record, Some(*version)).by("title")));
+            named.dedup();
+        }
+        let tabled = self.act.motion.as_ref().and_then(Motion::proposal);
+        named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
+        named
     }
 }
 

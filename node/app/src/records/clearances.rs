@@ -11,6 +11,7 @@ use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::records::StoredRecord;
 
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
 use crate::records::view::{ReceivedCopy, RecordView};
@@ -49,7 +50,11 @@ impl Records {
     ///
     /// INVARIANT: anything about a record is shown, named or counted only for people cleared for it, even after its
     /// content is gone.
-    pub(crate) async fn may_know(&self, person: &SpiffeId, record: RecordId) -> Result<bool, AppError> {
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn may_know(&self, person: &SpiffeId, record: RecordId) -> Result<bool, AppError> {
         Ok(self.is_cleared_for(person, record).await?.unwrap_or(false))
     }
 

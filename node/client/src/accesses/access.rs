@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::access::{AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED, Touched};
+use comity_core::access::{AccessRecord, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED, Touched};
 use comity_core::{MemberId, Role, Timestamp};
 
 use super::logged::LoggedAccess;
@@ -47,11 +47,23 @@ impl Access {
         if touches.is_empty() { vec![self.touch(Default::default())] } else { touches }
     }
 
+    /// Whether a thing with this view was refused, although the call was answered.
+    pub fn refuses(&self, view: &str) -> bool {
+        match view {
+            // A case page and the news have the record's id.
+            "no_title" => !self.record.action.starts_with("CaseService/"),
+            // The request for a set has the name of what it leaves out.
+            "left_out" => !self.record.action.starts_with("SetService/"),
+            _ => view == NOTHING_SHOWN,
+        }
+    }
+
     fn touch(&self, (resource, version, view, policies): Thing) -> Touch {
         let record = &self.record;
         let part = match (record.outcome, record.action.as_str(), &record.who) {
             // Nobody saw what was withheld.
             (Outcome::Denied | Outcome::Failed | Outcome::Withheld, ..) => Part::Refused,
+            _ if self.refuses(&view) => Part::Refused,
             (_, PAGE_SENT, _) if view == "retract" => Part::Withdrawn,
             (_, PAGE_SENT | TABLED, _) => Part::Sent,
             (_, PAGE_RECEIVED, _) => Part::Received,

@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
-use comity_core::access::Touched;
+use comity_core::access::{NOTHING_SHOWN, Touched};
 use comity_core::proposal::Proposal;
+use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use tonic::{Request, Status};
@@ -75,9 +76,11 @@ pub(super) async fn save(
     let answer = call.answer_once(save).await;
     // Each draft is recorded once, with its new version if it was stored.
     for (i, named) in named.iter().enumerate() {
-        let result = answer.as_ref().ok().and_then(|answer| answer.drafts.get(i)).filter(|it| !it.id.is_empty());
+        let result = answer.as_ref().ok().and_then(|answer| answer.drafts.get(i));
+        let refusal = result.and_then(|it| it.refusal.as_ref()).filter(|it| it.code == Reason::NotFound.as_str());
+        let (view, result) = (refusal.map(|_| NOTHING_SHOWN.to_owned()), result.filter(|it| !it.id.is_empty()));
         let (id, version) = result.map_or((named, None), |result| (&result.id, result.etag.parse().ok()));
-        scope.touch_all(id.parse().ok().map(|id| Touched::record(id, version)));
+        scope.touch_all(id.parse().ok().map(|id| Touched { view, ..Touched::record(id, version) }));
     }
     answer
 }

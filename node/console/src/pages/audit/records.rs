@@ -108,7 +108,8 @@ fn count(accessed: &mut Accessed, access: &Access) {
     if record.outcome != Outcome::Allowed || record.action == OWN_CALL {
         return;
     }
-    let shown = record.touched.iter().filter(|touched| touched.view.as_deref() != Some("no_title"));
+    let is_shown = |view: &str| view != "no_title" && !access.refuses(view);
+    let shown = record.touched.iter().filter(|touched| touched.view.as_deref().is_none_or(is_shown));
     let mut ids = BTreeMap::<RecordId, bool>::new();
     for touched in shown {
         let Ok(id) = touched.resource.parse::<RecordId>() else { continue };
