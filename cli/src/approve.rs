@@ -165,9 +165,10 @@ async fn full_id(node: &Node, typed: String) -> Result<ApprovalId, Failure> {
         return whole_id(&typed);
     }
     let asked = Asked::about(format!("approval {typed}"), "comity approve list --all");
-    let (approvals, _) = Approval::list(node, &ApprovalFilter { decided: true, about: None }, WAITING_MAX)
-        .await
-        .map_err(|s| asked.refused(s))?;
+    let (approvals, _) =
+        Approval::list_without_names(node, &ApprovalFilter { decided: true, about: None }, WAITING_MAX)
+            .await
+            .map_err(|s| asked.refused(s))?;
     let ids = approvals.into_iter().map(|approval| approval.id);
     let mut found: Vec<ApprovalId> =
         ids.filter(|id| id.as_str().strip_prefix("A-").is_some_and(|digits| digits.starts_with(prefix))).collect();
@@ -239,6 +240,8 @@ async fn show(
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         status::show(&mut page, &view);
+        // The documents of a pending approval have their markings.
+        page.fields("marking", Some(&view.banner).filter(|banner| !is_pending && !banner.is_empty()));
         if let Some(over) = &over {
             page.heading("Cannot be approved any more");
             page.prose(over);

@@ -21,10 +21,8 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("title", title(&view.title));
     page.field("originator", view.originator.as_str());
     page.fields("status", status.map(|status| status_text(view.state, status)));
-    page.fields(
-        "struck",
-        view.struck_from.iter().map(|set| format!("from {set}: filters leave it out until it is edited")),
-    );
+    let set = view.struck_from.as_ref().map_or("a set", |set| set.as_str());
+    page.fields("struck", view.is_struck.then(|| format!("from {set}: filters leave it out until it is edited")));
     page.field("version", view.etag.to_string());
     page.field("about", text_or_empty(view.about));
     page.field("author", &view.author);

@@ -14,6 +14,7 @@ mod set_signing;
 mod set_view;
 mod shown;
 mod signing;
+mod to_sign;
 pub(crate) mod view;
 mod warnings;
 

@@ -296,6 +296,9 @@ pub struct ListApprovalsRequest {
     /// Only those about the record, ballot, entry or party with this id, also as an item of a set. Not used if empty.
     #[prost(string, tag = "4")]
     pub about: ::prost::alloc::string::String,
+    /// Leaves out `summary`, the outcome and the names in `act`, so that no title is logged as seen.
+    #[prost(bool, tag = "5")]
+    pub without_names: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListApprovalsResponse {

@@ -71,7 +71,10 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let size = convert::page_size(request.page_size)?;
         let about = Some(request.about.as_str()).filter(|id| !id.is_empty());
         let found = self.node.approvals.approvals(&caller.peer.id, request.all, about, &request.page_token, size).await;
-        let (found, next_page_token) = found.map_err(status::of)?;
+        let (mut found, next_page_token) = found.map_err(status::of)?;
+        if request.without_names {
+            found.iter_mut().for_each(ApprovalView::remove_names);
+        }
         scope.touch_all(found.iter().map(|a| Touched::resource(&a.approval.id)));
         scope.touch_all(found.iter().flat_map(ApprovalView::named_records));
         let approvals = found.into_iter().map(|a| convert::approval(a, false, now())).collect();
@@ -146,6 +149,8 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         };
         // Record the decision, too: a refused policy changes nothing.
         scope.touch_all(touched_by_decision(&done, is_approved));
+        // A record of its own is among those already.
+        scope.touch_all(done.named_records().into_iter().filter(|it| it.version.is_none()));
         Ok(Response::new(convert::approval(done, true, now())))
     }
 

@@ -37,9 +37,11 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
         (after.details.records, after.versions),
         (before.details.records, vec![(draft.id, Some(draft.version))])
     );
-    let listed = node.approvals.approvals(&approver(), true, None, "", 1).await.unwrap().0.remove(0);
+    let mut listed = node.approvals.approvals(&approver(), true, None, "", 1).await.unwrap().0.remove(0);
     assert_eq!(listed.act.subject, "A title");
     assert_eq!(listed.named_records(), [Touched::record(draft.id, Some(draft.version)).by("title")]);
+    listed.remove_names();
+    assert!(listed.named_records().is_empty() && !format!("{listed:?}").contains("A title"));
 
     for (at, id) in [first, apply(1, None).await, apply(2, Some(2)).await].iter().enumerate() {
         let change = page(&node, id, 1).await.unwrap().details.change.unwrap();

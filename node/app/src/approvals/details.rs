@@ -8,6 +8,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::reached::Reached;
 use comity_core::release::Share;
 use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
+use comity_store::approvals::ApprovalState;
 
 use crate::approvals::change::json;
 use crate::approvals::shown::Shown;
@@ -110,11 +111,14 @@ impl Approvals {
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.
             let policies = self.policies.versions_in_force().await?;
-            details.reaches.retain(|it| {
+            let is_as_then = details.reaches.iter().all(|it| {
                 it.sees.is_some()
                     && shown.version(it.record).as_ref() == shown.basis.newest.get(&it.record)
                     && policies.get(&it.party).is_none_or(|policy| policy.at <= closed)
             });
+            if !is_as_then {
+                details.reaches.clear();
+            }
         }
         let about = action.about();
         details.ballot_closed = about.ballot.and_then(|ballot| {
@@ -123,7 +127,12 @@ impl Approvals {
             self.agreed_list.consensus().read(closed)
         });
         if let Action::Recall(RecallAction::Recall { recall, .. }) = action {
-            details.dossiers = self.records.addressees_of(recall.about).await?;
+            // Unless it was carried out, others may have got the record since.
+            if shown.closed.is_some() && shown.approval.state != ApprovalState::Done {
+                details.parties.clear();
+            } else {
+                details.dossiers = self.records.addressees_of(recall.about).await?;
+            }
         }
         for id in records {
             details.records.extend(self.record_details(person, shown, *id).await?);

@@ -99,6 +99,10 @@ async fn a_deleted_copy_keeps_its_markings_for_its_recall_and_its_approvals() {
         for (reader, hears) in readers().iter().zip([true, all_hear, all_hear]) {
             let recalls = node.recalls.recalls_received(reader, None, 9).await.unwrap();
             assert_eq!(recalls.iter().any(|it| it.recall == recall), hears, "{markings:?}");
+            if hears {
+                let own = ask(&node, node.recalls.ask_cannot_comply(reader, recall, "Printed".into()).await).await;
+                node.approvals.approval(reader, &own).await.unwrap();
+            }
         }
     }
 }

@@ -8,61 +8,15 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::reason::Reason;
 use comity_core::roster::Standing;
 use comity_core::{KeyId, SpiffeId};
-use comity_store::approvals::{Approval, ApprovalSignature, ApprovalState};
+use comity_store::approvals::ApprovalSignature;
 
-use crate::approvals::view::{ApprovalView, Signing, ToSign};
+use crate::approvals::to_sign::SIGNATURES_NEEDED;
+use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, is_a_set};
-use crate::ballots::Tabled;
-use crate::ballots::commands::Prepared;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
-/// How many different people must sign a deciding command.
-pub(crate) const SIGNATURES_NEEDED: usize = 2;
-
 impl Approvals {
-    /// The command to sign and who has signed it; `None` if no personal signatures are needed.
-    pub(crate) async fn signing(
-        &self,
-        approval: &Approval,
-        action: &Action,
-        whole: bool,
-    ) -> Result<Option<Signing>, AppError> {
-        if action.commands().is_empty() || !self.ballots.needs_personal_signatures() {
-            return Ok(None);
-        }
-        let Action::Command(command) = action else {
-            let signed_by = self.store.approvals().item_signers(&approval.id).await.map_err(InternalError::Store)?;
-            return Ok(Some(Signing { command: None, needed: SIGNATURES_NEEDED, signed_by }));
-        };
-        let kept = self.store.approvals().signatures(&approval.id).await.map_err(InternalError::Store)?;
-        let command = if whole && approval.state == ApprovalState::Pending {
-            match self.ballots.prepare(command).await {
-                Ok(prepared) => Some(self.to_sign(prepared).await?),
-                // The proposal was edited. People must still be able to see, refuse or withdraw the approval.
-                Err(AppError::Conflict { reason: Reason::VersionChanged, .. }) => None,
-                Err(error) => return Err(error),
-            }
-        } else {
-            None
-        };
-        let signed_by = kept.into_iter().map(|signature| signature.person).collect();
-        Ok(Some(Signing { command, needed: SIGNATURES_NEEDED, signed_by }))
-    }
-
-    pub(super) async fn to_sign(&self, prepared: Prepared) -> Result<ToSign, AppError> {
-        let Prepared { command, text, .. } = prepared;
-        let payload = command.to_payload();
-        let tabled = match command.ballot() {
-            Some(id) => match self.agreed_list.consensus().read(|list| list.ballot(&id).cloned()) {
-                Some(ballot) => Some(self.ballots.tabled(&ballot).await?),
-                None => None,
-            },
-            None => text.map(|text| Tabled { payload: payload.clone(), text: Some(text) }),
-        };
-        Ok(ToSign { payload_type: command.payload_type().to_owned(), payload, tabled })
-    }
-
     /// Adds the author's own signature to what they asked for.
     ///
     /// # Errors

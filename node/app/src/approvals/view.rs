@@ -36,6 +36,11 @@ impl ApprovalView {
         self.basis.banner()
     }
 
+    /// Removes every text of a list that can name a subject.
+    pub fn remove_names(&mut self) {
+        (self.approval.summary, self.approval.outcome, self.act.subject, self.act.title) = Default::default();
+    }
+
     /// The records whose title or subject is in its summary and its act, for the access log. At most three.
     pub fn named_records(&self) -> Vec<Touched> {
         let mut named = Vec::new();
@@ -46,7 +51,7 @@ impl ApprovalView {
             named.extend(versions.map(|version| Touched::record(*record, Some(*version)).by("title")));
             named.dedup();
         }
-        let tabled = self.act.motion.as_ref().and_then(Motion::proposal);
+        let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
         named
     }

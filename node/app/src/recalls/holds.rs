@@ -2,7 +2,6 @@
 
 use comity_core::action::RecallAction;
 use comity_core::outcome::Outcome;
-use comity_core::reason::Reason;
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::recalls::CopyHold;
@@ -88,12 +87,9 @@ impl Recalls {
         if !self.records.may_know_recall(author, found).await? {
             return Err(AppError::NotFound("recall"));
         }
-        if !self.records.may_know_existing(author, found.record).await? {
-            let problem = "a colleague with a higher clearance must answer this recall: tell them what you still have";
-            return Err(AppError::Forbidden { reason: Reason::NotCleared, problem: problem.to_owned() });
-        }
+        let version = self.records.newest_version_for(author, found.record).await?;
         let summary = format!("answer the recall of {} by {}: cannot comply", found.record, found.origin);
-        Ok(Asked::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, None))
+        Ok(Asked::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, version))
     }
 
     pub(crate) async fn cannot_comply(&self, recall: RecordId, because: String) -> Result<Outcome, AppError> {

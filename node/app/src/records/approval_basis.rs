@@ -34,10 +34,12 @@ impl Basis {
 
 impl Records {
     pub(crate) async fn basis_of(&self, approval: &Approval, action: &Action) -> Result<Basis, AppError> {
-        let mut records = action.records();
+        let (mut records, mut only) = (action.records(), None);
         if let Action::Recall(RecallAction::CannotComply { recall, .. }) = action {
             let recalls = self.store.received_recalls().list(Some(*recall), 1).await.map_err(InternalError::Store)?;
             records = vec![recalls.first().map_or(*recall, |it| it.record)];
+            // It shows nothing of the record. Its author may have a printout, and no clearance for later versions.
+            only = approval.resource_version;
         }
         let histories = self.store.markings().histories(&records).await.map_err(InternalError::Store)?;
         let closed = approval.closed(comity_system::now());
@@ -54,7 +56,9 @@ impl Records {
             // The reason for a refusal was written by somebody who saw the version of that moment.
             let (named, at_decision) = (basis.decided.get(&record).copied(), closed.map_or(Some(newest), at));
             let versions = [named, approval.resource_version, at(approval.created), at_decision, Some(newest)];
-            let marked = history.iter().filter(|it| versions.contains(&Some(it.version)));
+            let marked = history
+                .iter()
+                .filter(|it| versions.contains(&Some(it.version)) && only.is_none_or(|only| only == it.version));
             basis.markings.extend(marked.map(|it| (record.originator(), it.marking.clone(), it.since)));
             basis.decided.extend(named.or(at_decision).map(|version| (record, version)));
             basis.newest.insert(record, newest);

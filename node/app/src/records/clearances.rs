@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::document::{Document, LinkTarget};
 use comity_core::release::{Action as View, RecordHeader};
 use comity_core::view::{LinksView, ViewName};
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
@@ -83,6 +83,17 @@ impl Records {
             return Ok(self.may_see_lost(person));
         }
         Ok(markings.into_iter().any(|(marking, at)| self.policies.is_cleared(person, recall.origin, marking, at)))
+    }
+
+    /// The newest version of a record for which a person is cleared, whether or not it is still stored.
+    pub(crate) async fn newest_version_for(
+        &self,
+        person: &SpiffeId,
+        record: RecordId,
+    ) -> Result<Option<VersionId>, AppError> {
+        let is_cleared =
+            |it: &MarkedVersion| self.policies.is_cleared(person, record.originator(), &it.marking, it.since);
+        Ok(self.marking_history(record).await?.into_iter().rfind(is_cleared).map(|it| it.version))
     }
 
     async fn marking_history(&self, record: RecordId) -> Result<Vec<MarkedVersion>, AppError> {

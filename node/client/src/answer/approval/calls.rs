@@ -44,7 +44,16 @@ impl Approval {
 
     /// The newest approvals, and whether there are more.
     pub async fn list(node: &Node, filter: &ApprovalFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
-        collect(limit, |size, token| list_once(node, filter, size, token)).await
+        collect(limit, |size, token| list_once(node, filter, false, size, token)).await
+    }
+
+    /// As [`Self::list`], for a caller that shows none of them. No title is sent, so none is logged as seen.
+    pub async fn list_without_names(
+        node: &Node,
+        filter: &ApprovalFilter,
+        limit: usize,
+    ) -> Result<(Vec<Self>, bool), CallError> {
+        collect(limit, |size, token| list_once(node, filter, true, size, token)).await
     }
 
     /// One page, newest first, and the token of the next one.
@@ -54,7 +63,7 @@ impl Approval {
         size: usize,
         token: &str,
     ) -> Result<(Vec<Self>, String), CallError> {
-        full_page(size, token, |size, token| list_once(node, filter, size, token)).await
+        full_page(size, token, |size, token| list_once(node, filter, false, size, token)).await
     }
 
     /// Approves an action, which the node then carries out. It refuses if `etag` is not that of the current details.
@@ -130,11 +139,12 @@ impl Approval {
 async fn list_once(
     node: &Node,
     filter: &ApprovalFilter,
+    without_names: bool,
     page_size: i32,
     page_token: String,
 ) -> Result<(Vec<Approval>, String), CallError> {
     let about = filter.about.clone().unwrap_or_default();
-    let request = v1::ListApprovalsRequest { page_size, page_token, all: filter.decided, about };
+    let request = v1::ListApprovalsRequest { page_size, page_token, all: filter.decided, about, without_names };
     let page = node.approvals().list_approvals(request).await?.into_inner();
     Ok((page.approvals.into_iter().map(Approval::try_from).collect::<Result<_, _>>()?, page.next_page_token))
 }

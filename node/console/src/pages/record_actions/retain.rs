@@ -36,7 +36,7 @@ async fn is_retained(visit: &Visit, record: RecordId, recall: Option<&ReceivedRe
         return Ok(true);
     }
     let filter = ApprovalFilter { decided: true, about: Some(record.to_string()) };
-    let (approvals, _) = Approval::list(visit.node(), &filter, APPROVALS_MAX).await?;
+    let (approvals, _) = Approval::list_without_names(visit.node(), &filter, APPROVALS_MAX).await?;
     let done = approvals.iter().filter(|approval| approval.state == ApprovalState::Done);
     let decisions = done.filter_map(|approval| match approval.act.as_ref()?.kind {
         ActKind::RetainCopy => Some((approval.decide_time, true)),

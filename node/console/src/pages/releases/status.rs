@@ -110,7 +110,7 @@ impl Releases {
         let titles = Titles::get(node, ids).await?;
         let (mut own_requests, mut pending) = (BTreeMap::new(), Vec::new());
         if all.iter().any(|release| release.state == ReleaseState::Open) {
-            pending = Approval::list(node, &ApprovalFilter::default(), PENDING_MAX).await?.0;
+            pending = Approval::list_without_names(node, &ApprovalFilter::default(), PENDING_MAX).await?.0;
             pending.retain(|approval| approval.state == ApprovalState::Pending);
         }
         if all.iter().any(|release| release.state == ReleaseState::Open && release.requested_by == member) {

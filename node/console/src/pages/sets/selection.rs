@@ -82,7 +82,8 @@ impl<'a> Selection<'a> {
 /// The ids of the proposals, ballots or entries for which a request of this kind awaits approval.
 pub(super) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
     let (approvals, _) =
-        Approval::list(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX).await?;
+        Approval::list_without_names(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
+            .await?;
     let is_open = |it: &Approval| matches!(it.state, ApprovalState::Pending | ApprovalState::Running);
     let open = approvals.into_iter().filter(|it| it.kind == Some(kind) && is_open(it));
     Ok(open.flat_map(|it| it.set.map_or_else(|| vec![it.resource], |set| set.resources)).collect())
