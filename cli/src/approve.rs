@@ -29,6 +29,7 @@ use comity_names::NameSearch;
 use serde::Serialize;
 
 use self::calls::{about, get, key_file, not_approved};
+pub(crate) use self::change::note_returning;
 pub(crate) use self::set_signing::deferred_set;
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -403,6 +404,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
     let approval = get(&node, &id).await?;
     seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
     warnings::warn(session, &approval);
+    note_returning(session, &approval);
     if approval.set.is_some() {
         let node = session.node_for_long().await?;
         return set_decision::approve(session, &node, &approval, strike, yes).await;

@@ -146,11 +146,14 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
         }
         session.output.note("partners keep their copies of lost records: afterwards see comity recall lost");
         session.output.note("all pending approvals will end, because they may have been decided after the backup");
+        session.output.note("approved dossiers will end, and those approved after the backup are forgotten");
         let what = format!("{} will be declared lost, permanently and visibly to all members", lost.join("; "));
         session.confirm(&what, "lost", yes)?;
     }
     let asked = Asked::about("access log", "comity node status");
     let approval = answer::declare_loss(&node, &reason).await.map_err(|e| asked.refused(e))?;
+    let whole = answer::Approval::get(&node, &approval.id).await.map_err(|e| asked.refused(e))?;
+    crate::approve::note_returning(session, &whole);
     crate::approve::deferred(session, &node, approval, |_| false).await
 }
 

@@ -121,6 +121,11 @@ pub(crate) enum PolicyCommand {
     },
     /// List the policies in force
     List,
+    /// Confirm that the clearances and policies which a restore has brought back are still right
+    ///
+    /// First check them, and apply again what was changed after the backup. This ends the warning POLICIES_UNCONFIRMED.
+    #[command(after_long_help = "Examples:\n  comity policy people\n  comity policy list\n  comity policy confirm")]
+    Confirm,
     /// Groups of partners, such as @eu, for policies, markings and shares
     #[command(subcommand)]
     Group(groups::GroupCommand),
@@ -181,6 +186,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
             session.output.line(&with_version_line(&policy.text, COMMENT, in_force))
         }
         PolicyCommand::List => list(session).await,
+        PolicyCommand::Confirm => confirm(session).await,
         PolicyCommand::Group(command) => groups::run(command, session).await,
         PolicyCommand::History { party } => history(session, party).await,
         PolicyCommand::People { example: true, .. } => session.output.line(people::EXAMPLE),
@@ -262,6 +268,16 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
         page.line("");
         page.line(&view.text);
         page.finish()
+    })
+}
+
+async fn confirm(session: &mut Session<'_>) -> Result<(), Failure> {
+    let (node, asked) = (session.node().await?, Asked::about("policies", "comity policy list"));
+    let (people, partners) = Policy::confirm_restored(&node).await.map_err(|error| asked.refused(error))?;
+    let policies = partners.iter().map(|party| format!("confirmed: the policy for {party}"));
+    let lines = Vec::from_iter(people.then(|| "confirmed: the table of people".to_owned()).into_iter().chain(policies));
+    session.output.show(&serde_json::json!({"people": people, "partners": partners}), |_| {
+        if lines.is_empty() { "nothing waits for confirmation".to_owned() } else { lines.join("\n") }
     })
 }
 

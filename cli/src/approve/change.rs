@@ -1,13 +1,16 @@
 //! Shows the old and the new text of an approval, and the partners that it affects.
 
+use comity_client::answer::Approval;
 use comity_client::changes::{Difference, differences};
+use comity_core::action::Action;
 use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
 use comity_core::reached::Reached;
 use serde_json::{Value, json};
 
 use crate::member_codes;
-use crate::page::Page;
+use crate::page::{Page, Style};
+use crate::session::Session;
 
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
@@ -30,8 +33,10 @@ pub(super) fn note_erased_text(page: &mut Page, details: &Details) {
 /// Shows the change and the partners, and returns the other fields. The old text of a decided approval may no longer exist.
 pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Value {
     let mut rest = details.clone();
-    if let Some(change) = rest.change.take() {
-        show_change(page, change, is_pending);
+    match rest.change.take() {
+        Some(change) if matches!(details.action, Action::Log(_)) => show_returning(page, &change),
+        Some(change) => show_change(page, change, is_pending),
+        None => {}
     }
     let policies = std::mem::take(&mut rest.policies);
     let (gained, suspended) = (rest.gained.take(), std::mem::take(&mut rest.suspended));
@@ -54,6 +59,22 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     page.field("members", member_codes::joined(&parties, ", "));
     rest.records.iter_mut().for_each(upgrade);
     with_dates_in_words(json!(rest))
+}
+
+/// For the declaration of a loss: tells its author or approver who may see what afterwards.
+pub(crate) fn note_returning(session: &mut Session<'_>, approval: &Approval) {
+    if let Some(Details { action: Action::Log(_), change: Some(change), .. }) = &approval.details {
+        let style = Style { colour: false, is_terminal: false };
+        let mut page = Page::new(&style);
+        show_returning(&mut page, change);
+        session.output.note(&page.finish());
+    }
+}
+
+fn show_returning(page: &mut Page, change: &Change) {
+    page.heading("The clearances and policies that return with this store");
+    page.prose("Later changes are lost. A policy officer must apply those again, or confirm these.");
+    change.after.iter().for_each(|returning| page.json(returning));
 }
 
 pub(super) fn show_change(page: &mut Page, change: Change, is_pending: bool) {

@@ -8,6 +8,7 @@ pub(crate) mod details;
 mod node_key;
 mod reading;
 mod repeated;
+mod restored_policies;
 mod set_decision;
 pub(crate) mod set_items;
 mod set_signing;
@@ -274,9 +275,14 @@ impl Approvals {
             Action::Command(action) => self.ballots.carry_out(action, people).await,
             Action::Record(action) => self.records.carry_out(action, author).await,
             Action::Recall(action) => self.recalls.carry_out(action, author, approver).await,
-            Action::Policy(action) => self.policies.carry_out(action, author, approver).await,
+            Action::Policy(action) => {
+                let applied = self.policies.carry_out(action, author, approver).await?;
+                self.confirm_applied(action).await.map(|()| applied)
+            }
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await
+                let declared =
+                    self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await?;
+                self.warn_of_restored_policies().await.map(|()| declared)
             }
             Action::Set(_) => Err(is_a_set(&view.approval.id)),
         }

@@ -158,6 +158,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
     // Before partners are answered, so that records are not queued again while a partner pulls them.
     node.exchange.apply_equivalences().await.map_err(StartError::Anew)?;
+    node.approvals.warn_of_restored_policies().await.map_err(StartError::Anew)?;
     // INVARIANT: nothing is signed, and nothing else is served, before other members have reported their heads of this access log.
     tokio::select! {
         confirmed = confirm_despite_outages(&node) => confirmed.map_err(StartError::Unconfirmed)?,

@@ -35,6 +35,9 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
             "on the node's machine:  comity-node backup, and  systemctl status comity-backup.timer"
         }
+        Warning::PoliciesUnconfirmed { .. } => {
+            "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
+        }
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

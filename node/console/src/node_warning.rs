@@ -51,6 +51,10 @@ texts! { struct Words {
     partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";
     copies_unconfirmed: "Your node was restored from a backup. The records of these partners are hidden until their nodes have confirmed them: {}.", "Votre nœud a été restauré à partir d’une sauvegarde. Les documents de ces partenaires sont masqués tant que leurs nœuds ne les ont pas confirmés : {}.";
     partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
+    policies_unconfirmed: "A restore may have undone changes to clearances or policies. A policy officer must \
+        apply them again, or confirm what is in force.",
+        "Une restauration a pu annuler des modifications d’habilitations ou de politiques. Le responsable des \
+        politiques doit les appliquer de nouveau, ou confirmer celles en vigueur.";
     policy_undecided: "The following joined the group {} after its policy was applied, or were suspended at the time. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
 
@@ -117,6 +121,7 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::SegmentsMissing { missing, segments } => {
             (words.segments_missing, vec![missing.to_string(), segments.to_string()])
         }
+        Warning::PoliciesUnconfirmed { .. } => (words.policies_unconfirmed, vec![]),
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
         Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),

@@ -142,6 +142,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("PolicyService/DeletePartyGroup", OFFICERS, ["deleted a group of partners", "suppression d’un groupe de partenaires"]).repeatable(),
     Rpc::for_people("PolicyService/ExtendGroupPolicy", OFFICERS, ["requested a group’s policy for its new members", "demande d’étendre la politique d’un groupe à ses nouveaux membres"]).repeatable(),
     Rpc::for_people("PolicyService/DeclineGroupPolicy", OFFICERS, ["declined a group’s policy for its new members", "refus d’étendre la politique d’un groupe à ses nouveaux membres"]).repeatable(),
+    Rpc::for_people("PolicyService/ConfirmPolicies", OFFICERS,
+        ["confirmed it after a restore", "confirmation après une restauration"]).repeatable(),
     Rpc::for_people("PolicyService/GetPolicy", POLICY_READERS, ["viewed the policy", "consultation de la politique de partage"]),
     Rpc::for_people("PolicyService/ListPolicies", POLICY_READERS, ["viewed all policies", "consultation de toutes les politiques de partage"]),
     Rpc::for_people("PolicyService/ListPolicyVersions", POLICY_READERS, ["viewed earlier policies", "consultation des politiques de partage antérieures"]),

@@ -93,6 +93,8 @@ crate::code::codes! {
         PartnerRestored = "PARTNER_RESTORED" { partner: MemberId, at: Timestamp },
         /// This node holds records of a partner that the partner has lost.
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
+        /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared.
+        PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId> },
         /// These parties joined a group after a policy was applied to it.
         PolicyUndecided = "POLICY_UNDECIDED" { group: GroupName, parties: Vec<MemberId> },
     }

@@ -14,7 +14,7 @@ use crate::error::StoreError;
 use crate::open_error::OpenError;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
-/// back.
+/// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -22,8 +22,10 @@ pub(crate) struct Erasures {
     taken_back: Arc<Mutex<BTreeSet<TakenBack>>>,
 }
 
-/// An own record and the version that nobody may have any more.
-pub(crate) type TakenBack = (RecordId, VersionId);
+/// An own record and the version that nobody may have any more. `None` stands for every version.
+pub(crate) type TakenBack = (RecordId, Option<VersionId>);
+
+const ALL_VERSIONS: &str = "all";
 
 impl Erasures {
     /// The file is created at the first erasure.
@@ -37,8 +39,9 @@ impl Erasures {
     }
 
     /// Appends a version of an own record that nobody may have any more, and syncs the file. Returns the file's new length in bytes.
-    pub(crate) async fn add_taken_back(&self, record: RecordId, version: VersionId) -> Result<u64, StoreError> {
-        let length = self.append(format!("{record} {version}")).await?;
+    pub(crate) async fn add_taken_back(&self, record: RecordId, version: Option<VersionId>) -> Result<u64, StoreError> {
+        let which = version.map_or(ALL_VERSIONS.to_owned(), |version| version.to_string());
+        let length = self.append(format!("{record} {which}")).await?;
         self.known().insert((record, version));
         Ok(length)
     }
@@ -47,7 +50,8 @@ impl Erasures {
         self.known().contains(taken_back)
     }
 
-    fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
+    /// All that the file has about own records.
+    pub(crate) fn known(&self) -> MutexGuard<'_, BTreeSet<TakenBack>> {
         self.taken_back.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -85,7 +89,8 @@ impl Erasures {
 
 fn parse_taken_back(line: &str) -> Option<TakenBack> {
     let (record, version) = line.split_once(' ')?;
-    Some((record.parse().ok()?, version.parse().ok()?))
+    let version = if version == ALL_VERSIONS { None } else { Some(version.parse().ok()?) };
+    Some((record.parse().ok()?, version))
 }
 
 /// The record that a line of the file names. `None` for an incomplete line.

@@ -289,6 +289,31 @@ async fn a_restored_store_withholds_what_was_withdrawn_after_the_backup_on_sqlit
     assert_eq!(copy.outbox().withheld_among(de, &all).await.unwrap(), BTreeSet::from([record("FR", 1)]));
 }
 
+/// After the copy was made, all but the last were edited and taken back: the third by a version before 0.5.0.
+#[tokio::test]
+async fn a_restored_store_knows_of_withdrawals_of_later_versions_on_sqlite() {
+    let test = TestStore::with_drafts(4).await;
+    test.share(2, 2, &["DE"]).await;
+    let (folder, _) = test.crash_copy();
+    for n in [1, 2] {
+        test.store.records().revise(record("FR", n), version(n), revision(10 + n, "Edited")).await.unwrap();
+        test.store.records().withdraw(record("FR", n), at(60)).await.unwrap();
+    }
+    let lines = std::fs::read_to_string(test.erasures()).unwrap() + &format!("\n{} {}\n", record("FR", 3), version(13));
+    std::fs::write(folder.path().join("erasures"), lines).unwrap();
+
+    let ids = [1, 2, 3, 4].map(|n| record("FR", n));
+    for expected in [[true, true, true, false], [true, true, false, false]] {
+        let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
+        let rows = copy.records().get_many(&ids).await.unwrap();
+        assert_eq!(Vec::from_iter(rows.iter().map(|row| copy.records().may_be_taken_back(row))), expected);
+        assert_eq!(rows[0].state, crate::records::RecordState::Withdrawn);
+        let (records, parties) = (vec![(ids[1], version(2)), (ids[2], version(3))], [member("DE")].into());
+        copy.records().share(NewShare { records, parties, terms: StoredShare::PLAIN, at: at(61) }).await.unwrap();
+        copy.close().await;
+    }
+}
+
 /// Evidence was released to the party while the record that it points to was withheld, so the link was left out.
 #[tokio::test]
 async fn links_to_a_record_that_is_no_longer_withheld_are_decided_again() {

@@ -42,6 +42,7 @@ mod tests {
     fn file(numbers: &[u8]) -> String {
         let line = |n: &u8| match n % 2 {
             1 => format!("\n{}\n", record("DE", *n)),
+            _ if *n == 4 => format!("\n{} all\n", record("FR", *n)),
             _ => format!("\n{} {}\n", record("FR", *n), version(1)),
         };
         numbers.iter().map(line).collect()

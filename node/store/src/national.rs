@@ -297,6 +297,7 @@ async fn prepare(
     let (claiming, destroyed) = (sealer.clone(), erasures.read()?);
     let known = taken_back::known(&mut database.writer().await?).await?;
     let (taken_back, length) = erasures.taken_back_since(known)?;
+    let all = erasures.known().clone();
     let again = database
         .write(move |connection| {
             Box::pin(async move {
@@ -310,7 +311,7 @@ async fn prepare(
                     received::destroy_unless_held(connection, record).await?;
                 }
                 // INVARIANT: the same holds for own records that were taken back.
-                let again = taken_back::take_back_again(connection, &taken_back, length).await?;
+                let again = taken_back::take_back_again(connection, &taken_back, &all, length).await?;
                 approvals::put_back_running(connection, &claiming).await?;
                 Ok::<_, StoreError>(again)
             })

@@ -9,7 +9,7 @@ use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::outbox::queue;
 use crate::party_groups::{self, StoredGroup};
-use crate::sql::{Row, query};
+use crate::sql::{Row, query, select_in};
 
 #[derive(Debug, Clone)]
 pub struct Policies {
@@ -84,6 +84,29 @@ impl Policies {
         Ok(applied)
     }
 
+    /// The parties whose policies nobody has applied or confirmed since a loss was declared. This member's own code
+    /// stands for its table of people.
+    #[boxed]
+    pub async fn unconfirmed(&self) -> Result<Vec<MemberId>, StoreError> {
+        let select = query("SELECT party FROM policy_unconfirmed ORDER BY party");
+        select
+            .fetch_all(&mut self.database.read().await?)
+            .await?
+            .iter()
+            .map(|row| columns::parsed(row, "party"))
+            .collect()
+    }
+
+    /// Takes parties out of [`Self::unconfirmed`].
+    #[boxed]
+    pub async fn confirm(&self, parties: &[MemberId]) -> Result<(), StoreError> {
+        let keys = Vec::from_iter(parties.iter().map(MemberId::to_string));
+        let delete = "DELETE FROM policy_unconfirmed WHERE party IN ";
+        self.database
+            .write(move |c| Box::pin(async move { select_in(c, delete, None, &keys, "").await.map(drop) }))
+            .await
+    }
+
     /// The text with this digest, if it ever was in force for anybody.
     #[boxed]
     pub async fn text(&self, sha256: Hex32) -> Result<Option<String>, StoreError> {
@@ -134,6 +157,13 @@ impl Policies {
                 .await?;
         rows.iter().map(read).collect()
     }
+}
+
+/// Marks all policies as unconfirmed. So is a missing table of people, without which everybody has the highest tier.
+pub(crate) async fn unconfirm_all(connection: &mut Connection) -> Result<(), StoreError> {
+    let insert = "INSERT INTO policy_unconfirmed (party) SELECT party FROM policy_version
+                  UNION SELECT member FROM store_identity EXCEPT SELECT party FROM policy_unconfirmed";
+    query(insert).execute(connection).await.map(drop)
 }
 
 async fn insert(connection: &mut Connection, new: NewPolicy) -> Result<PolicyVersion, StoreError> {

@@ -198,8 +198,9 @@ async fn start(
         }
     };
     records::insert(connection, sealer, recall).await?;
-    if let Some(record) = &record {
-        taken_back::note(connection, erasures, about, record.version).await?;
+    // A lost record may be in another backup.
+    taken_back::note(connection, erasures, about, None).await?;
+    if record.is_some() {
         queue::enqueue_record(connection, about).await?;
         rows::delete_shares(connection, about).await?;
         rows::set_recalled(connection, about, at).await?;

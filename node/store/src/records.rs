@@ -267,9 +267,7 @@ impl Records {
                     if found.state == RecordState::Withdrawn {
                         return Ok(found);
                     }
-                    if found.state != RecordState::Draft {
-                        taken_back::note(connection, &erasures, id, found.version).await?;
-                    }
+                    taken_back::note(connection, &erasures, id, None).await?;
                     rows::set_state(connection, id, RecordState::Withdrawn, at).await?;
                     withheld::stop_withholding_record(connection, id, None).await?;
                     queue::enqueue_record(connection, id).await?;
@@ -283,7 +281,12 @@ impl Records {
     /// Whether this version of a record was taken back, by the file beside the database. If the database was restored from a copy, the
     /// file may know more.
     pub fn was_taken_back(&self, id: RecordId, version: VersionId) -> bool {
-        self.erasures.has_taken_back(&(id, version))
+        [Some(version), None].into_iter().any(|version| self.erasures.has_taken_back(&(id, version)))
+    }
+
+    /// Whether a record was withdrawn or recalled by that file, or may have been and nobody has shared it since.
+    pub fn may_be_taken_back(&self, row: &StoredRecord) -> bool {
+        row.is_in_doubt || self.erasures.has_taken_back(&(row.id, None))
     }
 
     /// Notes the ballot that decides on a record. Repeating the call with the same ballot changes nothing.
@@ -416,7 +419,7 @@ async fn revise(
         new.continues(old).map_err(|reason| RecordError::NotAppended { id, reason })?;
     }
     if found.state == RecordState::Shared {
-        taken_back::note(connection, erasures, id, expected).await?;
+        taken_back::note(connection, erasures, id, Some(expected)).await?;
     }
     let key = rows::key_of(connection, sealer, id).await?.ok_or(RecordError::NotFound { id })?;
     rows::insert_version(connection, &key, id, found.ordinal + 1, &revision).await?;
@@ -446,6 +449,9 @@ pub(crate) async fn share(connection: &mut Connection, sealer: &Sealer, new: New
         for party in &new.parties {
             rows::put_share(connection, &key, *id, *party, &new.terms, new.at).await?;
             queue::enqueue(connection, *party, *id).await?;
+        }
+        if found.is_in_doubt {
+            query("UPDATE record SET in_doubt = 0 WHERE id = $1").bind(id.to_string()).execute(connection).await?;
         }
         if found.state == RecordState::Draft {
             rows::set_state(connection, *id, RecordState::Shared, new.at).await?;

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 13;
+pub const SCHEMA_VERSION: i64 = 14;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -35,6 +35,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(11, "party groups", include_str!("../migrations/0011_party_groups.sql")),
         step(12, "unconfirmed copies", include_str!("../migrations/0012_unconfirmed_copies.sql")),
         step(13, "former markings", include_str!("../migrations/0013_former_markings.sql")),
+        step(14, "after a restore", include_str!("../migrations/0014_after_a_restore.sql")),
     ]
 }
 

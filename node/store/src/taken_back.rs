@@ -16,12 +16,12 @@ use crate::sql::{query, select_in};
 const KNOWN: &str = "erasures_known";
 
 /// Notes, within the transaction that takes a record back, that nobody may have this version any more. If the transaction fails, the
-/// record is taken back at the next start and waits for a decision.
+/// record is taken back at the next start and waits for a decision. `None` stands for every version.
 pub(crate) async fn note(
     connection: &mut Connection,
     erasures: &Erasures,
     record: RecordId,
-    version: VersionId,
+    version: Option<VersionId>,
 ) -> Result<(), StoreError> {
     let length = erasures.add_taken_back(record, version).await?;
     set_known(connection, length).await
@@ -46,22 +46,53 @@ async fn set_known(connection: &mut Connection, length: u64) -> Result<(), Store
 }
 
 /// Takes back the records that the database does not know to be taken back, because it comes from a copy. Returns how many.
+/// `since` are the lines that it has not taken into account, and `all` those of the whole file.
 pub(crate) async fn take_back_again(
     connection: &mut Connection,
-    taken_back: &BTreeSet<TakenBack>,
+    since: &BTreeSet<TakenBack>,
+    all: &BTreeSet<TakenBack>,
     length: u64,
 ) -> Result<usize, StoreError> {
-    let mut keys: Vec<String> = taken_back.iter().map(|(record, _)| record.to_string()).collect();
+    let mut keys: Vec<String> = all.iter().map(|(record, _)| record.to_string()).collect();
     keys.dedup();
-    let select = "SELECT id, version FROM record WHERE state <> 'withdrawn' AND recalled_at IS NULL AND id IN ";
+    let select = "SELECT id, version, state, (SELECT COUNT(*) FROM record_share s WHERE s.record = r.id) AS shares
+                  FROM record r WHERE state <> 'withdrawn' AND recalled_at IS NULL AND id IN ";
     let mut count = 0;
     for row in select_in(connection, select, None, &keys, "").await? {
         let record = columns::parsed(&row, "id")?;
-        if taken_back.contains(&(record, columns::parsed(&row, "version")?)) {
+        let (current, is_withdrawn) =
+            ((record, Some(columns::parsed(&row, "version")?)), since.contains(&(record, None)));
+        let is_taken_back = is_withdrawn || since.contains(&current);
+        if is_taken_back {
             withheld::take_back(connection, record).await?;
             count += 1;
+        }
+        if is_withdrawn && columns::text(&row, "state")? == "draft" {
+            let withdraw = query("UPDATE record SET state = 'withdrawn' WHERE id = $1");
+            withdraw.bind(record.to_string()).execute(connection).await?;
+        }
+        // A version before 0.5.0 may have restored the store, and only deleted the shares.
+        let is_undecided = all.contains(&current) && columns::count(&row, "shares")? == 0;
+        if is_taken_back || is_undecided || has_later_version(connection, since, record).await? {
+            query("UPDATE record SET in_doubt = 1 WHERE id = $1").bind(record.to_string()).execute(connection).await?;
         }
     }
     set_known(connection, length).await?;
     Ok(count)
+}
+
+/// Whether these lines name a version of the record that the database does not have.
+async fn has_later_version(
+    connection: &mut Connection,
+    lines: &BTreeSet<TakenBack>,
+    record: RecordId,
+) -> Result<bool, StoreError> {
+    for (named, version) in lines.range((record, None)..) {
+        let (true, Some(version)) = (*named == record, version) else { break };
+        let select = query("SELECT ordinal FROM record_version WHERE record = $1 AND version = $2");
+        if select.bind(record.to_string()).bind(version.to_string()).fetch_optional(connection).await?.is_none() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

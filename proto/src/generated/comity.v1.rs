@@ -17257,6 +17257,21 @@ pub struct DisplayName {
     #[prost(string, tag = "2")]
     pub display_name: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConfirmPoliciesRequest {
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "1")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConfirmPoliciesResponse {
+    /// Whether the table of people was unconfirmed.
+    #[prost(bool, tag = "1")]
+    pub people: bool,
+    /// The partners whose policies were unconfirmed.
+    #[prost(string, repeated, tag = "2")]
+    pub partners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// Generated client implementations.
 pub mod policy_service_client {
     #![allow(
@@ -17637,6 +17652,31 @@ pub mod policy_service_client {
                 );
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Confirms that the clearances and policies which a restore has brought back are still right.
+        pub async fn confirm_policies(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ConfirmPoliciesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConfirmPoliciesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ConfirmPolicies",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ConfirmPolicies"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         pub async fn get_policy(
             &mut self,
             request: impl tonic::IntoRequest<super::GetPolicyRequest>,
@@ -17872,6 +17912,14 @@ pub mod policy_service_server {
             &self,
             request: tonic::Request<super::DeclineGroupPolicyRequest>,
         ) -> std::result::Result<tonic::Response<super::PartyGroup>, tonic::Status>;
+        /// Confirms that the clearances and policies which a restore has brought back are still right.
+        async fn confirm_policies(
+            &self,
+            request: tonic::Request<super::ConfirmPoliciesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConfirmPoliciesResponse>,
+            tonic::Status,
+        >;
         async fn get_policy(
             &self,
             request: tonic::Request<super::GetPolicyRequest>,
@@ -18514,6 +18562,52 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DeclineGroupPolicySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ConfirmPolicies" => {
+                    #[allow(non_camel_case_types)]
+                    struct ConfirmPoliciesSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ConfirmPoliciesRequest>
+                    for ConfirmPoliciesSvc<T> {
+                        type Response = super::ConfirmPoliciesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ConfirmPoliciesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::confirm_policies(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ConfirmPoliciesSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

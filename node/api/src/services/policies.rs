@@ -243,6 +243,23 @@ impl v1::policy_service_server::PolicyService for Policies {
         call.answer_once(decline).await.map(Response::new)
     }
 
+    async fn confirm_policies(
+        &self,
+        request: Request<v1::ConfirmPoliciesRequest>,
+    ) -> Result<Response<v1::ConfirmPoliciesResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let confirm = |node: Arc<Node>, _| async move {
+            let (all, own) =
+                (node.approvals.confirm_restored_policies().await.map_err(status::of)?, node.members.member());
+            let partners = all.iter().filter(|party| **party != own).map(ToString::to_string).collect();
+            Ok(v1::ConfirmPoliciesResponse { people: all.contains(&own), partners })
+        };
+        let confirmed = Repeatable::new(&self.node, &request, |r| &r.request_id)?.answer_once(confirm).await?;
+        scope.touch_all(confirmed.people.then(|| Touched::resource("people")));
+        scope.touch_all(confirmed.partners.iter().map(|party| Touched::resource(format!("policy/{party}"))));
+        Ok(Response::new(confirmed))
+    }
+
     async fn get_policy(&self, request: Request<v1::GetPolicyRequest>) -> Result<Response<v1::Policy>, Status> {
         let (_, scope) = context(&request)?;
         let request = request.into_inner();

@@ -1,13 +1,16 @@
 //! The old and the new text of an action that replaces something.
 
+use std::collections::BTreeMap;
+
 use comity_core::action::{Action, CommandAction, PolicyAction, RecordAction};
 use comity_core::approval::Change;
+use comity_core::clearance::People;
 use comity_core::document::Document;
 use comity_core::list::{BallotId, Motion};
 use comity_core::{MemberId, canonical};
 use comity_store::PAGE_MAX_ROWS;
 use comity_store::policies::PolicyVersion;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::approvals::Approvals;
 use crate::approvals::shown::Shown;
@@ -58,12 +61,26 @@ impl Approvals {
             Action::Record(RecordAction::Custody { event, .. }) => {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))
             }
+            Action::Log(_) if shown.closed.is_none() => (None, Some(self.returning().await?)),
             action => match action.about().ballot {
                 Some(ballot) => return self.change_by(shown, ballot).await,
                 None => return Ok(None),
             },
         };
         Ok(Some(Change { before, after }))
+    }
+
+    /// The table of people and the policies with which the node serves once a loss is declared.
+    async fn returning(&self) -> Result<Value, AppError> {
+        let mut in_force = self.policies.versions_in_force().await?;
+        let people = match in_force.remove(&self.members.member()) {
+            Some(table) => json(table.text.as_bytes())?,
+            None => json!(People::before_any(self.members.roster_row().ceiling)),
+        };
+        let mut by_text = BTreeMap::<String, Vec<MemberId>>::new();
+        in_force.into_values().for_each(|policy| by_text.entry(policy.text).or_default().push(policy.party));
+        let policies = by_text.into_iter().map(|(text, partners)| json!({"partners": partners, "text": text}));
+        Ok(json!({"clearances": people, "policies": Vec::from_iter(policies)}))
     }
 
     /// What a ballot would change.

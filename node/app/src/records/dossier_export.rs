@@ -42,6 +42,12 @@ impl Records {
     ) -> Result<BTreeMap<String, Vec<u8>>, AppError> {
         let written = comity_system::now();
         let approved = approved_for(person, approval, written)?;
+        // INVARIANT: a declared loss ends it, because a correction or recall of an exhibit may be among what is lost.
+        let loss = self.store.access_log().opening().await.map_err(InternalError::AccessLog)?;
+        if loss.is_some_and(|leaf| !leaf.record().is_ok_and(|loss| loss.at < approved)) {
+            let problem = "a loss was declared after its approval: it must be requested again".to_owned();
+            return Err(AppError::Precondition { reason: Reason::ApprovalExpired, problem });
+        }
         let exhibits = self.exhibits(person, selection, &enclosures.material).await?;
         let size_before = self.consensus.read(|list| list.public_log().size());
         let (view, network) = (self.agreed_list.entry(&selection.entry).await?, self.agreed_list.network().await?);

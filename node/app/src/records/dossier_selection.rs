@@ -31,8 +31,8 @@ pub struct NewDossier {
 }
 
 impl NewDossier {
-    fn omission(&self, row: &StoredRecord) -> Option<Omission> {
-        if ensure_not_taken_back(row).is_err() {
+    fn omission(&self, records: &Records, row: &StoredRecord) -> Option<Omission> {
+        if records.ensure_may_be_exhibit(row).is_err() {
             Some(Omission::TakenBack)
         } else if self.intended_use == IntendedUse::Proceedings && row.document.marking().handling == Handling::Never {
             Some(Omission::NeverInProceedings)
@@ -79,7 +79,7 @@ impl Records {
         let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
         let (mut exhibits, mut left_out) = (Vec::new(), Vec::new());
         for row in &rows {
-            if let Some(why) = new.omission(row) {
+            if let Some(why) = new.omission(self, row) {
                 left_out.push(Omitted { record: row.id, why });
             } else {
                 clearance.compartments.extend(row.document.marking().compartments.iter().cloned());
@@ -119,7 +119,7 @@ impl Records {
             self.all_of(author, RecordKind::Evidence, &|it| related.has(it), Position::OWN).await?.into_iter().rev()
         {
             if let RecordView::Own(own) = &view {
-                incidents.extend(view.incidents().filter(|_| new.omission(&own.row).is_none()));
+                incidents.extend(view.incidents().filter(|_| new.omission(self, &own.row).is_none()));
                 rows.push(own.row.clone());
             }
         }
@@ -173,10 +173,20 @@ impl Records {
         let mut rows = Vec::new();
         for chosen in &selection.exhibits {
             let row = self.current(author, chosen.record, Some(chosen.version)).await?;
-            ensure_not_taken_back(&row)?;
+            self.ensure_may_be_exhibit(&row)?;
             rows.push(row);
         }
         Ok(rows)
+    }
+
+    /// INVARIANT: a restore brings nothing back into a dossier.
+    fn ensure_may_be_exhibit(&self, row: &StoredRecord) -> Result<(), AppError> {
+        ensure_not_taken_back(row)?;
+        if !self.store.records().may_be_taken_back(row) {
+            return Ok(());
+        }
+        let problem = format!("{} was withdrawn, recalled or corrected after the restored backup was made", row.id);
+        Err(AppError::Precondition { reason: Reason::RecordState, problem })
     }
 
     /// For each of these records, those for whom it was approved in a dossier.

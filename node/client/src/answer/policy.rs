@@ -10,7 +10,7 @@ use super::approval::Approval;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
-use crate::wire::{instant, parse, text_or_empty};
+use crate::wire::{instant, parse, parse_all, text_or_empty};
 
 /// So many texts fit into one message.
 const TEXTS_PER_PAGE: i32 = 20;
@@ -54,6 +54,13 @@ pub struct Policy {
 }
 
 impl Policy {
+    /// Confirms what a restore has brought back. Returns whether that includes the table of people, and the partners.
+    pub async fn confirm_restored(node: &Node) -> Result<(bool, Vec<MemberId>), CallError> {
+        let request = v1::ConfirmPoliciesRequest { request_id: node.request_id() };
+        let confirmed = node.policies().confirm_policies(request).await?.into_inner();
+        Ok((confirmed.people, parse_all("partners", &confirmed.partners)?))
+    }
+
     /// Version 0 is the one in force.
     pub async fn get(node: &Node, party: MemberId, version: i64) -> Result<Self, CallError> {
         let request = v1::GetPolicyRequest { party: party.to_string(), version };

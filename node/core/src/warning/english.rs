@@ -201,6 +201,15 @@ impl fmt::Display for Warning {
                  this node does not hold, arrives again only once {partner}'s people decide on it. What this node holds of it may have been \
                  withdrawn shortly before the loss: {partner}'s people may have to withdraw it again"
             ),
+            Self::PoliciesUnconfirmed { people, partners } => {
+                let policies = (!partners.is_empty()).then(|| format!("the policies for {}", codes(partners)));
+                let what = Vec::from_iter(people.then(|| "the table of people".to_owned()).into_iter().chain(policies));
+                format!(
+                    "a restore may have undone changes to {}: a policy officer must apply them again, or confirm \
+                     what is in force",
+                    what.join(" and to ")
+                )
+            }
             Self::PolicyUndecided { group, parties } => format!(
                 "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
                 codes(parties)

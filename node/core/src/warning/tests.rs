@@ -17,6 +17,7 @@ fn examples() -> Vec<Warning> {
         Warning::PartnerAuthorityExpires { partner, at, left_s },
         Warning::CertificateRevoked,
         Warning::RevocationsNotEnforced { partners: vec![partner] },
+        Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
         Warning::FileRefused { setting: text(), cause: text() },
         Warning::ClockWrong { evidence: ClockEvidence::MostPartners { ahead_s: -90 } },
         Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, ahead_s: 90 } },

@@ -224,7 +224,7 @@ pub(super) async fn load_all(
     let rows = select_in(
         connection,
         "SELECT r.id, r.position, r.state, r.version, r.author, r.seal_key, r.written_at, r.created_at, r.updated_at, r.ballot,
-             r.recalled_at, v.ordinal, v.document, v.document_kind
+             r.recalled_at, r.in_doubt, v.ordinal, v.document, v.document_kind
          FROM record r JOIN record_version v ON v.record = r.id AND v.version = r.version WHERE r.id IN ",
         None,
         &keys,
@@ -261,6 +261,7 @@ fn read(
         shares,
         ballot: columns::digest_if_any(row, "ballot")?,
         recalled: columns::instant_if_any(row, "recalled_at")?,
+        is_in_doubt: columns::count(row, "in_doubt")? > 0,
     })
 }
 

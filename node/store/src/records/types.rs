@@ -131,6 +131,8 @@ pub struct StoredRecord {
     pub ballot: Option<Hex32>,
     /// When it was recalled.
     pub recalled: Option<Timestamp>,
+    /// A restore has lost what happened to it: it was corrected, withdrawn or recalled. Sharing it ends the doubt.
+    pub is_in_doubt: bool,
 }
 
 impl StoredRecord {

@@ -481,6 +481,7 @@ impl Caller<'_> {
                 v1::DeclineGroupPolicyRequest { name: "all".into(), parties: vec![partner], ..Default::default() }
                     .encode_to_vec()
             }
+            "PolicyService/ConfirmPolicies" => v1::ConfirmPoliciesRequest::default().encode_to_vec(),
             "PolicyService/GetPolicy" => v1::GetPolicyRequest { party: partner, version: 0 }.encode_to_vec(),
             "PolicyService/ListPolicies" => v1::ListPoliciesRequest::default().encode_to_vec(),
             "PolicyService/ListPolicyVersions" => {

@@ -31,6 +31,8 @@ texts! { pub(crate) struct Words {
     recall: "About this recall", "À propos de ce rappel";
     changes: "What changes", "Ce qui change";
     new: "What is new", "Ce qui est nouveau";
+    returning: "The clearances and policies that return. Later changes are lost",
+        "Les habilitations et politiques rétablies. Les modifications ultérieures sont perdues";
     reaches: "Recipients", "Destinataires";
     party: "Partner", "Partenaire";
     sees: "What they will see", "Ce qu’il verra";
@@ -157,7 +159,8 @@ fn change(language: Language, details: &Details) -> Option<Change> {
         (Some(before), Some(after)) => Some(Case::change(language, words.changes, &before, &after)),
         (None, Some(_)) if before.is_none() => None,
         _ => {
-            let title = if before.is_some() { words.changes } else { words.new };
+            let new = if details.action.act().kind == ActKind::DeclareLoss { words.returning } else { words.new };
+            let title = if before.is_some() { words.changes } else { new };
             Some(Change::new(language, title, differences(before, after)))
         }
     }

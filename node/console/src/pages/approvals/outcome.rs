@@ -58,6 +58,10 @@ texts! { struct Words {
     set: "Done: {}. Not done: {}. Struck out: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
     clearances: "Version {} of the staff table came into force.", "La version {} du tableau du personnel est entrée en vigueur.";
     loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des documents perdus, qui peuvent être rappelées.";
+    dossiers_ended: "Approved dossiers have ended. Those approved after the backup are forgotten: a recall will not \
+        name their addressees.",
+        "Les dossiers approuvés ont pris fin. Ceux approuvés après la sauvegarde sont oubliés : un rappel ne \
+        nommera pas leurs destinataires.";
     ended_by_loss: "The request ended when a loss of data was declared. It may have been approved or refused after the backup: check that before you request it again.", "La demande a pris fin à la déclaration d’une perte de données. Elle a pu être approuvée ou refusée après la sauvegarde. Vérifiez-le avant de la présenter de nouveau.";
     approvals_ended: "The requests that were waiting for approval have ended ({}).", "Les demandes en attente d’approbation ont pris fin ({}).";
     serving: "The node was back in service.", "Le nœud a repris son service.";
@@ -178,7 +182,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
                 NodeAfterLoss::ConsensusRolledBack => words.rolled_back,
             };
             let ended = ended.iter().flat_map(|count| one(words.approvals_ended, &[&count.to_string()]));
-            [words.loss_declared.to_owned(), node.to_owned()].into_iter().chain(ended).collect()
+            [words.loss_declared, node, words.dossiers_ended].map(str::to_owned).into_iter().chain(ended).collect()
         }
     }
 }
