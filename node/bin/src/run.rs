@@ -30,7 +30,7 @@ use crate::metrics::MetricsPort;
 use crate::open::{Opened, create_private, open_with_progress};
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
-use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_serving_state};
+use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state};
 use crate::{
     backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, signing_keys,
 };
@@ -139,6 +139,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     let (own, live) = (listeners.credentials.clone(), listeners.live.clone());
     tasks.spawn(revocations.follow(own, listeners.trust.clone(), live, shutdown.clone()));
     tasks.spawn(follow_serving_state(Arc::clone(&node), shutdown.clone()));
+    tasks.spawn(follow_damage(Arc::clone(&node), store.clone(), shutdown.clone()));
     let in_force = InForce {
         bootstrap: materials.bootstrap_file.clone(),
         config: Arc::clone(&config),

@@ -6,6 +6,7 @@ use comity_app::{Node, ServingState};
 use comity_client::advice::next_step;
 use comity_core::code::Code as _;
 use comity_core::warning::Warning;
+use comity_store::NationalStore;
 use tokio_util::sync::CancellationToken;
 
 /// The text of a warning, and what to run.
@@ -36,6 +37,14 @@ impl WarningLog {
             !matches!(it, Warning::FileRefused { .. }) && count(warnings, it) != count(&self.logged, it)
         };
         warnings.iter().filter(is_new).collect()
+    }
+}
+
+/// Warns from the moment at which a damaged row is read.
+pub(crate) async fn follow_damage(node: Arc<Node>, store: NationalStore, shutdown: CancellationToken) {
+    let mut damaged = store.watch_damaged();
+    if let Some(Ok(_)) = shutdown.run_until_cancelled(damaged.wait_for(|ids| !ids.is_empty())).await {
+        node.upkeep.note_setting("damage", Some(Warning::StoreDamaged));
     }
 }
 

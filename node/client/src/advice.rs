@@ -38,6 +38,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PoliciesUnconfirmed { .. } => {
             "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
         }
+        Warning::StoreDamaged => "on the node's machine:  comity-node restore --help",
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

@@ -55,6 +55,8 @@ texts! { struct Words {
         apply them again, or confirm what is in force.",
         "Une restauration a pu annuler des modifications d’habilitations ou de politiques. Le responsable des \
         politiques doit les appliquer de nouveau, ou confirmer celles en vigueur.";
+    store_damaged: "Stored data is damaged, so lists may be incomplete. Tell your administrator.",
+        "Des données sont endommagées : les listes peuvent être incomplètes. Prévenez votre administrateur.";
     policy_undecided: "The following joined the group {} after its policy was applied, or were suspended at the time. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
 
@@ -122,6 +124,7 @@ fn in_words(language: Language, warning: &Warning) -> String {
             (words.segments_missing, vec![missing.to_string(), segments.to_string()])
         }
         Warning::PoliciesUnconfirmed { .. } => (words.policies_unconfirmed, vec![]),
+        Warning::StoreDamaged => (words.store_damaged, vec![]),
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
         Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),

@@ -95,6 +95,8 @@ crate::code::codes! {
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
         /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared.
         PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId> },
+        /// A record, a copy or an approval cannot be read.
+        StoreDamaged = "STORE_DAMAGED",
         /// These parties joined a group after a policy was applied to it.
         PolicyUndecided = "POLICY_UNDECIDED" { group: GroupName, parties: Vec<MemberId> },
     }

@@ -22,6 +22,7 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::page::Page;
 use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
@@ -95,15 +96,15 @@ impl Approvals {
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<Approval>, StoreError> {
-        let rows = query(
-            "SELECT * FROM approval WHERE position < $1 AND ($2 = '' OR state = $2) ORDER BY position DESC LIMIT $3",
-        )
-        .bind(before.map_or(i64::MAX, sql_int))
-        .bind(state.map_or("", ApprovalState::as_str))
-        .bind(sql_limit(limit))
-        .fetch_all(&mut self.database.read().await?)
-        .await?;
-        rows.iter().map(|row| read(row, &self.sealer)).collect()
+        let select = "SELECT * FROM approval WHERE position < $1 AND ($3 = '' OR state = $3)
+                      ORDER BY position DESC LIMIT $2";
+        let (mut connection, mut page) = (self.database.read().await?, Page::new(before, limit));
+        while let Some(rows) = page.next_rows(&mut connection, select, state.map_or("", ApprovalState::as_str)).await? {
+            for row in &rows {
+                page.found.extend(self.sealer.unless_damaged(columns::text(row, "id")?, read(row, &self.sealer))?);
+            }
+        }
+        Ok(page.found)
     }
 
     /// As [`Self::list`], for the approvals of one kind that were carried out.

@@ -16,7 +16,7 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
 use crate::error::StoreError;
 use crate::markings::HiddenMarkings;
-use crate::records::before;
+use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
 
@@ -106,7 +106,7 @@ impl Copies {
             "",
         )
         .await?;
-        rows.iter().map(|row| read(row, &self.sealer)).collect()
+        self.undamaged(&rows)
     }
 
     /// Copies of one kind or of all, from below position `below` on, the record that arrived last first. At most [`LIST_MAX_ROWS`].
@@ -118,19 +118,22 @@ impl Copies {
         limit: usize,
     ) -> Result<Vec<StoredCopy>, StoreError> {
         let kind = kind.map_or("", RecordKind::as_str);
-        let rows = query(
+        let select =
             "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
              FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
              WHERE c.position < $1 AND c.retained = 0 AND ($3 = '' OR c.kind = $3)
                AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed)
-             ORDER BY c.position DESC LIMIT $2",
-        )
-        .bind(before(below))
-        .bind(sql_limit(limit.min(LIST_MAX_ROWS)))
-        .bind(kind)
-        .fetch_all(&mut self.database.read().await?)
-        .await?;
-        rows.iter().map(|row| read(row, &self.sealer)).collect()
+             ORDER BY c.position DESC LIMIT $2";
+        let (mut connection, mut page) = (self.database.read().await?, Page::new(below, limit.min(LIST_MAX_ROWS)));
+        while let Some(rows) = page.next_rows(&mut connection, select, kind).await? {
+            page.found.extend(self.undamaged(&rows)?);
+        }
+        Ok(page.found)
+    }
+
+    fn undamaged(&self, rows: &[Row]) -> Result<Vec<StoredCopy>, StoreError> {
+        let read = |row| self.sealer.unless_damaged(columns::text(row, "record")?, read(row, &self.sealer));
+        rows.iter().filter_map(|row| read(row).transpose()).collect()
     }
 
     /// Copies of one originator's records with a number up to `up_to`, in order, retained ones included, each with the first number of

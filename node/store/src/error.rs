@@ -43,6 +43,17 @@ pub enum StoreError {
     Interrupted,
 }
 
+impl StoreError {
+    /// Whether a stored value is not what was written. The store's key can also be missing for a row that was read just
+    /// before a rotation ended.
+    pub fn is_damage(&self) -> bool {
+        matches!(self, Self::Corrupt { .. }) || matches!(self, Self::Sealed { what } if *what != STORE_KEY)
+    }
+}
+
+/// What [`StoreError::Sealed`] names if a value needs a key of the store that is not in memory.
+pub(crate) const STORE_KEY: &str = "store key";
+
 impl From<sqlx::Error> for StoreError {
     fn from(error: sqlx::Error) -> Self {
         match error {

@@ -5,8 +5,9 @@ use std::path::Path;
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use sqlx::sqlite::SqliteConnectOptions;
-use sqlx::{ConnectOptions as _, Connection as _, Row as _, SqliteConnection};
+use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection};
 
+use crate::damage;
 use crate::error::StoreError;
 use crate::identity::KEY_CHECK;
 use crate::location::StoreLocation;
@@ -78,14 +79,16 @@ async fn identity(location: &StoreLocation) -> Result<Option<Identity>, StoreErr
 }
 
 /// Reads every page of a SQLite file, and returns the first damage that it finds. Meanwhile, deleted data stays in the file.
+/// `store_key` is for a national store that [`inspect`] has accepted.
 ///
 /// # Errors
 /// The file cannot be opened or read.
-pub async fn first_damage(path: &Path) -> Result<Option<String>, StoreError> {
+pub async fn first_damage(path: &Path, store_key: Option<&KeyFile>) -> Result<Option<String>, StoreError> {
+    let sealer = store_key.and_then(|file| file.read().ok().flatten()).map(Sealer::new);
     let mut connection = read_only(path).await?;
-    let result: String = sqlx::query("PRAGMA quick_check(1)").fetch_one(&mut connection).await?.try_get(0)?;
+    let damage = damage::first(&mut connection, sealer.as_ref()).await?;
     connection.close().await?;
-    Ok((result != "ok").then_some(result))
+    Ok(damage)
 }
 
 async fn read_only(path: &Path) -> sqlx::Result<SqliteConnection> {

@@ -1,5 +1,6 @@
 //! The whole store. It is opened once, and clones are passed around.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -252,6 +253,11 @@ impl NationalStore {
     /// Changes when a key was deleted or replaced. [`ReceivedRecalls::destroyed_unanswered`] then removes it from the files.
     pub fn watch_erasures(&self) -> watch::Receiver<bool> {
         self.inner.database.watch_erasures()
+    }
+
+    /// The ids of the records, copies and approvals that were found damaged since the start. Lists leave them out.
+    pub fn watch_damaged(&self) -> watch::Receiver<BTreeSet<String>> {
+        self.inner.sealer.damaged.subscribe()
     }
 
     /// Returns when another process has taken the store, or when it went back in time. Nothing can be written then, and the node must

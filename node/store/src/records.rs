@@ -15,12 +15,13 @@ pub use types::{
 };
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::markings::{self, MarkedVersion};
 use crate::outbox::{queue, withheld};
+use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::query;
 use crate::taken_back;
@@ -190,18 +191,19 @@ impl Records {
         below: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredRecord>, StoreError> {
-        let mut connection = self.database.read().await?;
-        let ids = match kind {
-            None => query("SELECT id FROM record WHERE position < $1 ORDER BY position DESC LIMIT $2"),
-            Some(_) => query("SELECT id FROM record WHERE position < $1 AND kind = $3 ORDER BY position DESC LIMIT $2"),
+        let (mut connection, mut page) = (self.database.read().await?, Page::new(below, limit.min(LIST_MAX_ROWS)));
+        let select = match kind {
+            None => "SELECT id, position FROM record WHERE position < $1 AND $3 = '' ORDER BY position DESC LIMIT $2",
+            Some(_) => {
+                "SELECT id, position FROM record WHERE position < $1 AND kind = $3
+                        ORDER BY position DESC LIMIT $2"
+            }
         };
-        let mut ids = ids.bind(before(below)).bind(sql_limit(limit.min(LIST_MAX_ROWS)));
-        if let Some(kind) = kind {
-            ids = ids.bind(kind.as_str());
+        while let Some(rows) = page.next_rows(&mut connection, select, kind.map_or("", RecordKind::as_str)).await? {
+            let ids: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+            page.found.extend(rows::load_all(&mut connection, &self.sealer, &ids).await?);
         }
-        let rows = ids.fetch_all(&mut connection).await?;
-        let ids: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
-        rows::load_all(&mut connection, &self.sealer, &ids).await
+        Ok(page.found)
     }
 
     /// Own records that answer a record, newest first. At most [`LIST_MAX_ROWS`].
@@ -319,10 +321,11 @@ impl Records {
             .await
     }
 
-    /// The document of one version.
+    /// The document of one version, unless it is damaged.
     #[boxed]
     pub async fn version(&self, id: RecordId, version: VersionId) -> Result<Option<Document>, StoreError> {
-        rows::document(&mut self.database.read().await?, &self.sealer, id, version).await
+        let document = rows::document(&mut self.database.read().await?, &self.sealer, id, version).await;
+        Ok(self.sealer.unless_damaged(id, document)?.flatten())
     }
 
     /// The versions of a record, the first one first.
@@ -458,11 +461,6 @@ pub(crate) async fn share(connection: &mut Connection, sealer: &Sealer, new: New
         }
     }
     Ok(())
-}
-
-/// The value to compare positions with.
-pub(crate) fn before(position: Option<u64>) -> i64 {
-    position.map_or(i64::MAX, sql_int)
 }
 
 #[cfg(test)]

@@ -6,20 +6,24 @@
 
 mod key_file;
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use tokio::sync::watch;
 use zeroize::Zeroizing;
 
 pub(crate) use key_file::{KEY_BYTES, KEY_ID_BYTES, StoreKey};
 pub use key_file::{KeyFile, KeyFileError};
 
-use crate::error::StoreError;
+use crate::error::{STORE_KEY, StoreError};
 
 /// The store's keys, in memory. Clones share them.
 #[derive(Clone)]
 pub(crate) struct Sealer {
     keys: Arc<RwLock<Vec<StoreKey>>>,
+    /// The owners of the values that were found damaged.
+    pub(crate) damaged: watch::Sender<BTreeSet<String>>,
 }
 
 impl std::fmt::Debug for Sealer {
@@ -37,7 +41,22 @@ pub(crate) struct RecordKey {
 impl Sealer {
     /// The present key first, then the one that is being replaced, if any.
     pub(crate) fn new(keys: Vec<StoreKey>) -> Self {
-        Self { keys: Arc::new(RwLock::new(keys)) }
+        Self { keys: Arc::new(RwLock::new(keys)), damaged: watch::Sender::default() }
+    }
+
+    /// Turns the damage of one row into `None`, and notes its owner, so that the other rows can still be read.
+    pub(crate) fn unless_damaged<T>(
+        &self,
+        owner: impl ToString,
+        read: Result<T, StoreError>,
+    ) -> Result<Option<T>, StoreError> {
+        match read {
+            Err(error) if error.is_damage() => {
+                self.damaged.send_if_modified(|owners| owners.insert(owner.to_string()));
+                Ok(None)
+            }
+            read => read.map(Some),
+        }
     }
 
     pub(crate) fn replace(&self, keys: Vec<StoreKey>) {
@@ -46,7 +65,7 @@ impl Sealer {
 
     /// The id of the present key.
     pub(crate) fn current(&self) -> Result<[u8; KEY_ID_BYTES], StoreError> {
-        self.with(|keys| keys.first().map(|key| key.id)).ok_or(StoreError::Sealed { what: "store key" })
+        self.with(|keys| keys.first().map(|key| key.id)).ok_or(StoreError::Sealed { what: STORE_KEY })
     }
 
     fn with<T>(&self, look: impl FnOnce(&[StoreKey]) -> T) -> T {
@@ -75,7 +94,7 @@ impl Sealer {
 
     fn wrap(&self, owner: &str, key: &[u8; KEY_BYTES]) -> Result<Vec<u8>, StoreError> {
         self.with(|keys| {
-            let store_key = keys.first().ok_or(StoreError::Sealed { what: "store key" })?;
+            let store_key = keys.first().ok_or(StoreError::Sealed { what: STORE_KEY })?;
             let mut wrapped = store_key.id.to_vec();
             wrapped.extend(seal(&cipher(&store_key.key)?, &wrapping(owner), key)?);
             Ok(wrapped)
@@ -86,7 +105,7 @@ impl Sealer {
         let sealed = StoreError::Sealed { what: "record key" };
         let Some((id, rest)) = wrapped.split_first_chunk::<KEY_ID_BYTES>() else { return Err(sealed) };
         let key = self.with(|keys| {
-            let store_key = keys.iter().find(|key| key.id == *id).ok_or(StoreError::Sealed { what: "store key" })?;
+            let store_key = keys.iter().find(|key| key.id == *id).ok_or(StoreError::Sealed { what: STORE_KEY })?;
             open(&cipher(&store_key.key)?, &wrapping(owner), rest, "record key")
         })?;
         let key = Zeroizing::new(key);

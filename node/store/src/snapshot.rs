@@ -18,9 +18,9 @@ use zeroize::Zeroizing;
 
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::seal::{KeyFile, KeyFileError};
-use crate::sql::{Connection, Row, query};
-use crate::{columns, identity, schema};
+use crate::seal::{KeyFile, KeyFileError, Sealer};
+use crate::sql::{Connection, Raw, Row, query};
+use crate::{columns, damage, identity, schema};
 
 /// The pause in which the node writes, before the next attempt.
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
@@ -39,6 +39,7 @@ pub struct Snapshot {
     bytes: u64,
     schema: i64,
     key: Zeroizing<Vec<u8>>,
+    sealer: Sealer,
 }
 
 impl std::fmt::Debug for Snapshot {
@@ -71,7 +72,7 @@ impl Snapshot {
         let options = SqliteConnectOptions::new().filename(path).busy_timeout(patience).disable_statement_logging();
         let pool = runtime.block_on(SqlitePoolOptions::new().max_connections(2).connect_with(options));
         let mut reading = Reading { pool: pool.map_err(StoreError::from)?, reader: None, runtime };
-        let (reader, schema, key) = reading.runtime.block_on(Box::pin(async {
+        let (reader, (schema, key, sealer)) = reading.runtime.block_on(Box::pin(async {
             let mut reader = Connection::from(reading.pool.acquire().await.map_err(StoreError::from)?);
             let mut writer = Connection::from(reading.pool.acquire().await.map_err(StoreError::from)?);
             identity::check(&mut reader, member, federation).await?;
@@ -83,14 +84,14 @@ impl Snapshot {
             // INVARIANT: the key is read while nobody can write, so that it opens this state even during a rotation.
             let state = schema_and_key(&mut reader, key_file).await;
             query("ROLLBACK").execute(&mut writer).await?;
-            state.map(|(schema, key)| (reader, schema, key))
+            state.map(|state| (reader, state))
         }))?;
         reading.reader = Some(reader);
         let (opened, named) = (file.metadata().map_err(failed)?, path.metadata().map_err(failed)?);
         if (opened.dev(), opened.ino()) != (named.dev(), named.ino()) {
             return Err(OpenError::Busy { path: path.to_owned() });
         }
-        Ok(Self { reading, file, bytes: opened.len(), schema, key })
+        Ok(Self { reading, file, bytes: opened.len(), schema, key, sealer })
     }
 
     /// A complete database that needs no write-ahead log. It can be read once.
@@ -98,16 +99,16 @@ impl Snapshot {
         (&self.file).take(self.bytes)
     }
 
-    /// Reads every page, and returns the first damage: a fault in the structure, or a page in use that has only zeros.
+    /// Reads every page, and returns the first damage: what the doctor finds, or a page in use with only zeros.
     ///
     /// # Errors
     /// The file cannot be read, or is too damaged for this check.
     pub fn first_damage(&mut self) -> Result<Option<String>, StoreError> {
-        for row in self.reading.rows("PRAGMA quick_check(1)")? {
-            let result = columns::text(&row, "quick_check")?;
-            if result != "ok" {
-                return Ok(result.lines().last().map(str::to_owned));
-            }
+        let Some(Raw::Sqlite(reader)) = self.reading.reader.as_mut().map(Connection::raw) else {
+            return Err(StoreError::Interrupted);
+        };
+        if let Some(damage) = self.reading.runtime.block_on(damage::first(reader, Some(&self.sealer)))? {
+            return Ok(Some(damage));
         }
         // That check does not look into the pages that continue a long value. Each of them has at least 500 bytes of it.
         let overflow = "SELECT MAX(pgsize) AS size, group_concat(pageno) AS pages FROM dbstat WHERE pagetype = 'overflow' HAVING COUNT(*) > 0";
@@ -208,11 +209,14 @@ fn is_busy(error: &StoreError) -> bool {
     error.code().and_then(|code| code.parse::<i32>().ok()).is_some_and(|code| code & 0xff == SQLITE_BUSY)
 }
 
-async fn schema_and_key(reader: &mut Connection, file: &KeyFile) -> Result<(i64, Zeroizing<Vec<u8>>), OpenError> {
-    identity::keys(reader, file).await?;
+async fn schema_and_key(
+    reader: &mut Connection,
+    file: &KeyFile,
+) -> Result<(i64, Zeroizing<Vec<u8>>, Sealer), OpenError> {
+    let sealer = identity::keys(reader, file).await?;
     let key =
         std::fs::read(file.path()).map_err(|source| KeyFileError::File { path: file.path().to_owned(), source })?;
-    Ok((schema::version(reader).await?, Zeroizing::new(key)))
+    Ok((schema::version(reader).await?, Zeroizing::new(key), sealer))
 }
 
 #[cfg(test)]

@@ -216,8 +216,13 @@ impl Exchange {
         for (Released { row, candidate, decision }, salt) in released.into_iter().zip(salts) {
             let (change, access) = match (row.change, candidate) {
                 (ReleasedChange::Upsert { level, .. }, Some(candidate)) => {
-                    let views = self.store.outbox().documents(&candidate).await.map_err(InternalError::Store)?;
-                    upsert(views, level, &candidate, decision)
+                    match self.store.outbox().documents(&candidate).await {
+                        // Otherwise no later change would reach the partner, not even a withdrawal.
+                        Err(error) if error.is_damage() => {
+                            (Change::Retract, retracted(row.record, vec!["damaged".into()]))
+                        }
+                        views => upsert(views.map_err(InternalError::Store)?, level, &candidate, decision),
+                    }
                 }
                 (_, _) => (Change::Retract, retracted(row.record, decision.because)),
             };

@@ -94,6 +94,13 @@ impl Records {
             left_out.push(Omitted { record: row.id, why: Omission::Unlinked });
             rows.push(row);
         }
+        // Lists leave out what is damaged, and a dossier must not do that unseen.
+        let is_own_evidence =
+            |id: RecordId| id.kind() == RecordKind::Evidence && id.originator() == self.members.member();
+        if self.store.watch_damaged().borrow().iter().any(|id| id.parse().is_ok_and(is_own_evidence)) {
+            let problem = "the store is damaged, so evidence could be missing: your administrator must restore it";
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem: problem.to_owned() });
+        }
         let NewDossier { entry, to, intended_use, with_sources, .. } = new.clone();
         let counts = format!(
             "{}, {} with sources; {} left out",

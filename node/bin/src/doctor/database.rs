@@ -15,12 +15,16 @@ use crate::whole_databases;
 const CHECK: &str = "database";
 
 pub(super) fn check(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> Vec<Finding> {
+    let (store, opens) = store(installation, runtime);
     // Reading a whole file would keep a running node from destroying recalled copies.
-    let damage = if is_down { damage(installation, runtime) } else { Vec::new() };
-    if damage.is_empty() { vec![store(installation, runtime)] } else { damage }
+    let damage = if is_down { damage(installation, opens, runtime) } else { Vec::new() };
+    if damage.is_empty() { vec![store] } else { damage }
 }
 
-fn damage(installation: &Installation<'_>, runtime: &Runtime) -> Vec<Finding> {
+/// `opens` says whether the store's key opens the national store.
+fn damage(installation: &Installation<'_>, opens: bool, runtime: &Runtime) -> Vec<Finding> {
+    let store = &installation.config.store;
+    let key = (opens && store.url.is_none()).then(|| KeyFile::at(&store.key_file));
     let data_dir = &installation.config.data_dir;
     if let Err(error) = whole_databases::ensure(data_dir) {
         return vec![Finding::failed(CHECK, error.to_string(), fix_for(&error.path))];
@@ -28,7 +32,7 @@ fn damage(installation: &Installation<'_>, runtime: &Runtime) -> Vec<Finding> {
     let check = |name: &str| {
         let path = Some(data_dir.join(name)).filter(|path| path.exists())?;
         let fix = fix_for(&path);
-        Some(match runtime.block_on(first_damage(&path)) {
+        Some(match runtime.block_on(first_damage(&path, key.as_ref().filter(|_| name == "national.db"))) {
             Ok(damage) => Finding::failed(CHECK, format!("{} is damaged: {}", path.display(), damage?), fix),
             Err(error) => {
                 let message = format!(
@@ -53,21 +57,24 @@ fn fix_for(damaged: &Path) -> String {
     }
 }
 
-fn store(installation: &Installation<'_>, runtime: &Runtime) -> Finding {
+/// Also returns whether there is a store, and its key opens it.
+fn store(installation: &Installation<'_>, runtime: &Runtime) -> (Finding, bool) {
     let config = installation.config;
     let Some(genesis) = std::fs::read(&config.genesis).ok().and_then(|bytes| Genesis::from_bytes(&bytes).ok()) else {
-        return Finding::skipped(CHECK, "it needs the genesis");
+        return (Finding::skipped(CHECK, "it needs the genesis"), false);
     };
     let location = match store_location(config) {
         Ok(location) => location,
-        Err(error) => return Finding::failed(CHECK, with_causes(&error), installation.edit()),
+        Err(error) => return (Finding::failed(CHECK, with_causes(&error), installation.edit()), false),
     };
     let is_server = matches!(location, StoreLocation::Server(_));
     let kind = if is_server { "PostgreSQL" } else { "SQLite" };
     let key_file = KeyFile::at(&config.store.key_file);
     // A node makes these only after it has opened its store.
     let had_store = ["last-write", "checkpoints.db"].iter().any(|name| config.data_dir.join(name).exists());
-    match runtime.block_on(Box::pin(inspect(&location, &key_file, config.member, genesis.federation()))) {
+    let inspected = runtime.block_on(Box::pin(inspect(&location, &key_file, config.member, genesis.federation())));
+    let opens = matches!(inspected, Ok(Some(_)));
+    let finding = match inspected {
         Ok(Some(version)) => Finding::ok(CHECK, format!("{kind}, schema version {version}; the store's key opens it")),
         Ok(None) if had_store => Finding::failed(
             CHECK,
@@ -91,5 +98,6 @@ fn store(installation: &Installation<'_>, runtime: &Runtime) -> Finding {
             };
             Finding::failed(CHECK, format!("{kind}: {}", with_causes(&error)), fix)
         }
-    }
+    };
+    (finding, opens)
 }

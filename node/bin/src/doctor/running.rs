@@ -45,6 +45,7 @@ pub(super) fn check(installation: &Installation<'_>, status: &Result<LocalStatus
     for warning in status.warnings.iter().filter(|warning| !FOUND_ELSEWHERE.contains(&warning.about.as_str())) {
         let fix = match warning.about.as_str() {
             "DNS_CERTIFICATE_ENDS" => installation.renew_with_authority(),
+            "STORE_DAMAGED" => super::installation::RESTORE.to_owned(),
             "RENEWAL_FAILED" => installation.renew(),
             "TIMING_UNFIT" | "TIMING_DIFFERS" => installation.edit(),
             "NOT_TOLD" => installation.command("notify test --to PERSON"),

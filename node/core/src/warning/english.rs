@@ -210,6 +210,8 @@ impl fmt::Display for Warning {
                     what.join(" and to ")
                 )
             }
+            Self::StoreDamaged => "the national store is damaged, and lists leave out what cannot be read: restore \
+                the last good backup".to_owned(),
             Self::PolicyUndecided { group, parties } => format!(
                 "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
                 codes(parties)

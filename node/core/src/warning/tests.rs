@@ -18,6 +18,7 @@ fn examples() -> Vec<Warning> {
         Warning::CertificateRevoked,
         Warning::RevocationsNotEnforced { partners: vec![partner] },
         Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
+        Warning::StoreDamaged,
         Warning::FileRefused { setting: text(), cause: text() },
         Warning::ClockWrong { evidence: ClockEvidence::MostPartners { ahead_s: -90 } },
         Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, ahead_s: 90 } },

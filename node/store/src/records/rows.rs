@@ -211,10 +211,13 @@ pub(crate) async fn load(
     sealer: &Sealer,
     id: RecordId,
 ) -> Result<Option<StoredRecord>, StoreError> {
-    Ok(load_all(connection, sealer, &[id]).await?.pop())
+    match load_all(connection, sealer, &[id]).await?.pop() {
+        None if sealer.damaged.borrow().contains(&id.to_string()) => Err(StoreError::Corrupt { column: DOCUMENT }),
+        found => Ok(found),
+    }
 }
 
-/// Records in the given order. Missing ones are left out.
+/// Records in the given order. Missing and damaged ones are left out.
 pub(super) async fn load_all(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -234,9 +237,11 @@ pub(super) async fn load_all(
     let mut found = BTreeMap::new();
     for row in &rows {
         let id: RecordId = columns::parsed(row, "id")?;
-        let key = sealer.key(&id.to_string(), &columns::bytes(row, "seal_key")?)?;
-        let shares = shares(connection, &key, id).await?;
-        found.insert(id, read(row, id, &key, shares)?);
+        let record = async {
+            let key = sealer.key(&id.to_string(), &columns::bytes(row, "seal_key")?)?;
+            read(row, id, &key, shares(connection, &key, id).await?)
+        };
+        found.extend(sealer.unless_damaged(id, record.await)?.map(|record| (id, record)));
     }
     Ok(ids.iter().filter_map(|id| found.remove(id)).collect())
 }
@@ -328,7 +333,8 @@ pub(crate) async fn current_views(
     for row in &rows {
         let id: RecordId = columns::parsed(row, "id")?;
         let (key, views) = (columns::bytes(row, "seal_key")?, columns::bytes(row, VIEWS)?);
-        found.insert(id, open_views(sealer, id, columns::parsed(row, "version")?, &key, &views)?);
+        let views = open_views(sealer, id, columns::parsed(row, "version")?, &key, &views);
+        found.extend(sealer.unless_damaged(id, views)?.map(|views| (id, views)));
     }
     Ok(found)
 }

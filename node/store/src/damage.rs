@@ -1,0 +1,127 @@
+//! Looks for corruption in a SQLite file, for the backup and for the doctor.
+
+use std::future::poll_fn;
+
+use sqlx::{Row as _, SqliteConnection};
+
+use crate::error::StoreError;
+use crate::seal::Sealer;
+
+/// For each table with sealed values: a statement that selects owner, key and values, and the place for which each
+/// value is sealed.
+const SEALED: [(&str, &str, &[&str]); 7] = [
+    (
+        "record_version",
+        "SELECT v.record, r.seal_key, v.document, v.views FROM record_version v LEFT JOIN record r ON r.id = v.record",
+        &["document", "views"],
+    ),
+    (
+        "record_share",
+        "SELECT r.id, r.seal_key, s.purpose FROM record_share s JOIN record r ON r.id = s.record
+         WHERE s.purpose IS NOT NULL",
+        &["purpose"],
+    ),
+    ("copy", "SELECT record, seal_key, item FROM copy", &["item"]),
+    ("approval", "SELECT id, seal_key, payload, summary, outcome FROM approval", &["payload", "summary", "outcome"]),
+    (
+        "approval_item",
+        "SELECT i.approval, a.seal_key, i.outcome FROM approval_item i LEFT JOIN approval a ON a.id = i.approval",
+        &["item outcome"],
+    ),
+    ("judgement", "SELECT id, seal_key, document FROM judgement", &["document"]),
+    // Version 0.2.0 did not seal the digest.
+    (
+        "answered_call",
+        "SELECT id, seal_key, answer, CASE WHEN LENGTH(digest) <> 32 THEN digest END FROM answered_call",
+        &["answer", "digest"],
+    ),
+];
+
+/// Finds a record that would vanish. No index has these columns.
+const DANGLING: &str = "SELECT 1 FROM record r WHERE marking NOT IN (SELECT id FROM marking)
+    OR NOT EXISTS (SELECT 1 FROM record_version v WHERE v.record = r.id AND v.version = r.version)";
+
+/// Returns the first damage. It compares every index with its table and, with the keys of a national store, opens every
+/// sealed value. The text names no record, because administrators may know of none.
+pub(crate) async fn first(
+    connection: &mut SqliteConnection,
+    sealer: Option<&Sealer>,
+) -> Result<Option<String>, StoreError> {
+    let result: String = sqlx::query_scalar("PRAGMA integrity_check(1)").fetch_one(&mut *connection).await?;
+    if result != "ok" {
+        return Ok(result.lines().last().map(str::to_owned));
+    }
+    let Some(sealer) = sealer else { return Ok(None) };
+    // The store may not be migrated yet.
+    let tables: Vec<String> = sqlx::query_scalar("SELECT name FROM sqlite_schema").fetch_all(&mut *connection).await?;
+    for (table, select, places) in SEALED.into_iter().filter(|(table, ..)| tables.iter().any(|it| it == table)) {
+        let mut rows = sqlx::query(select).fetch(&mut *connection);
+        while let Some(row) = poll_fn(|context| rows.as_mut().poll_next(context)).await.transpose()? {
+            let key = sealer.key(row.try_get(0)?, row.try_get::<Option<&[u8]>, _>(1)?.unwrap_or_default());
+            for (column, place) in (2_usize..).zip(places) {
+                let sealed: Option<&[u8]> = row.try_get(column)?;
+                if !key.as_ref().is_ok_and(|key| sealed.is_none_or(|sealed| key.open(place, sealed).is_ok())) {
+                    return Ok(Some(format!("an encrypted value in the table {table} does not open")));
+                }
+            }
+        }
+    }
+    let policies = sqlx::query_as::<_, (String, Vec<u8>)>("SELECT text, sha256 FROM policy_version");
+    if policies
+        .fetch_all(&mut *connection)
+        .await?
+        .iter()
+        .any(|(text, sum)| *sum != comity_core::sha256(text.as_bytes()))
+    {
+        return Ok(Some("a policy or a table of people differs from its checksum".to_owned()));
+    }
+    let dangling = sqlx::query(DANGLING).fetch_optional(connection).await?;
+    Ok(dangling.map(|_| "a record lacks its version or its marking".to_owned()))
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::copies::tests::page_of;
+    use crate::first_damage;
+    use crate::test_store::{TestStore, record, version};
+
+    #[tokio::test]
+    async fn one_changed_bit_in_an_id_a_key_or_a_text_is_found_on_sqlite() {
+        let test = TestStore::with_drafts(1).await;
+        test.store.copies().apply_page(page_of(&[(1, 1, "One")])).await.unwrap();
+        let select = "SELECT document FROM record_version UNION SELECT views FROM record_version
+                      UNION SELECT seal_key FROM record UNION SELECT item FROM copy UNION SELECT seal_key FROM copy";
+        let mut reader = test.outside_reader().await;
+        let mut values: Vec<Vec<u8>> = sqlx::query_scalar(select).fetch_all(&mut reader).await.unwrap();
+        values.push(record("FR", 1).to_string().into());
+        // The copy has a version with the same id, which no index has.
+        values.push(format!("draft{}", version(1)).into());
+        sqlx::Connection::close(reader).await.unwrap();
+        test.store.close().await;
+        let (path, key) = (test.path(), test.key_file());
+        assert_eq!(first_damage(&path, Some(&key)).await.unwrap(), None);
+        let whole = std::fs::read(&path).unwrap();
+        for value in values {
+            let places = Vec::from_iter((0..whole.len()).filter(|at| whole[*at..].starts_with(&value[..20])));
+            assert!(!places.is_empty());
+            for at in places {
+                let mut damaged = whole.clone();
+                damaged[at + 19] ^= 1;
+                std::fs::write(&path, damaged).unwrap();
+                assert!(first_damage(&path, Some(&key)).await.unwrap().is_some(), "{at}");
+            }
+        }
+    }
+
+    #[tokio::test]
+    async fn a_damaged_row_is_noted_and_does_not_shorten_a_page() {
+        let test = TestStore::with_drafts(3).await;
+        test.store.copies().apply_page(page_of(&[(1, 1, "One"), (2, 2, "Two"), (3, 3, "Three")])).await.unwrap();
+        test.tamper("UPDATE record_version SET document = views WHERE record IN (SELECT MAX(id) FROM record)").await;
+        test.tamper("UPDATE copy SET item = seal_key WHERE position = 3").await;
+        assert_eq!(test.store.records().list(None, None, 2).await.unwrap().len(), 2);
+        assert_eq!(test.store.copies().list(None, None, 2).await.unwrap().len(), 2);
+        assert_eq!(*test.store.watch_damaged().borrow(), ["DE", "FR"].map(|of| record(of, 3).to_string()).into());
+        assert!(test.store.records().get(record("FR", 3)).await.unwrap_err().is_damage());
+    }
+}
