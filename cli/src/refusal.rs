@@ -94,7 +94,8 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
             "comity node status, and repeat this once enough nodes are reachable: nothing is done twice. With --stale-ok a command reads \
              what this node knows"
         }
-        Reason::OtherFederation | Reason::MethodUnknown => "comity context show",
+        Reason::OtherFederation => "comity context show",
+        Reason::MethodUnknown => "upgrade the node, which is too old for this:  comity node status  shows its version",
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
         Reason::OwnRights => "repeat this with the context of another approver",

@@ -71,6 +71,6 @@ pub(super) fn authorities(folder: &Path) -> Result<Vec<(PathBuf, String)>, Failu
     paths.map(read).collect()
 }
 
-fn is_pem(path: &Path) -> bool {
+pub(super) fn is_pem(path: &Path) -> bool {
     path.extension().is_some_and(|extension| extension == "pem")
 }

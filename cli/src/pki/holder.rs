@@ -16,7 +16,7 @@ use crate::failure::Failure;
 use crate::session::Session;
 
 /// The folder, within a member's, of the certificates for browsers.
-const BROWSER_FOLDER: &str = "browser";
+pub(super) const BROWSER_FOLDER: &str = "browser";
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct HolderOptions {

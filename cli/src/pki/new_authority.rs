@@ -81,6 +81,13 @@ pub(super) fn run(session: &mut Session<'_>, options: &NewAuthorityOptions) -> R
         page.finish()
     })?;
     let former = view.former.map(|former| format!(" --root {former}")).unwrap_or_default();
+    if folder.join(super::holder::BROWSER_FOLDER).exists() {
+        session.output.note(&format!(
+            "if browsers trust this authority for the console, give them {} before you renew. Everybody also needs \
+             a new .p12 file before the former authority is removed",
+            view.certificate
+        ));
+    }
     session.output.note(&format!(
         "next:  comity member rotate-keys --root {}{former}\n       and once that is approved:  comity pki renew --member {member}{} --all",
         view.certificate,

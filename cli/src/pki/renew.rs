@@ -17,8 +17,9 @@ use comity_identity::{key_file, pki};
 
 use self::place::Place;
 use self::renewal::{Renewal, Rules, Status};
-use super::certificates::current_files;
-use super::folder::{FolderOptions, MEMBER_FILE};
+use super::certificates::{current_files, is_pem};
+use super::folder::{FolderOptions, MEMBER_FILE, entries};
+use super::holder::BROWSER_FOLDER;
 use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
@@ -80,7 +81,9 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
             ));
         }
     }
-    report::show(session, &options.folder, &renewals, options.dry_run)?;
+    let rules = Rules { all: false, ..rules };
+    let browsers = of_browsers(&folder, &rules, &mut problems)?;
+    report::show(session, &options.folder, &renewals, &browsers, options.dry_run)?;
     if renewals.iter().any(|renewal| renewal.status == Status::Renewed && !renewal.is_of_node())
         && let Some(warning) = rules.revoked.warning("a person who was renewed")
     {
@@ -137,6 +140,18 @@ fn places(
         }
     }
     Ok(by_name)
+}
+
+/// The certificates in `.p12` files. They are only reported, because each new file needs a password of its own.
+fn of_browsers(folder: &Path, rules: &Rules, problems: &mut Vec<(String, String)>) -> Result<Vec<Renewal>, Failure> {
+    let mut found = Vec::new();
+    for path in entries(&folder.join(BROWSER_FOLDER))?.iter().filter(|path| is_pem(path)) {
+        match Place::in_folder(path) {
+            Ok(place) => found.extend(Renewal::plan(Vec::from_iter(place), rules)),
+            Err(failure) => problems.push(("skipped".to_owned(), failure.to_string())),
+        }
+    }
+    Ok(found)
 }
 
 /// Two renewals at the same time could leave the key of one beside the certificate of the other.

@@ -401,3 +401,16 @@ async fn keys_of_roots_and_requests_are_judged_by_their_kind() {
         }
     }
 }
+
+#[tokio::test]
+async fn a_renewal_names_the_browser_certificates_that_are_due() {
+    let safe = Safe::new().await;
+    for (name, age_days) in [("old", 5), ("new", 1)] {
+        let (path, issued) =
+            (safe.at(&format!("fr/browser/operator-{name}.pem")), safe.aged(Role::Operator, name, age_days));
+        write_public(&path, issued.chain_pem.as_bytes(), true).unwrap();
+    }
+    let (exit, answer, notes) = safe.run(RENEW).await;
+    assert_eq!((exit, answer["browser_certificates"].as_array().unwrap().len()), (Exit::Ok, 2));
+    assert!(notes.contains("--name old --browser --force") && !notes.contains("--name new"), "{notes}");
+}

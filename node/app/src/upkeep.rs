@@ -201,7 +201,7 @@ impl Upkeep {
 
     /// Whether this node's certificates and their authority are valid for `days` more days; 0 means now.
     pub fn lasts(&self, days: u32) -> bool {
-        self.last(days, |ends| matches!(ends, Ends::Certificate | Ends::Authority | Ends::DnsCertificate))
+        self.last(days, |ends| ends.partner().is_none())
     }
 
     /// Whether this node can show a certificate that is valid.

@@ -1,8 +1,12 @@
 //! The files that `[console]` names.
 
 use comity_console::{Emblem, read_emblem};
+use comity_core::MemberId;
+use comity_core::warning::Warning;
+use comity_identity::SharedTrust;
 use comity_identity::browser::{PortCertificate, PortCertificateError};
 use comity_identity::shared::Shared;
+use comity_system::now;
 
 use crate::config::{Config, Console};
 
@@ -33,11 +37,24 @@ impl ConsoleFiles {
         }))
     }
 
+    /// The warning if browsers refuse the certificate. The node serves all the same, because its partners need it.
+    pub(crate) fn warning(&self, trust: &SharedTrust, member: MemberId) -> Option<Warning> {
+        let fault = self.certificate.load().fault(trust, member, now())?;
+        Some(Warning::ConsoleCertificateRefused { cause: fault.to_string() })
+    }
+
     /// Returns what has changed.
-    pub(crate) fn reload_certificate(&self) -> Result<Option<String>, PortCertificateError> {
+    pub(crate) fn reload_certificate(
+        &self,
+        trust: &SharedTrust,
+        member: MemberId,
+    ) -> Result<Option<String>, PortCertificateError> {
         let new = certificate(&self.settings)?;
         if new.is_same_chain(&self.certificate.load()) {
             return Ok(None);
+        }
+        if let Some(fault) = new.fault(trust, member, now()) {
+            return Err(PortCertificateError::Refused { path: self.settings.certificate.clone(), fault });
         }
         self.certificate.replace(new);
         Ok(Some(format!("the console at {}", self.summary())))

@@ -109,7 +109,8 @@ fn examine(
     findings.extend(of_files);
     findings.extend(lists.zip(materials.as_ref()).map(|(lists, materials)| lists.check(installation, materials)));
     findings.extend(materials.as_ref().and_then(|materials| bootstrap::check(installation, materials)));
-    findings.extend(console::check(installation));
+    findings.extend(materials.as_ref().and_then(|materials| revocations::overdue(installation, materials)));
+    findings.extend(console::check(installation, materials.as_ref()));
     findings.extend(permissions::stray_keys(installation));
     findings.extend(disk::check(installation));
     let status = runtime.block_on(ask(installation.config));

@@ -41,10 +41,13 @@ mod start_error;
 mod warnings;
 mod whole_databases;
 
+use crate::node_user::NodeUser;
+
 use std::ffi::OsString;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
+use comity_identity::revocation::RevocationStore;
 use comity_identity::with_causes;
 use comity_store::{OpenError, StoreError};
 use config::Config;
@@ -169,7 +172,7 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     };
     match line.command {
-        Command::Config(ConfigCommand::Check { config }) => exit_code(check(&config.path)),
+        Command::Config(ConfigCommand::Check { config }) => exit_code(check_as_node(&config.path)),
         Command::Run { config, until_stdin_closes } => exit_code(start(&config.path, until_stdin_closes)),
         Command::Status { config, json } => exit_code(status(&config.path, json)),
         Command::Backup(args) => exit_code(backup::run(args)),
@@ -196,6 +199,17 @@ fn exit_code(result: Result<(), impl std::error::Error + 'static>) -> ExitCode {
 
 fn load(config: &std::path::Path) -> Result<Config, StartError> {
     Ok(Config::load(config, std::env::vars())?)
+}
+
+/// Root can read files that the node's user cannot.
+fn check_as_node(path: &std::path::Path) -> Result<(), StartError> {
+    let data_dir = load(path)?.data_dir;
+    let user = NodeUser::owner_of(&data_dir).unwrap_or_else(|_| NodeUser::nearest_owner(&data_dir));
+    let checked = user.run(|| check(path)).map_err(StartError::Runtime)?;
+    if checked.is_err() && user.uid != 0 && rustix::process::geteuid().is_root() {
+        print_line(&mut std::io::stderr(), &format!("the files were read as user {}, who owns data_dir", user.uid));
+    }
+    checked
 }
 
 fn check(path: &std::path::Path) -> Result<(), StartError> {
@@ -236,6 +250,12 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     }
     if let Some(console) = console {
         print_line(&mut out, &format!("  {:<14} {}", "console", console.summary()));
+        RevocationStore::open(&config.data_dir, materials.trust.clone())
+            .map_err(|source| StartError::DataDir { path: config.data_dir.join("revocations"), source })?;
+        // No error, because the service runs this check before each start.
+        if let Some(warning) = console.warning(&materials.trust, config.member) {
+            print_line(&mut std::io::stderr(), &format!("warning: {warning}"));
+        }
     }
     if let Some(dns) = dns {
         print_line(&mut out, &format!("  {:<14} {dns}", "DNS names"));

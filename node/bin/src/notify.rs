@@ -35,11 +35,11 @@ struct Failure {
 }
 
 /// Sends notifications until shutdown.
-pub(crate) async fn follow(node: Arc<Node>, notify: Notify, shutdown: CancellationToken) {
+pub(crate) async fn follow(node: Arc<Node>, notify: Notify, console: Option<String>, shutdown: CancellationToken) {
     let domain = node.members.roster_row().trust_domain;
     let id = |person: &Person| SpiffeId::new(domain.clone(), person.role, &person.name).ok();
     let people = notify.people.iter().filter_map(|person| Some((id(person)?, person.clone()))).collect();
-    let mut notifier = Notifier { node, notify, people, failures: BTreeMap::new() };
+    let mut notifier = Notifier { node, notify, console, people, failures: BTreeMap::new() };
     loop {
         let pause = Duration::from_secs(notifier.notify.interval_s);
         {
@@ -63,6 +63,8 @@ pub(crate) async fn follow(node: Arc<Node>, notify: Notify, shutdown: Cancellati
 struct Notifier {
     node: Arc<Node>,
     notify: Notify,
+    /// The address of the node's own console.
+    console: Option<String>,
     people: BTreeMap<SpiffeId, Person>,
     failures: BTreeMap<SpiffeId, Failure>,
 }
@@ -89,7 +91,8 @@ impl Notifier {
                 && let Some(reminder) = due.next()
             {
                 let Some(person) = self.people.get(&reminder.person) else { continue };
-                let call = self.notify.call(person, &Message::waits(person.language, reminder.until));
+                let call =
+                    self.notify.call(person, &Message::waits(person.language, reminder.until, self.console.as_deref()));
                 let limit = Duration::from_secs(self.notify.time_limit_s);
                 running.spawn(async move { (reminder, program::run(call, limit).await) });
             }

@@ -110,6 +110,7 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
     in_force.reload(Part::Policies, false, None).await;
     let mut looked: [Looked; Part::ALL.len()] = Default::default();
     loop {
+        in_force.note_console();
         in_force.bootstrap.note_if_passed(in_force.node.agreed_list.consensus(), &in_force.config.data_dir).await;
         let at_once = tokio::select! {
             () = tokio::time::sleep(LOOK_EVERY) => false,
@@ -137,9 +138,7 @@ impl InForce {
             Part::Certificate => self.reading(Self::certificate).await,
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
             Part::ConsoleCertificate if self.console.is_none() => return None,
-            Part::ConsoleCertificate => {
-                self.reading(|all| Ok(all.console.as_ref().map_or(Ok(None), ConsoleFiles::reload_certificate)?)).await
-            }
+            Part::ConsoleCertificate => self.reading(Self::console_certificate).await,
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
@@ -159,7 +158,12 @@ impl InForce {
                 if logged.as_ref() != Some(&warning) {
                     tracing::error!(setting, "{warning}");
                 }
-                refused = matches!(error, NotReloaded::Certificate { .. }).then(|| warning.clone());
+                refused = matches!(
+                    error,
+                    NotReloaded::Certificate { .. }
+                        | NotReloaded::ConsoleCertificate(PortCertificateError::Refused { .. })
+                )
+                .then(|| warning.clone());
                 self.node.upkeep.note_setting(setting, Some(warning));
             }
         }
@@ -208,6 +212,18 @@ impl InForce {
         let news = format!("the certificate for {}, until {}", new.names().join(", "), new.valid_until(&self.trust));
         shown.replace(new);
         Ok(Some(news))
+    }
+
+    fn console_certificate(&self) -> Result<Option<String>, NotReloaded> {
+        let Some(console) = &self.console else { return Ok(None) };
+        Ok(console.reload_certificate(&self.trust, self.config.member)?)
+    }
+
+    /// The certificate in force can be revoked, or become valid, while its file stays as it is.
+    fn note_console(&self) {
+        let Some(console) = &self.console else { return };
+        self.node.upkeep.note_end(Ends::ConsoleCertificate, console.certificate.load().not_after());
+        self.node.upkeep.note_setting("console", console.warning(&self.trust, self.config.member));
     }
 
     fn roster(&self) -> Result<Option<String>, NotReloaded> {

@@ -288,7 +288,8 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     tasks.spawn(requeue_expired(Arc::clone(node), shutdown.clone()));
     tasks.spawn(retention::follow(Arc::clone(node), config.access_log.auto_archive_age(), shutdown.clone()));
     if let Some(settings) = &config.notify {
-        tasks.spawn(notify::follow(Arc::clone(node), settings.clone(), shutdown.clone()));
+        let console = config.console.as_ref().map(|console| console.address());
+        tasks.spawn(notify::follow(Arc::clone(node), settings.clone(), console, shutdown.clone()));
     }
     // A recipient neither cosigns nor attests time.
     if !node.agreed_list.consensus().observes() {

@@ -39,6 +39,9 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
             "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
         }
         Warning::StoreDamaged => "on the node's machine:  comity-node restore --help",
+        Warning::ConsoleCertificateExpires { .. } => "comity pki renew, or ask the authority that issued it",
+        Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",
+        Warning::RevocationListOverdue { .. } => "comity pki submit-crl FILE",
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

@@ -57,6 +57,12 @@ texts! { struct Words {
         politiques doit les appliquer de nouveau, ou confirmer celles en vigueur.";
     store_damaged: "Stored data is damaged, so lists may be incomplete. Tell your administrator.",
         "Des données sont endommagées : les listes peuvent être incomplètes. Prévenez votre administrateur.";
+    console_certificate: "The certificate of the console {}.",
+        "Le certificat de la console {}.";
+    console_refused: "Browsers refuse the certificate of the console.",
+        "Les navigateurs refusent le certificat de la console.";
+    list_overdue: "Your ministry’s list of revoked certificates has been overdue since {}.",
+        "La liste des certificats révoqués de votre ministère est périmée depuis le {}.";
     policy_undecided: "The following joined the group {} after its policy was applied, or were suspended at the time. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
 
@@ -125,6 +131,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         }
         Warning::PoliciesUnconfirmed { .. } => (words.policies_unconfirmed, vec![]),
         Warning::StoreDamaged => (words.store_damaged, vec![]),
+        Warning::ConsoleCertificateExpires { at, left_s } => (words.console_certificate, vec![expiry(at, *left_s)]),
+        Warning::ConsoleCertificateRefused { .. } => (words.console_refused, vec![]),
+        Warning::RevocationListOverdue { due } => (words.list_overdue, vec![time(due)]),
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
         Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),

@@ -97,6 +97,12 @@ crate::code::codes! {
         PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId> },
         /// A record, a copy or an approval cannot be read.
         StoreDamaged = "STORE_DAMAGED",
+        /// The certificate of the console's port.
+        ConsoleCertificateExpires = "CONSOLE_CERTIFICATE_ENDS" { at: Timestamp, left_s: i64 },
+        /// Browsers refuse the certificate that the console's port shows.
+        ConsoleCertificateRefused = "CONSOLE_CERTIFICATE_REFUSED" { cause: String },
+        /// An authority of this member has promised its next revocation list for `due`.
+        RevocationListOverdue = "REVOCATION_LIST_OVERDUE" { due: Timestamp },
         /// These parties joined a group after a policy was applied to it.
         PolicyUndecided = "POLICY_UNDECIDED" { group: GroupName, parties: Vec<MemberId> },
     }
@@ -132,6 +138,7 @@ impl Warning {
     pub fn within_days(&self) -> Option<u32> {
         let (Self::CertificateExpires { left_s, .. }
         | Self::DnsCertificateExpires { left_s, .. }
+        | Self::ConsoleCertificateExpires { left_s, .. }
         | Self::AuthorityExpires { left_s, .. }
         | Self::PartnerCertificateExpires { left_s, .. }
         | Self::PartnerAuthorityExpires { left_s, .. }) = *self

@@ -1,5 +1,6 @@
 //! Says who is behind a browser's certificate, on the console's port only.
 
+mod fault;
 mod tls;
 
 use std::sync::Arc;
@@ -9,6 +10,7 @@ use rustls::CommonState;
 use rustls_pki_types::CertificateDer;
 use webpki::KeyUsage;
 
+pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};
 use crate::anchors::SharedTrust;
 use crate::certificate::Leaf;

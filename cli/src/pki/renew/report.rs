@@ -13,28 +13,40 @@ pub(super) fn show(
     session: &mut Session<'_>,
     folder: &FolderOptions,
     renewals: &[Renewal],
+    browsers: &[Renewal],
     dry_run: bool,
 ) -> Result<(), Failure> {
-    let kept_up = renewals.iter().filter(|renewal| renewal.status <= Status::FormerAuthority);
+    let kept_up = renewals
+        .iter()
+        .chain(browsers.iter().filter(|it| it.status == Status::NotDue))
+        .filter(|renewal| renewal.status <= Status::FormerAuthority);
     let first_expiry = kept_up.map(Renewal::valid_until).min();
     let view = View {
         member: folder.member.to_string(),
         certificates: renewals.iter().map(CertificateView::of).collect(),
+        browser_certificates: browsers.iter().map(CertificateView::of).collect(),
         first_expiry: first_expiry.map(|at| at.to_string()),
     };
     session.output.show(&view, |style| {
-        if renewals.is_empty() {
+        if renewals.is_empty() && browsers.is_empty() {
             return format!("{}: no certificates of nodes or people", folder.path().display());
         }
-        let row = |renewal: &Renewal| {
-            vec![renewal.label(), in_words(renewal.status).to_owned(), when::local_core(renewal.valid_until())]
+        let row = |renewal: &Renewal, kind: &str| {
+            vec![renewal.label() + kind, in_words(renewal.status).to_owned(), when::local_core(renewal.valid_until())]
         };
-        table(style, &["CERTIFICATE", "STATUS", "VALID UNTIL"], renewals.iter().map(row).collect())
+        let rows = renewals.iter().map(|it| row(it, "")).chain(browsers.iter().map(|it| row(it, " (browser)")));
+        table(style, &["CERTIFICATE", "STATUS", "VALID UNTIL"], rows.collect())
     })?;
     for note in renewals.iter().filter_map(|renewal| next_step(renewal, folder)) {
         session.output.note(&note);
     }
     let (has, typed) = (|status: Status| renewals.iter().any(|renewal| renewal.status == status), folder.typed());
+    for due in browsers.iter().filter(|it| matches!(it.status, Status::Due | Status::FormerAuthority)) {
+        let (role, name) = (due.certificate.id.role(), due.certificate.id.name());
+        session.output.note(&format!(
+            "{name} needs a new .p12 file:  comity pki issue{typed} --role {role} --name {name} --browser --force"
+        ));
+    }
     if has(Status::FormerAuthority) {
         session.output.note(&format!("next:  once the new authority is approved:  comity pki renew{typed} --all"));
     } else if has(Status::Due) && dry_run {
@@ -99,6 +111,7 @@ fn hand_over(renewal: &Renewal) -> Vec<String> {
 struct View {
     member: String,
     certificates: Vec<CertificateView>,
+    browser_certificates: Vec<CertificateView>,
     first_expiry: Option<String>,
 }
 

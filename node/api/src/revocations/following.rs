@@ -64,6 +64,7 @@ impl Revocations {
         let is_revoked = revoking().any(|list| list.member == member)
             && own.load().verify(trust, member, now()) == Err(ChainError::Refused(RefusedCertificate::Revoked));
         node.upkeep.note_setting("revoked", is_revoked.then_some(Warning::CertificateRevoked));
+        node.upkeep.note_setting("overdue revocations", self.0.store.overdue_warning(member, now()));
         let partners = revoking().next().map(|_| self.partners_with(Enforcement::Impossible, &versions));
         let partners = partners.filter(|partners| !partners.is_empty());
         node.upkeep.note_setting("revocations", partners.map(|partners| Warning::RevocationsNotEnforced { partners }));

@@ -15,6 +15,8 @@ pub enum Ends {
     Certificate,
     /// The certificate with DNS names, which the operator port shows to standard clients.
     DnsCertificate,
+    /// The certificate of the console's port.
+    ConsoleCertificate,
     /// This member's authority: the last of its roots in the roster.
     Authority,
     /// The certificate of a partner's node.
@@ -26,7 +28,7 @@ pub enum Ends {
 impl Ends {
     pub(super) fn partner(self) -> Option<MemberId> {
         match self {
-            Self::Certificate | Self::DnsCertificate | Self::Authority => None,
+            Self::Certificate | Self::DnsCertificate | Self::ConsoleCertificate | Self::Authority => None,
             Self::PartnerCertificate(partner) | Self::PartnerAuthority(partner) => Some(partner),
         }
     }
@@ -35,6 +37,7 @@ impl Ends {
         match self {
             Self::Certificate => Warning::CertificateExpires { at, left_s },
             Self::DnsCertificate => Warning::DnsCertificateExpires { at, left_s },
+            Self::ConsoleCertificate => Warning::ConsoleCertificateExpires { at, left_s },
             Self::Authority => Warning::AuthorityExpires { at, left_s },
             Self::PartnerCertificate(partner) => Warning::PartnerCertificateExpires { partner, at, left_s },
             Self::PartnerAuthority(partner) => Warning::PartnerAuthorityExpires { partner, at, left_s },

@@ -7,10 +7,11 @@ use super::credentials::warned_days;
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
 use crate::console_files::ConsoleFiles;
+use crate::materials::Materials;
 
 const CHECK: &str = "console";
 
-pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
+pub(super) fn check(installation: &Installation<'_>, materials: Option<&Materials>) -> Vec<Finding> {
     let files = match ConsoleFiles::load(installation.config) {
         Ok(Some(files)) => files,
         Ok(None) => return Vec::new(),
@@ -24,10 +25,12 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
         install(644, "NEW_CERTIFICATE", &settings.certificate)
     );
     let until = files.certificate.load().not_after();
+    let refused = materials.and_then(|materials| files.warning(&materials.trust, installation.config.member));
     vec![match warned_days(until) {
         _ if until < now() => {
             Finding::failed(CHECK, format!("its certificate expired at {until}, so browsers refuse it"), renew)
         }
+        _ if let Some(refused) = refused => Finding::failed(CHECK, refused.to_string(), renew),
         Some(days) => Finding::warning(CHECK, format!("its certificate expires in {days}, at {until}"), renew),
         None => Finding::ok(CHECK, files.summary()),
     }]

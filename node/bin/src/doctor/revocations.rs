@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::counted;
-use comity_identity::revocation::{RevocationList, folder};
+use comity_identity::revocation::{RevocationList, RevocationStore, folder};
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
@@ -68,4 +68,11 @@ impl FolderLists {
         }
         Finding::ok(CHECK, format!("the node has all revocations of {keys}"))
     }
+}
+
+/// Warns if the node's list of this member should have been replaced by now.
+pub(super) fn overdue(installation: &Installation<'_>, materials: &Materials) -> Option<Finding> {
+    let stored = RevocationStore::open(&installation.config.data_dir, materials.trust.clone()).ok()?;
+    let warning = stored.overdue_warning(installation.config.member, comity_system::now())?;
+    Some(Finding::warning(CHECK, warning.to_string(), "comity pki submit-crl NEWEST_LIST"))
 }

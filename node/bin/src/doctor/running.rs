@@ -9,11 +9,14 @@ use crate::local_status::{LocalStatus, Standing};
 
 const CHECK: &str = "node";
 /// Warnings of the node that other checks find by themselves.
-const FOUND_ELSEWHERE: [&str; 10] = [
+const FOUND_ELSEWHERE: [&str; 13] = [
     "CERTIFICATE_ENDS",
     "AUTHORITY_ENDS",
     "CERTIFICATE_REVOKED",
     "REVOCATIONS_NOT_ENFORCED",
+    "REVOCATION_LIST_OVERDUE",
+    "CONSOLE_CERTIFICATE_ENDS",
+    "CONSOLE_CERTIFICATE_REFUSED",
     "CLOCK_WRONG",
     "PARTNER_CLOCK_WRONG",
     "NOT_AGREED",

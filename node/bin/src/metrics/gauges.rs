@@ -16,11 +16,12 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that do not depend on records, approvals, people or queues.
-const WARNINGS: [&str; 17] = [
+const WARNINGS: [&str; 19] = [
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",
     "CHANGES_NOT_FETCHED",
+    "CONSOLE_CERTIFICATE_REFUSED",
     "DISK_FULL_SOON",
     "FILE_REFUSED",
     "KEYS_REPLACED",
@@ -32,6 +33,7 @@ const WARNINGS: [&str; 17] = [
     "RENEWAL_FAILED",
     "RETENTION_FAILED",
     "REVOCATIONS_NOT_ENFORCED",
+    "REVOCATION_LIST_OVERDUE",
     "TIMING_DIFFERS",
     "TIMING_UNFIT",
 ];
@@ -141,6 +143,7 @@ impl Scrape {
             let (kind, partner) = match ends {
                 Ends::Certificate => ("node", None),
                 Ends::DnsCertificate => ("dns", None),
+                Ends::ConsoleCertificate => ("console", None),
                 Ends::Authority => ("authority", None),
                 Ends::PartnerCertificate(partner) => ("node", Some(partner)),
                 Ends::PartnerAuthority(partner) => ("authority", Some(partner)),

@@ -27,9 +27,14 @@ pub(crate) struct Message {
     pub(crate) text: String,
 }
 
-const HOW_TO_OPEN: [&str; 2] = [
-    "To see it, open the console: click its icon, or type\n\n    comity console\n\nThis message says no more on purpose. Nobody reads answers to it.\n",
-    "Pour le voir, ouvrez la console : cliquez sur son icône, ou tapez\n\n    comity console\n\nCe message n’en dit volontairement pas plus. Personne ne lit les réponses.\n",
+const OPEN_PROGRAM: [&str; 2] = [
+    "To see it, open the console: click its icon, or type",
+    "Pour le voir, ouvrez la console : cliquez sur son icône, ou tapez",
+];
+const OPEN_ADDRESS: [&str; 2] = ["To see it, open the console at", "Pour le voir, ouvrez la console à l’adresse"];
+const CLOSING: [&str; 2] = [
+    "This message says no more on purpose. Nobody reads answers to it.",
+    "Ce message n’en dit volontairement pas plus. Personne ne lit les réponses.",
 ];
 
 const MONTHS: [[&str; 12]; 2] = [
@@ -64,14 +69,16 @@ const MONTHS: [[&str; 12]; 2] = [
 ];
 
 impl Message {
-    /// Says that something waits, with the earliest deadline.
-    pub(crate) fn waits(language: Language, until: Option<Timestamp>) -> Self {
+    /// Says that something waits, with the earliest deadline. `console` is the address of the node's own console.
+    pub(crate) fn waits(language: Language, until: Option<Timestamp>, console: Option<&str>) -> Self {
         let subject = language.of(["Something waits for you in comity", "Quelque chose vous attend dans comity"]);
         let first = until.map(|until| match language {
             Language::En => format!(" The first date is {}.", instant(language, until)),
             Language::Fr => format!(" La première échéance est le {}.", instant(language, until)),
         });
-        let text = format!("{subject}.{}\n\n{}", first.unwrap_or_default(), language.of(HOW_TO_OPEN));
+        let (open, place) = console.map_or((OPEN_PROGRAM, "comity console"), |address| (OPEN_ADDRESS, address));
+        let (first, open, closing) = (first.unwrap_or_default(), language.of(open), language.of(CLOSING));
+        let text = format!("{subject}.{first}\n\n{open}\n\n    {place}\n\n{closing}\n");
         Self { subject, language, text }
     }
 
@@ -170,19 +177,21 @@ mod tests {
     #[test]
     fn a_message_has_the_deadline_and_no_details() {
         let until = Some("2027-08-01T04:05:59Z".parse().unwrap());
-        let english = Message::waits(Language::En, until).text;
+        let english = Message::waits(Language::En, until, None).text;
         assert!(
             english.starts_with("Something waits for you in comity. The first date is 1 August 2027, 04:05 UTC.\n\n")
         );
-        let french = Message::waits(Language::Fr, until).text;
+        let french = Message::waits(Language::Fr, until, None).text;
         assert!(french.contains("La première échéance est le 1er août 2027 à 4 h 05 (UTC).\n"), "{french}");
-        let open = Message::waits(Language::En, None).text;
+        let served = Message::waits(Language::En, None, Some("https://desk.example/")).text;
+        assert!(served.contains("\n    https://desk.example/\n") && !served.contains("comity console"), "{served}");
+        let open = Message::waits(Language::En, None, None).text;
         assert!(open.starts_with("Something waits for you in comity.\n\nTo see it, open the console"), "{open}");
     }
 
     #[test]
     fn a_mail_is_ascii_with_short_lines_and_decodes_to_its_text() {
-        for message in [Message::waits(Language::Fr, Some(Timestamp::MAX)), Message::test(Language::Fr)] {
+        for message in [Message::waits(Language::Fr, Some(Timestamp::MAX), None), Message::test(Language::Fr)] {
             let mail = message.to_mail(Some("comity@ministry.example"), "desk@ministry.example");
             assert!(mail.is_ascii() && !mail.contains('\r'), "{mail}");
             assert!(mail.lines().all(|line| line.len() <= 76), "{mail}");

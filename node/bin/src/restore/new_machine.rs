@@ -60,6 +60,9 @@ pub(super) fn restore(
     })?;
     report::restored(&backup.manifest, has_newer_erasures);
     report::later_revocations();
+    if settings.contains_key("console") {
+        report::console_files();
+    }
     prepared.keep_settings(settings);
     let (finished, old) = (setup.finish(prepared), layout.etc().join(OLD_SETTINGS));
     if layout.config().exists() {

@@ -28,6 +28,10 @@ pub(super) fn later_revocations() {
     );
 }
 
+pub(super) fn console_files() {
+    say("No backup has the files that [console] names: install a certificate with a new key, and any emblem");
+}
+
 pub(super) fn unchanged(has_erasures: bool) {
     say("this backup is restored here already, and nothing was changed");
     if has_erasures {

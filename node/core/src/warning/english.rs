@@ -212,6 +212,16 @@ impl fmt::Display for Warning {
             }
             Self::StoreDamaged => "the national store is damaged, and lists leave out what cannot be read: restore \
                 the last good backup".to_owned(),
+            Self::ConsoleCertificateExpires { at, left_s } => {
+                format!("the console's certificate {}: {REPLACE_FILE}", expiry(*at, *left_s))
+            }
+            Self::ConsoleCertificateRefused { cause } => {
+                format!("browsers refuse the console's certificate, because {cause}")
+            }
+            Self::RevocationListOverdue { due } => format!(
+                "a revocation list of this member is overdue since {due}. Certificates that were revoked after the \
+                 last one are still accepted: submit the newest list"
+            ),
             Self::PolicyUndecided { group, parties } => format!(
                 "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
                 codes(parties)

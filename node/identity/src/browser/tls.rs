@@ -5,7 +5,7 @@ use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_core::Timestamp;
+use comity_core::{MemberId, Timestamp};
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls13_signature};
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
@@ -15,6 +15,8 @@ use rustls::{DigitallySignedStruct, DistinguishedName, PeerIncompatible, ServerC
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 use webpki::EndEntityCert;
 
+use crate::anchors::SharedTrust;
+use crate::browser::fault::{self, CertificateFault};
 use crate::certificate;
 use crate::credentials::{CredentialsError, load_pair};
 use crate::dns::DnsName;
@@ -35,6 +37,8 @@ pub enum PortCertificateError {
     Credentials(#[from] CredentialsError),
     #[error("{}: the certificate is not for {host}, so browsers would refuse it: issue one with this DNS name, or correct the name", path.display())]
     OtherHost { path: PathBuf, host: DnsName },
+    #[error("{}: browsers would refuse it, because {fault}", path.display())]
+    Refused { path: PathBuf, fault: CertificateFault },
 }
 
 impl PortCertificate {
@@ -53,6 +57,11 @@ impl PortCertificate {
             Some(host) => Err(PortCertificateError::OtherHost { path: chain.to_owned(), host: host.clone() }),
             None => Ok(Self { key, not_after }),
         }
+    }
+
+    /// Why browsers would refuse it at this time, if they would.
+    pub fn fault(&self, trust: &SharedTrust, member: MemberId, now: Timestamp) -> Option<CertificateFault> {
+        fault::find(&self.key, trust, member, now)
     }
 
     pub fn not_after(&self) -> Timestamp {

@@ -39,6 +39,11 @@ pub struct RevocationList {
 }
 
 impl RevocationList {
+    /// When the next list was due, if that has passed.
+    pub fn overdue_since(&self, now: Timestamp) -> Option<Timestamp> {
+        self.next_due.filter(|due| *due < now)
+    }
+
     /// Verifies a list against the roots of one member, in DER. No date is checked.
     ///
     /// # Errors

@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use comity_core::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 use tokio::sync::watch;
 
@@ -189,6 +190,12 @@ impl RevocationStore {
     }
 
     /// The same list may come again with a renewed certificate of its signer.
+    /// The warning if a newer list of this member is overdue.
+    pub fn overdue_warning(&self, member: MemberId, now: Timestamp) -> Option<Warning> {
+        let own = self.current(now).into_iter().filter(|list| list.member == member);
+        Some(Warning::RevocationListOverdue { due: own.filter_map(|list| list.overdue_since(now)).min()? })
+    }
+
     fn is_newer(&self, number: &CrlNumber, old: &RevocationList, now: Timestamp) -> bool {
         *number > old.number || *number == old.number && !self.is_current(old, now)
     }
