@@ -33,7 +33,7 @@ use crate::policies::files::load_policies;
 /// The folder is deleted when this is dropped.
 pub(crate) struct TestNode {
     node: Node,
-    store: NationalStore,
+    pub(crate) store: NationalStore,
     pub(crate) folder: TempDir,
 }
 
@@ -51,6 +51,11 @@ impl TestNode {
     }
 
     pub(crate) async fn with_rules(version: u32) -> Self {
+        Self::in_folder(tempfile::tempdir().unwrap(), version).await
+    }
+
+    /// A node with an empty list, and with the store in this folder if it has one.
+    pub(crate) async fn in_folder(folder: TempDir, version: u32) -> Self {
         let fr = member("FR");
         let federation = Federation::with(3, |document| {
             document.rules_version = version;
@@ -59,7 +64,6 @@ impl TestNode {
             }
         });
         let (own, keys) = (roster_member(0, fr), federation.keys(fr));
-        let folder = tempfile::tempdir().unwrap();
         let path = folder.path();
         let (location, key) = (StoreLocation::File(path.join("store.db")), KeyFile::at(path.join("store.key")));
         let store = NationalStore::open(&location, key, path.join("erasures"), fr, federation.genesis.federation());

@@ -1,5 +1,6 @@
 //! Who may approve and write a dossier, and what ends it.
 
+use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::action::{Action, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::document::IntendedUse;
@@ -104,4 +105,35 @@ async fn a_later_delisting_is_on_the_cover_and_an_annulment_ends_the_dossier() {
         assert_eq!(write(&node, operator(), &id, |_| ()).await.map(|index| index.contains("DELISTED")), expected);
         assert_eq!(ask(&node, &entry).await.err(), expected.err());
     }
+}
+
+#[tokio::test]
+async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_new_ones() {
+    let (node, entry, exhibit) = with_evidence().await;
+    let mut evidence: serde_json::Value = serde_json::from_slice(&node.stored(exhibit).await.document.to_json()).unwrap();
+    evidence["links"] = json!([entry]);
+    node.edit(exhibit, &evidence.to_string()).await;
+    let before = ask(&node, &entry).await.unwrap();
+    approve(&node, &before).await.unwrap();
+    let backup = tempfile::tempdir().unwrap();
+    let copy = |name: &str| {
+        std::fs::copy(node.folder.path().join(name), backup.path().join(name)).unwrap();
+    };
+    ["store.db", "store.db-wal", "store.key"].into_iter().for_each(copy);
+    node.edit(exhibit, &evidence.to_string()).await;
+    node.approve(node.recalls.ask_recall(&operator(), exhibit, "At risk.".into()).await.unwrap()).await;
+    copy("erasures");
+
+    let node = TestNode::in_folder(backup, 2).await;
+    assert_eq!(table(&node, node.draft().await.id, None).await, entry);
+    assert_eq!(write(&node, operator(), &before, |_| ()).await, Err(Reason::RecordWithdrawn));
+    let after = ask(&node, &entry).await.unwrap();
+    approve(&node, &after).await.unwrap();
+    assert!(!write(&node, operator(), &after, |_| ()).await.unwrap().contains("The tape"));
+
+    let (lost, reason, signature) = Default::default();
+    let loss = DeclaredLoss { incarnation: 2, lost, declared_by: operator(), approved_by: operator(), reason, signature };
+    let record = AccessRecord::new(comity_system::now(), "this node", "declare loss");
+    node.store.access_log().open_incarnation(AccessRecord { loss: Some(loss.into()), ..record }).await.unwrap();
+    assert_eq!(write(&node, operator(), &after, |_| ()).await, Err(Reason::ApprovalExpired));
 }
