@@ -110,7 +110,8 @@ async fn a_later_delisting_is_on_the_cover_and_an_annulment_ends_the_dossier() {
 #[tokio::test]
 async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_new_ones() {
     let (node, entry, exhibit) = with_evidence().await;
-    let mut evidence: serde_json::Value = serde_json::from_slice(&node.stored(exhibit).await.document.to_json()).unwrap();
+    let mut evidence: serde_json::Value =
+        serde_json::from_slice(&node.stored(exhibit).await.document.to_json()).unwrap();
     evidence["links"] = json!([entry]);
     node.edit(exhibit, &evidence.to_string()).await;
     let before = ask(&node, &entry).await.unwrap();
@@ -132,7 +133,8 @@ async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_ne
     assert!(!write(&node, operator(), &after, |_| ()).await.unwrap().contains("The tape"));
 
     let (lost, reason, signature) = Default::default();
-    let loss = DeclaredLoss { incarnation: 2, lost, declared_by: operator(), approved_by: operator(), reason, signature };
+    let loss =
+        DeclaredLoss { incarnation: 2, lost, declared_by: operator(), approved_by: operator(), reason, signature };
     let record = AccessRecord::new(comity_system::now(), "this node", "declare loss");
     node.store.access_log().open_incarnation(AccessRecord { loss: Some(loss.into()), ..record }).await.unwrap();
     assert_eq!(write(&node, operator(), &after, |_| ()).await, Err(Reason::ApprovalExpired));

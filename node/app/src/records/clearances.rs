@@ -149,6 +149,10 @@ impl Records {
         let mut hidden = BTreeSet::new();
         for link in links {
             let LinkTarget::Record(record) = *link else { continue };
+            // The examples have an id of zeros. No record gets it, and people must be able to replace it.
+            if record == RecordId::new(record.originator(), record.kind(), [0; 10]) {
+                continue;
+            }
             // A partner's ballot shows that its proposal exists, whether or not this node has a copy.
             let is_tabled = record.originator() != self.members.member()
                 && self.consensus.read(|list| list.ballot_of(record).is_some());
