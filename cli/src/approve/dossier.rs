@@ -32,7 +32,7 @@ pub(super) fn show(page: &mut Page, details: &Details) {
                 Omission::Reason(reason) => format!("the requester says: {reason}"),
                 Omission::NeverInProceedings => "it may never be used in proceedings".to_owned(),
                 Omission::Unlinked => "an edit has removed its link to the entry".to_owned(),
-                Omission::TakenBack => "it was withdrawn or recalled".to_owned(),
+                Omission::TakenBack => "it was withdrawn or recalled, or a restore has lost its correction".to_owned(),
             },
         );
     }

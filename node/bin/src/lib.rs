@@ -236,6 +236,10 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         }
         _ => None,
     };
+    if console.is_some() {
+        RevocationStore::open(&config.data_dir, materials.trust.clone())
+            .map_err(|source| StartError::DataDir { path: config.data_dir.join("revocations"), source })?;
+    }
     let (mut out, credentials) = (std::io::stdout(), materials.credentials.load());
     print_line(&mut out, &format!("{}: ok", path.display()));
     for (what, value) in [
@@ -250,8 +254,6 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     }
     if let Some(console) = console {
         print_line(&mut out, &format!("  {:<14} {}", "console", console.summary()));
-        RevocationStore::open(&config.data_dir, materials.trust.clone())
-            .map_err(|source| StartError::DataDir { path: config.data_dir.join("revocations"), source })?;
         // No error, because the service runs this check before each start.
         if let Some(warning) = console.warning(&materials.trust, config.member) {
             print_line(&mut std::io::stderr(), &format!("warning: {warning}"));

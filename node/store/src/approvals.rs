@@ -19,7 +19,7 @@ pub use types::{
 };
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::page::Page;
@@ -98,8 +98,18 @@ impl Approvals {
     ) -> Result<Vec<Approval>, StoreError> {
         let select = "SELECT * FROM approval WHERE position < $1 AND ($3 = '' OR state = $3)
                       ORDER BY position DESC LIMIT $2";
-        let (mut connection, mut page) = (self.database.read().await?, Page::new(before, limit));
-        while let Some(rows) = page.next_rows(&mut connection, select, state.map_or("", ApprovalState::as_str)).await? {
+        self.fill(Page::new(before, limit), select, state.map_or("", ApprovalState::as_str)).await
+    }
+
+    /// Leaves out what is damaged.
+    async fn fill(
+        &self,
+        mut page: Page<Approval>,
+        select: &'static str,
+        filter: &str,
+    ) -> Result<Vec<Approval>, StoreError> {
+        let mut connection = self.database.read().await?;
+        while let Some(rows) = page.next_rows(&mut connection, select, filter).await? {
             for row in &rows {
                 page.found.extend(self.sealer.unless_damaged(columns::text(row, "id")?, read(row, &self.sealer))?);
             }
@@ -115,13 +125,9 @@ impl Approvals {
         before: Option<u64>,
         limit: usize,
     ) -> Result<Vec<Approval>, StoreError> {
-        let rows = query("SELECT * FROM approval WHERE position < $1 AND kind = $2 AND state = 'done' ORDER BY position DESC LIMIT $3")
-            .bind(before.map_or(i64::MAX, sql_int))
-            .bind(kind.as_str())
-            .bind(sql_limit(limit))
-            .fetch_all(&mut self.database.read().await?)
-            .await?;
-        rows.iter().map(|row| read(row, &self.sealer)).collect()
+        let select = "SELECT * FROM approval WHERE position < $1 AND kind = $3 AND state = 'done'
+                      ORDER BY position DESC LIMIT $2";
+        self.fill(Page::new(before, limit), select, kind.as_str()).await
     }
 
     /// Approves an action. Of several callers that do this for one approval, only one succeeds, and it carries the action out.

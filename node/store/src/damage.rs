@@ -118,7 +118,7 @@ mod tests {
         let test = TestStore::with_drafts(3).await;
         test.store.copies().apply_page(page_of(&[(1, 1, "One"), (2, 2, "Two"), (3, 3, "Three")])).await.unwrap();
         test.tamper("UPDATE record_version SET document = views WHERE record IN (SELECT MAX(id) FROM record)").await;
-        test.tamper("UPDATE copy SET item = seal_key WHERE position = 3").await;
+        test.tamper("UPDATE copy SET seal_key = item WHERE position = 3").await;
         assert_eq!(test.store.records().list(None, None, 2).await.unwrap().len(), 2);
         assert_eq!(test.store.copies().list(None, None, 2).await.unwrap().len(), 2);
         assert_eq!(*test.store.watch_damaged().borrow(), ["DE", "FR"].map(|of| record(of, 3).to_string()).into());

@@ -22,6 +22,8 @@ use crate::error::{STORE_KEY, StoreError};
 #[derive(Clone)]
 pub(crate) struct Sealer {
     keys: Arc<RwLock<Vec<StoreKey>>>,
+    /// The ids of the keys that were in use before a rotation.
+    former: Arc<RwLock<Vec<[u8; KEY_ID_BYTES]>>>,
     /// The owners of the values that were found damaged.
     pub(crate) damaged: watch::Sender<BTreeSet<String>>,
 }
@@ -41,7 +43,7 @@ pub(crate) struct RecordKey {
 impl Sealer {
     /// The present key first, then the one that is being replaced, if any.
     pub(crate) fn new(keys: Vec<StoreKey>) -> Self {
-        Self { keys: Arc::new(RwLock::new(keys)), damaged: watch::Sender::default() }
+        Self { keys: Arc::new(RwLock::new(keys)), former: Arc::default(), damaged: watch::Sender::default() }
     }
 
     /// Turns the damage of one row into `None`, and notes its owner, so that the other rows can still be read.
@@ -60,6 +62,8 @@ impl Sealer {
     }
 
     pub(crate) fn replace(&self, keys: Vec<StoreKey>) {
+        let ids = self.with(|keys| Vec::from_iter(keys.iter().map(|key| key.id)));
+        self.former.write().unwrap_or_else(PoisonError::into_inner).extend(ids);
         *self.keys.write().unwrap_or_else(PoisonError::into_inner) = keys;
     }
 
@@ -105,7 +109,10 @@ impl Sealer {
         let sealed = StoreError::Sealed { what: "record key" };
         let Some((id, rest)) = wrapped.split_first_chunk::<KEY_ID_BYTES>() else { return Err(sealed) };
         let key = self.with(|keys| {
-            let store_key = keys.iter().find(|key| key.id == *id).ok_or(StoreError::Sealed { what: STORE_KEY })?;
+            let store_key = keys.iter().find(|key| key.id == *id).ok_or_else(|| {
+                let is_former = self.former.read().unwrap_or_else(PoisonError::into_inner).contains(id);
+                StoreError::Sealed { what: if is_former { STORE_KEY } else { "record key" } }
+            })?;
             open(&cipher(&store_key.key)?, &wrapping(owner), rest, "record key")
         })?;
         let key = Zeroizing::new(key);

@@ -53,6 +53,9 @@ pub(crate) async fn take_back_again(
     all: &BTreeSet<TakenBack>,
     length: u64,
 ) -> Result<usize, StoreError> {
+    // A version before 0.5.0 may have restored the store, and only deleted the shares.
+    let is_migrated = query("DELETE FROM store_note WHERE name = 'doubts_to_find'").execute(connection).await? > 0;
+    let all = if is_migrated { all } else { since };
     let mut keys: Vec<String> = all.iter().map(|(record, _)| record.to_string()).collect();
     keys.dedup();
     let select = "SELECT id, version, state, (SELECT COUNT(*) FROM record_share s WHERE s.record = r.id) AS shares
@@ -71,9 +74,8 @@ pub(crate) async fn take_back_again(
             let withdraw = query("UPDATE record SET state = 'withdrawn' WHERE id = $1");
             withdraw.bind(record.to_string()).execute(connection).await?;
         }
-        // A version before 0.5.0 may have restored the store, and only deleted the shares.
-        let is_undecided = all.contains(&current) && columns::count(&row, "shares")? == 0;
-        if is_taken_back || is_undecided || has_later_version(connection, since, record).await? {
+        let lines = if columns::count(&row, "shares")? == 0 { all } else { since };
+        if is_taken_back || lines.contains(&current) || has_later_version(connection, lines, record).await? {
             query("UPDATE record SET in_doubt = 1 WHERE id = $1").bind(record.to_string()).execute(connection).await?;
         }
     }

@@ -8,7 +8,7 @@ use super::*;
 use crate::approvals::details::ApprovalDetails;
 use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask;
-use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
+use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
 async fn approved(node: &TestNode, asked: Result<Asked, AppError>) -> String {
     node.approve_with(&ask(node, asked).await, SetDecision::default()).await.unwrap().approval.id
@@ -100,4 +100,19 @@ async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
     assert_eq!(page(&node, &id, 3).await.unwrap_err().reason(), Reason::FieldInvalid);
     node.edit(shown[20], &proposal("Written later")).await;
     assert_ne!(page(&node, &id, 1).await.unwrap().etag, first.etag);
+}
+
+#[tokio::test]
+async fn the_declaration_of_a_loss_shows_its_two_people_what_returns() {
+    let (node, admin, text) = (TestNode::new().await, person("admin", "ops-1"), policy("DE", &["discover"]));
+    approved(&node, node.policies.ask_policy(&policy_officer(), member("DE"), text.clone(), None).await).await;
+    let action = LogAction::DeclareLoss { lost: Vec::new(), reason: "The disk failed.".into() };
+    let id = ask(&node, Ok(Asked::new(&admin, action, String::new(), None))).await;
+    let policies = json!([{"partners": ["DE"], "text": text}]);
+    let returning = json!({"clearances": {"default": {"tier": "secret"}}, "policies": policies});
+    for (reader, expected) in [(admin, Some(&returning)), (approver(), Some(&returning)), (operator(), None)] {
+        let view = node.approvals.approval(&reader, &id).await.unwrap();
+        let change = node.approvals.approval_details(&reader, &view, 1).await.unwrap().details.change;
+        assert_eq!(change.and_then(|change| change.after).as_ref(), expected);
+    }
 }

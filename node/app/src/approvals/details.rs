@@ -7,7 +7,7 @@ use comity_core::list::{Choice, ListState, Statement};
 use comity_core::proposal::PublicPart;
 use comity_core::reached::Reached;
 use comity_core::release::Share;
-use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
+use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, canonical, counted};
 use comity_store::approvals::ApprovalState;
 
 use crate::approvals::change::json;
@@ -104,7 +104,10 @@ impl Approvals {
         if let Action::Set(_) = action {
             return Ok(details);
         }
-        details.change = self.change(shown).await?;
+        // That of a declared loss has the table of people and the policies, which operators may not read.
+        if !matches!((action, person.role()), (Action::Log(_), Role::Operator)) {
+            details.change = self.change(shown).await?;
+        }
         details.voted_since = self.voted_since(action);
         details.changed_since = self.changed_since(person, action).await?;
         details.reaches = self.reaches(action, records).await?;

@@ -4,6 +4,7 @@ use comity_core::action::CommandAction;
 use comity_core::document::Document;
 use comity_core::list::{EntryId, Motion, Refusal};
 use comity_core::proposal::Proposal;
+use comity_core::reason::Reason;
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
@@ -86,6 +87,14 @@ impl Ballots {
         let proposal = proposal_of(row)?;
         if let Some(ballot) = self.records.ballot_of(row.id) {
             return Err(Refusal::AlreadyTabled(ballot).into());
+        }
+        if row.is_in_doubt {
+            let problem = format!(
+                "{} was withdrawn, recalled or corrected after the restored backup was made: check it, and share it \
+                 again or make a new draft",
+                row.id
+            );
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
         proposal.public_part().check_case()?;
         let motion = motion_of(row.id, amends);

@@ -42,7 +42,10 @@ impl Records {
 
     /// An own record that this person may see.
     pub(crate) async fn own_row(&self, person: &SpiffeId, id: RecordId) -> Result<StoredRecord, AppError> {
-        let row = self.store.records().get(id).await.map_err(InternalError::Store)?;
+        let row = match self.store.records().get(id).await {
+            Err(error) if error.is_damage() && !self.may_know(person, id).await? => None,
+            row => row.map_err(InternalError::Store)?,
+        };
         row.filter(|row| self.may_see_own(person, row)).ok_or(AppError::NotFound(id.kind().as_str()))
     }
 

@@ -94,13 +94,7 @@ impl Records {
             left_out.push(Omitted { record: row.id, why: Omission::Unlinked });
             rows.push(row);
         }
-        // Lists leave out what is damaged, and a dossier must not do that unseen.
-        let is_own_evidence =
-            |id: RecordId| id.kind() == RecordKind::Evidence && id.originator() == self.members.member();
-        if self.store.watch_damaged().borrow().iter().any(|id| id.parse().is_ok_and(is_own_evidence)) {
-            let problem = "the store is damaged, so evidence could be missing: your administrator must restore it";
-            return Err(AppError::Precondition { reason: Reason::RecordState, problem: problem.to_owned() });
-        }
+        self.ensure_no_damaged_evidence(author).await?;
         let NewDossier { entry, to, intended_use, with_sources, .. } = new.clone();
         let counts = format!(
             "{}, {} with sources; {} left out",
@@ -184,6 +178,19 @@ impl Records {
             rows.push(row);
         }
         Ok(rows)
+    }
+
+    /// Lists leave out what is damaged, and a dossier must not do that unseen.
+    async fn ensure_no_damaged_evidence(&self, author: &SpiffeId) -> Result<(), AppError> {
+        let damaged: Vec<RecordId> = self.store.watch_damaged().borrow().iter().flat_map(|id| id.parse()).collect();
+        for id in damaged {
+            let is_own_evidence = id.kind() == RecordKind::Evidence && id.originator() == self.members.member();
+            if is_own_evidence && self.may_know(author, id).await? {
+                let problem = format!("{id} is damaged, and may belong in it: your administrator must restore it");
+                return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+            }
+        }
+        Ok(())
     }
 
     /// INVARIANT: a restore brings nothing back into a dossier.

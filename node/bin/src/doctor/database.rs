@@ -15,7 +15,7 @@ use crate::whole_databases;
 const CHECK: &str = "database";
 
 pub(super) fn check(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> Vec<Finding> {
-    let (store, opens) = store(installation, runtime);
+    let (store, opens) = store(installation, is_down, runtime);
     // Reading a whole file would keep a running node from destroying recalled copies.
     let damage = if is_down { damage(installation, opens, runtime) } else { Vec::new() };
     if damage.is_empty() { vec![store] } else { damage }
@@ -58,7 +58,7 @@ fn fix_for(damaged: &Path) -> String {
 }
 
 /// Also returns whether there is a store, and its key opens it.
-fn store(installation: &Installation<'_>, runtime: &Runtime) -> (Finding, bool) {
+fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (Finding, bool) {
     let config = installation.config;
     let Some(genesis) = std::fs::read(&config.genesis).ok().and_then(|bytes| Genesis::from_bytes(&bytes).ok()) else {
         return (Finding::skipped(CHECK, "it needs the genesis"), false);
@@ -74,8 +74,11 @@ fn store(installation: &Installation<'_>, runtime: &Runtime) -> (Finding, bool) 
     let had_store = ["last-write", "checkpoints.db"].iter().any(|name| config.data_dir.join(name).exists());
     let inspected = runtime.block_on(Box::pin(inspect(&location, &key_file, config.member, genesis.federation())));
     let opens = matches!(inspected, Ok(Some(_)));
+    let unchecked = if is_down && !is_server { "" } else { "; its contents were not checked for corruption" };
     let finding = match inspected {
-        Ok(Some(version)) => Finding::ok(CHECK, format!("{kind}, schema version {version}; the store's key opens it")),
+        Ok(Some(version)) => {
+            Finding::ok(CHECK, format!("{kind}, schema version {version}; the store's key opens it{unchecked}"))
+        }
         Ok(None) if had_store => Finding::failed(
             CHECK,
             format!("{kind}: the national store is missing or empty, but this node has had one"),

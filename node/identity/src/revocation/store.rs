@@ -173,6 +173,12 @@ impl RevocationStore {
         self.in_force.get(id)
     }
 
+    /// The warning if a newer list of this member is overdue.
+    pub fn overdue_warning(&self, member: MemberId, now: Timestamp) -> Option<Warning> {
+        let own = self.current(now).into_iter().filter(|list| list.member == member);
+        Some(Warning::RevocationListOverdue { due: own.filter_map(|list| list.overdue_since(now)).min()? })
+    }
+
     /// The lists whose issuers are still trusted, by member and issuer. Only these are passed on. The others stay in force, because
     /// this node's roster or clock may be wrong.
     pub fn current(&self, now: Timestamp) -> Vec<Arc<RevocationList>> {
@@ -190,12 +196,6 @@ impl RevocationStore {
     }
 
     /// The same list may come again with a renewed certificate of its signer.
-    /// The warning if a newer list of this member is overdue.
-    pub fn overdue_warning(&self, member: MemberId, now: Timestamp) -> Option<Warning> {
-        let own = self.current(now).into_iter().filter(|list| list.member == member);
-        Some(Warning::RevocationListOverdue { due: own.filter_map(|list| list.overdue_since(now)).min()? })
-    }
-
     fn is_newer(&self, number: &CrlNumber, old: &RevocationList, now: Timestamp) -> bool {
         *number > old.number || *number == old.number && !self.is_current(old, now)
     }

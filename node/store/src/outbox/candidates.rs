@@ -93,7 +93,11 @@ async fn read_all(
         let marking = markings.get(connection, row.get("marking")?).await?;
         let share = match columns::text_if_any(row, "shared")? {
             None => None,
-            Some(_) => Some(share_of(row, || sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?))?),
+            Some(_) => {
+                // A share whose terms are damaged gives nothing.
+                let share = share_of(row, || sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?));
+                sealer.unless_damaged(record, share)?
+            }
         };
         let links = match columns::count(row, "links")? {
             0 => Vec::new(),

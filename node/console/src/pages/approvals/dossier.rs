@@ -24,7 +24,8 @@ texts! { struct Words {
     reason: "Your colleague’s reason: {}", "Motif de votre collègue : {}";
     never: "Its marking forbids any use in proceedings.", "Son marquage interdit tout usage en justice.";
     unlinked: "An edit has removed its link to the entry.", "Une modification a supprimé son lien avec l’inscription.";
-    taken_back: "It was withdrawn or recalled.", "Il a été retiré ou rappelé.";
+    taken_back: "It was withdrawn or recalled, or a restore has lost its correction.",
+        "Il a été retiré ou rappelé, ou une restauration a fait perdre sa correction.";
 } }
 
 pub(super) fn facts(language: Language, selection: &Selection) -> Vec<Fact> {
