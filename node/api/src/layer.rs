@@ -123,7 +123,8 @@ fn needs_log(rpc: &Rpc) -> bool {
 
 /// Whether a call can give records or texts away, so that it waits for revocations that this node may have missed.
 fn needs_revocations(rpc: &Rpc) -> bool {
-    rpc.recording != Recording::ByConnection && !rpc.while_held || rpc.name == "ConsensusService/ReadCommands"
+    rpc.recording != Recording::ByConnection && !rpc.while_held
+        || matches!(rpc.name, "ConsensusService/ReadCommands" | "TaskService/ListTasks")
 }
 
 /// Whether a call is counted and gets no leaf of its own.

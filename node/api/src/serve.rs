@@ -140,6 +140,7 @@ impl ListenerParts {
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
             .add_service(v1::dossier_service_server::DossierServiceServer::new(services::Dossiers::new(node())))
             .add_service(v1::case_service_server::CaseServiceServer::new(services::Cases::new(node())))
+            .add_service(v1::task_service_server::TaskServiceServer::new(services::Tasks::new(node())))
             .add_service(v1::inquiry_service_server::InquiryServiceServer::new(services::Inquiries::new(node())))
             .add_service(v1::delisting_service_server::DelistingServiceServer::new(services::Delistings::new(node())))
             .add_service(v1::member_service_server::MemberServiceServer::new(services::Members::new(node())))

@@ -27,6 +27,7 @@ mod releases;
 mod revocations;
 mod service;
 mod sets;
+mod tasks;
 mod titles;
 mod witnesses;
 
@@ -52,4 +53,5 @@ pub(crate) use records::Records;
 pub(crate) use releases::Releases;
 pub(crate) use revocations::RevocationLists;
 pub(crate) use sets::Sets;
+pub(crate) use tasks::Tasks;
 pub(crate) use witnesses::Witnesses;

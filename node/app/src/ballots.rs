@@ -27,7 +27,6 @@ mod set_submission;
 mod signers;
 mod silence;
 pub(crate) mod tabling;
-mod unanswered;
 mod votes;
 
 use comity_consensus::{Consensus, MissingSegment};

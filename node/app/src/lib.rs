@@ -23,6 +23,7 @@ mod records;
 mod reminders;
 mod repeated;
 mod room;
+mod tasks;
 #[cfg(test)]
 mod test_node;
 mod upkeep;
@@ -88,6 +89,8 @@ pub use records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordPage, Recor
 pub use records::{Records, Withdrawal};
 pub use reminders::{Reminder, Reminders};
 pub use repeated::{AnsweredBefore, CallGuard, CallStart};
+pub use tasks::shown::TaskView;
+pub use tasks::{TaskFilter, TaskPage, Tasks};
 pub use upkeep::Upkeep;
 pub use upkeep::ends::Ends;
 pub use upkeep::fetches::Fetch;

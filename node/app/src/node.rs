@@ -31,8 +31,9 @@ use crate::official_lists::OfficialLists;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
-use crate::reminders::{self, Reminders};
+use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
+use crate::tasks::{self, Tasks};
 use crate::upkeep::Upkeep;
 use crate::watchers::Readers;
 use crate::witness::Witness;
@@ -99,6 +100,8 @@ pub struct Node {
     pub approvals: Approvals,
     /// Imported official lists, and their comparison with the agreed list.
     pub official_lists: OfficialLists,
+    /// What waits for each person.
+    pub tasks: Tasks,
     /// Who is told that something waits.
     pub reminders: Reminders,
     store: NationalStore,
@@ -172,17 +175,18 @@ impl Node {
             ballots.clone(),
             approvals.clone(),
         );
-        let reminders = Reminders::new(
-            store.clone(),
-            reminders::Rooms {
-                policies: policies.clone(),
-                records: records.clone(),
-                ballots: ballots.clone(),
-                recalls: recalls.clone(),
-                approvals: approvals.clone(),
-                upkeep: upkeep.clone(),
-            },
-        );
+        let tasks = Tasks::new(tasks::Rooms {
+            store: store.clone(),
+            members: members.clone(),
+            upkeep: upkeep.clone(),
+            agreed_list: agreed_list.clone(),
+            policies: policies.clone(),
+            records: records.clone(),
+            ballots: ballots.clone(),
+            recalls: recalls.clone(),
+            approvals: approvals.clone(),
+            official_lists: official_lists.clone(),
+        });
         Self {
             upkeep,
             witness: Witness::new(members.clone(), consensus, store.clone()),
@@ -197,7 +201,8 @@ impl Node {
             exchange,
             approvals,
             official_lists,
-            reminders,
+            reminders: Reminders::new(store.clone(), tasks.clone()),
+            tasks,
             store,
             started: comity_system::now(),
             stopping,

@@ -12,9 +12,9 @@ mod kept;
 pub(crate) mod matches;
 mod measure_drafts;
 mod measure_replacements;
-mod missing_entries;
 pub(crate) mod mixed;
 mod open_drafts;
+mod own_gaps;
 mod proposal_drafts;
 mod reused_ids;
 mod scope_preview;
@@ -79,28 +79,31 @@ pub struct Fields {
     deciding: tokio::sync::Mutex<()>,
     /// Held while drafts are made of gaps.
     drafting: tokio::sync::Mutex<()>,
-    /// A cache of the missing entries, with the inputs that they were computed from.
-    missing: tokio::sync::Mutex<Option<(InputVersions, Arc<MissingEntries>)>>,
+    /// Held while the gaps of tasks are worked out.
+    comparing: tokio::sync::Mutex<()>,
+    own_gaps: std::sync::Mutex<KeptGaps>,
 }
 
 /// The versions of all inputs of the gap report. If they change, a cached report is out of date.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct InputVersions {
     /// The newest snapshot of each list.
-    snapshots: Vec<(Slug, u64)>,
+    snapshots: Vec<Snapshot>,
     /// How many publications the agreed list has.
     publications: u64,
     /// The position of the last judgement about lists.
     judged: u64,
+    /// The day in list time, because measures begin and end by the day.
+    day: i64,
 }
 
-/// The subjects that are on official lists but not on the agreed list.
-#[derive(Debug, Default)]
-struct MissingEntries {
-    gaps: Vec<Gap>,
-    dismissed: usize,
-    /// The rules of the scope that match no subject.
-    idle_rules: Vec<String>,
+/// The result of the last comparison for tasks.
+#[derive(Debug, Clone, Default)]
+enum KeptGaps {
+    #[default]
+    None,
+    Failed,
+    Of(InputVersions, Arc<Vec<Gap>>),
 }
 
 /// The parameters of an import.
@@ -190,7 +193,8 @@ impl OfficialLists {
             reused_ids: tokio::sync::Mutex::default(),
             deciding: tokio::sync::Mutex::default(),
             drafting: tokio::sync::Mutex::default(),
-            missing: tokio::sync::Mutex::default(),
+            comparing: tokio::sync::Mutex::default(),
+            own_gaps: std::sync::Mutex::default(),
         }))
     }
 

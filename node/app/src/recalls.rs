@@ -12,7 +12,7 @@ use comity_core::dossier::Addressee;
 use comity_core::dsse::Envelope;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
-use comity_core::recall::{Answer, AnswerStatement, RecallStatement, sign_recall, verify_answer};
+use comity_core::recall::{AnswerStatement, RecallStatement, sign_recall, verify_answer};
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
 };
@@ -32,6 +32,8 @@ use crate::room::room;
 
 /// The most recalls of one answer to a party.
 const RECALLS_MAX: usize = 100;
+/// How many received recalls are read at a time.
+const ROWS_PER_STEP: usize = 500;
 
 /// After how many seconds a party that has not fetched a recall is shown as unreachable. Nodes normally fetch it within
 /// seconds.
@@ -362,24 +364,20 @@ impl Recalls {
         Ok(views)
     }
 
-    /// The recalls after `since` whose copies this node deleted, as far as the person may see them. People may have
-    /// copies of their own, and must answer if they cannot delete them.
-    pub(crate) async fn destroyed_since(&self, person: &SpiffeId, since: Timestamp) -> Result<Vec<RecordId>, AppError> {
+    /// The recalls that reached this node, that are wanted, and that the person may learn of.
+    pub(crate) async fn received_among(
+        &self,
+        person: &SpiffeId,
+        is_wanted: &(dyn Fn(&ReceivedRecall) -> bool + Sync),
+    ) -> Result<Vec<ReceivedRecall>, AppError> {
         let (mut after, mut recalls) = (None, Vec::new());
         loop {
-            let found =
-                self.store.received_recalls().list_after(after, RECALLS_MAX).await.map_err(InternalError::Store)?;
-            let last = found.len() < RECALLS_MAX;
-            for recall in found {
-                if recall.received < since {
-                    return Ok(recalls);
-                }
-                after = Some(recall.recall);
-                if recall.answer == Answer::Destroyed && self.records.may_know_recall(person, &recall).await? {
-                    recalls.push(recall.recall);
-                }
-            }
-            if last {
+            let found = self.store.received_recalls().list_after(after, ROWS_PER_STEP).await;
+            let mut found = found.map_err(InternalError::Store)?;
+            after = found.get(ROWS_PER_STEP - 1).map(|last| last.recall);
+            found.retain(is_wanted);
+            recalls.extend(self.records.known_recalls(person, found).await?);
+            if after.is_none() {
                 return Ok(recalls);
             }
         }

@@ -18,7 +18,7 @@ mod links;
 pub(crate) mod notes;
 pub(crate) mod onward;
 mod opinions;
-mod questions;
+pub(crate) mod questions;
 mod related;
 mod sets;
 pub(crate) mod sharing;
@@ -232,10 +232,7 @@ impl Records {
 
     /// The marking of a record that a person may see, own or received.
     pub(crate) async fn marking_of(&self, person: &SpiffeId, record: RecordId) -> Result<Marking, AppError> {
-        Ok(match self.record(person, record).await? {
-            RecordView::Own(own) => own.row.document.marking().clone(),
-            RecordView::Received(copy) => copy.discover.marking,
-        })
+        Ok(self.record(person, record).await?.marking().clone())
     }
 
     /// A record that this person may see.

@@ -9,26 +9,27 @@ use std::collections::BTreeSet;
 
 use comity_core::{KnownSync, Role, SpiffeId, Timestamp};
 use comity_store::NationalStore;
+use tokio::time::Instant;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::reminders::told::{DueItems, SentReminders};
+use crate::reminders::waiting::Waiting;
 use crate::room::room;
-
-pub(crate) use crate::reminders::waiting::Rooms;
+use crate::tasks::{COMPARISON_WAIT, Tasks};
 
 /// The key under which the store keeps the sent reminders.
 const NOTE: &str = "told that something waits";
 
 room! {
-    /// Finds each person's pending work, and remembers which reminders were sent.
+    /// Remembers of which tasks each person was notified.
     Reminders
 }
 
 /// The state that clones of [`Reminders`] share.
 pub struct Fields {
     store: NationalStore,
-    rooms: Rooms,
+    tasks: Tasks,
     /// A cache of the stored note; `None` until it is read.
     told: tokio::sync::Mutex<Option<SentReminders>>,
 }
@@ -45,36 +46,42 @@ pub struct Reminder {
 }
 
 impl Reminders {
-    pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
-        Self(KnownSync::new(Fields { store, rooms, told: tokio::sync::Mutex::default() }))
+    pub(crate) fn new(store: NationalStore, tasks: Tasks) -> Self {
+        Self(KnownSync::new(Fields { store, tasks, told: tokio::sync::Mutex::default() }))
     }
 
     /// The roles that can have pending work.
     pub const ROLES: [Role; 4] = [Role::Operator, Role::Approver, Role::Policy, Role::Admin];
 
-    /// The reminders that are due for these people. Each stays due until [`Self::note_told`].
+    /// The reminders that are due for these people. Each stays due until [`Self::note_told`]. Tasks that cannot be
+    /// worked out do not keep back the others.
     ///
     /// # Errors
     /// The store cannot be read.
     #[boxed]
     pub async fn due(&self, people: &[SpiffeId]) -> Result<Vec<Reminder>, AppError> {
-        let now = comity_system::now();
+        let (now, patient_until) = (comity_system::now(), Instant::now() + COMPARISON_WAIT);
         let mut waits = Vec::with_capacity(people.len());
         for person in people {
-            waits.push((person, self.rooms.waiting_for(person, now).await?));
+            let found = self.tasks.to_notify(person, patient_until.saturating_duration_since(Instant::now())).await;
+            waits.push((person, Waiting::of(&found.items), found.incomplete.is_empty()));
         }
         let mut told = self.told.lock().await;
         let told = self.read(&mut told).await?;
         let known: BTreeSet<String> = people.iter().map(person_key).collect();
         told.keep_only(&known);
         let mut has_arrivals = false;
-        for (person, waiting) in &waits {
+        for (person, waiting, is_complete) in &waits {
+            // What is missing from an incomplete list may not have ended, and must not be notified again.
+            if *is_complete {
+                told.forget_ended(&person_key(person), waiting);
+            }
             has_arrivals |= told.add_late_arrivals(&person_key(person), waiting, now);
         }
         if has_arrivals && let Err(error) = self.store.notes().set(NOTE, told.to_json()).await {
             tracing::warn!(%error, "cannot record who was notified: they may be notified again after the next start");
         }
-        let reminders = waits.into_iter().filter_map(|(person, waiting)| {
+        let reminders = waits.into_iter().filter_map(|(person, waiting, _)| {
             let due_items = told.due_items(&person_key(person), &waiting, now);
             let until = waiting.iter().filter_map(|it| it.until).filter(|until| *until > now).min();
             (!due_items.is_empty()).then(|| Reminder { person: person.clone(), until, due_items })

@@ -15,6 +15,7 @@ use comity_consensus::Detour;
 use comity_consensus::cosign::Agreed;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
+use comity_core::task::OwnCertificate;
 use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::sync::watch;
@@ -174,10 +175,10 @@ impl Upkeep {
     }
 
     /// This member's certificates that expire by `until`, or have expired.
-    pub(crate) fn own_ends_until(&self, until: Timestamp) -> Vec<(&'static str, Timestamp)> {
+    pub(crate) fn own_ends_until(&self, until: Timestamp) -> Vec<(OwnCertificate, &'static str, Timestamp)> {
         let known = self.ends.known();
-        let own = known.ends.iter().filter(|(ends, at)| ends.partner().is_none() && **at <= until);
-        own.map(|(ends, at)| (ends.warning(*at, 0).code(), *at)).collect()
+        let soon = known.ends.iter().filter(|(_, at)| **at <= until);
+        soon.filter_map(|(ends, at)| Some((ends.own()?, ends.warning(*at, 0).code(), *at))).collect()
     }
 
     /// Notes when the authority of each member expires, as the roster has them now.

@@ -44,6 +44,7 @@ mod revocations;
 mod screening;
 mod set;
 mod set_item;
+mod task;
 mod titles;
 
 pub use self::access_level::AccessLevel;
@@ -101,4 +102,5 @@ pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevoc
 pub use self::screening::{NotChecked, Screening, ScreeningHit};
 pub use self::set::{LeftOut, RequestedSet};
 pub use self::set_item::{ItemState, SetItem};
+pub use self::task::{Task, TaskFilter, Tasks};
 pub use self::titles::{RecordTitle, Titles};

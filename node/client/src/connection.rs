@@ -336,6 +336,10 @@ impl Node {
     }
 
     /// Requests for assistance.
+    pub fn tasks(&self) -> v1::task_service_client::TaskServiceClient<Calls> {
+        v1::task_service_client::TaskServiceClient::new(self.calls.clone())
+    }
+
     pub fn inquiries(&self) -> v1::inquiry_service_client::InquiryServiceClient<Calls> {
         v1::inquiry_service_client::InquiryServiceClient::new(self.calls.clone())
             .max_decoding_message_size(ANSWER_MAX_BYTES)

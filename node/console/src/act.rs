@@ -138,6 +138,11 @@ impl Language {
         reason.map_or(sentence.clone(), |reason| fill(words.because, &[&format!("{sentence}."), reason]))
     }
 
+    /// An annulled entry has no name, so these identify its measures.
+    pub(crate) fn measures(self, measures: &[Measure]) -> String {
+        measures.iter().map(|measure| self.measure(measure)).collect::<Vec<_>>().join(" – ")
+    }
+
     /// All fields of a measure, on one line.
     fn measure(self, measure: &Measure) -> String {
         let words = Words::of(self);

@@ -19,7 +19,7 @@
 //! 6. `send` reads `visit.typed(…)`, makes its call on `visit.node()`, which carries the form's request id, and returns `Done::new(address, sentence)`. It only runs for a
 //!    form that was made for this page, session and person. A form that is sent twice is carried out once.
 //! 7. For a table that can be saved, `show` first returns `table.saved(visit, "name")` if that is something, and shows `table.save(visit)`.
-//! 8. `waiting` of the subject returns tasks for the start page.
+//! 8. If the node has a task for it, `pages/tasks/sentence.rs` links to the page.
 //!
 //! `cargo test --workspace console:: -- --include-ignored` visits every page of the table as every role, and checks it
 //! in a browser.

@@ -24,7 +24,7 @@ mod screening;
 mod sets;
 mod staff;
 mod start;
-mod subject;
+mod tasks;
 
 use comity_core::Role;
 
@@ -33,7 +33,7 @@ use crate::page::Page;
 
 /// Every page.
 pub fn all() -> impl Iterator<Item = &'static Page> {
-    start::SUBJECT.pages.iter().chain(SUBJECTS.iter().flat_map(|subject| subject.pages)).chain(more::PAGES)
+    start::PAGES.iter().chain(SUBJECTS.iter().copied().flatten()).chain(more::PAGES)
 }
 
 /// Whether the header has a link to this page of the navigation.

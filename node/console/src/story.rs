@@ -23,7 +23,8 @@ texts! { struct Words {
     vote: "A ballot awaits the vote {}: {}", "Un scrutin attend le vote {} : {}";
     table: "A draft {} is ready to be shared with partners and tabled: {}", "Un projet {} peut être partagé avec les partenaires et déposé : {}";
     listed: "The states have designated {}, as {}. {}", "Les États ont désigné {}, sous le numéro {}. {}";
-    draft: "No ministry has an outstanding task. Draft a proposal to begin a new case.", "Aucun ministère n’a de tâche en attente. Rédigez une proposition pour ouvrir un nouveau dossier.";
+    draft: "No approval, vote or draft is waiting. Draft a proposal to begin a new case.",
+        "Aucune approbation, aucun vote ni projet n’est en attente. Rédigez une proposition pour ouvrir un dossier.";
 } }
 
 /// How many items of each list are looked at.

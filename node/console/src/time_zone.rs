@@ -16,8 +16,3 @@ pub(crate) fn configure(zone: TimeZone) {
 pub(crate) fn local() -> TimeZone {
     CONFIGURED.get().cloned().unwrap_or_else(TimeZone::system)
 }
-
-/// The end of a day in the reader's time zone, so that every page names the same day.
-pub(crate) fn end_of_day(day: jiff::civil::Date) -> Option<jiff::Timestamp> {
-    day.tomorrow().and_then(|next| next.to_zoned_datetime(local())).ok().map(|end| end.timestamp())
-}

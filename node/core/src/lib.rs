@@ -61,6 +61,7 @@ pub mod scope;
 pub mod spiffe;
 pub mod subject;
 pub mod tabled_together;
+pub mod task;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod timestamp;

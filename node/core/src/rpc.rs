@@ -121,6 +121,9 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("CaseService/GetCase", READERS, ["saw it in the outline of a case", "consultation dans le récapitulatif d’un dossier"]).needs_list().reads_list(),
     Rpc::for_people("CaseService/GetNews", READERS, ["saw it in the news", "consultation dans les actualités"]),
 
+    Rpc::for_people("TaskService/ListTasks", EVERYBODY,
+        ["saw it among their tasks", "consultation parmi ses tâches"]).before_serving(),
+
     Rpc::for_people("MemberService/ListMembers", EVERYBODY, ["viewed the members", "consultation des membres"]).reads_list(),
     Rpc::for_people("MemberService/Invite", ADMINS, ["created an invitation", "création d’une invitation"]).needs_list().stream(),
     Rpc::for_people("MemberService/ChangeKeys", ADMINS, ["requested a change of keys", "demande de changement de clés"]).needs_list().repeatable(),

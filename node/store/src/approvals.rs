@@ -101,6 +101,21 @@ impl Approvals {
         self.fill(Page::new(before, limit), select, state.map_or("", ApprovalState::as_str)).await
     }
 
+    /// As [`Self::list`], for those that run or may still be approved. Expired ones stay pending for ever, and are
+    /// not read unless they have an outcome, as a set that was begun has.
+    #[boxed]
+    pub async fn undecided(
+        &self,
+        at: Timestamp,
+        before: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<Approval>, StoreError> {
+        let select = "SELECT * FROM approval WHERE position < $1 AND state IN ('pending', 'running')
+                      AND (state = 'running' OR expires_at > CAST($3 AS BIGINT) OR outcome IS NOT NULL)
+                      ORDER BY position DESC LIMIT $2";
+        self.fill(Page::new(before, limit), select, &at.as_micros().to_string()).await
+    }
+
     /// Leaves out what is damaged.
     async fn fill(
         &self,

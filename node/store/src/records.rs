@@ -206,6 +206,15 @@ impl Records {
         Ok(page.found)
     }
 
+    /// The ids of the own proposals that are neither tabled, withdrawn nor recalled.
+    #[boxed]
+    pub async fn untabled_proposals(&self) -> Result<Vec<RecordId>, StoreError> {
+        let select = "SELECT id FROM record WHERE kind = $1 AND state IN ('draft', 'shared') AND recalled_at IS NULL";
+        let rows =
+            query(select).bind(RecordKind::Proposal.as_str()).fetch_all(&mut self.database.read().await?).await?;
+        rows.iter().map(|row| columns::parsed(row, "id")).collect()
+    }
+
     /// Own records that answer a record, newest first. At most [`LIST_MAX_ROWS`].
     #[boxed]
     pub async fn about(&self, record: RecordId) -> Result<Vec<StoredRecord>, StoreError> {

@@ -158,7 +158,7 @@ pub(crate) fn record(view: RecordView, whole: bool) -> v1::Record {
 }
 
 pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
-    let DelistingView { id, request, proposer, from, state, ballot, has_left_list } = view;
+    let DelistingView { id, request, proposer, from, state, ballot, has_left_list, .. } = view;
     let (state, because) = match state {
         DelistingState::NotSent => (v1::DelistingState::NotSent, String::new()),
         DelistingState::Waiting => (v1::DelistingState::Waiting, String::new()),

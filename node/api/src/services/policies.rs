@@ -338,7 +338,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let blocked = blocked.into_iter().map(|it| v1::BlockedAnswer {
             record: it.record.to_string(),
             party: it.party.to_string(),
-            banner: it.banner,
+            banner: it.marking.to_string(),
         });
         let blocked = blocked.collect();
         let all = self.node.policies.policies().await.map_err(status::of)?;

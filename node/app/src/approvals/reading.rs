@@ -6,7 +6,7 @@ use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::shown::Shown;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings};
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled, read_action};
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
@@ -93,34 +93,27 @@ impl Approvals {
         }
     }
 
-    /// The ids and expiry times of the approvals that an approver can decide now.
-    pub(crate) async fn decidable_by(
-        &self,
-        approver: &SpiffeId,
-        now: Timestamp,
-    ) -> Result<Vec<(String, Timestamp)>, AppError> {
-        let (mut below, mut decidable) = (None, Vec::new());
+    /// The approvals that a person may see, and that run or can still be approved.
+    pub(crate) async fn undecided(&self, person: &SpiffeId, now: Timestamp) -> Result<Vec<Undecided>, AppError> {
+        let (mut below, mut undecided) = (None, Vec::new());
         loop {
-            let pending = Some(ApprovalState::Pending);
-            let found =
-                self.store.approvals().list(pending, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
-            let last = found.len() < ROWS_PER_PAGE;
-            for approval in found {
-                // All approvals have the same lifetime, so the older ones have expired, too.
-                if approval.expires <= now {
-                    return Ok(decidable);
-                }
-                below = Some(approval.position);
-                if !approval.author.is_same_person(approver)
-                    && self.records.visible_basis(approver, &approval, &read_action(&approval)?).await?.is_some()
-                {
-                    decidable.push((approval.id, approval.expires));
-                }
+            let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
+            let found = found.map_err(InternalError::Store)?;
+            below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
+            for approval in found.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
+                let action = read_action(&approval)?;
+                let basis = self.records.visible_basis(person, &approval, &action).await?;
+                undecided.extend(basis.map(|basis| Undecided { approval, action, basis }));
             }
-            if last {
-                return Ok(decidable);
+            if below.is_none() {
+                return Ok(undecided);
             }
         }
+    }
+
+    /// One of [`Self::undecided`], as a list shows it.
+    pub(crate) async fn view_in_list(&self, undecided: Undecided) -> Result<ApprovalView, AppError> {
+        self.view(undecided.approval, undecided.action, undecided.basis, false).await
     }
 
     /// One approval.

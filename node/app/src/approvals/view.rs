@@ -33,7 +33,7 @@ pub struct ApprovalView {
 impl ApprovalView {
     /// A banner line that covers the markings of its records, then and now. Empty if it is about none.
     pub fn banner(&self) -> String {
-        self.basis.banner()
+        self.basis.marking().map(|marking| marking.to_string()).unwrap_or_default()
     }
 
     /// Removes every text of a list that can name a subject.
@@ -55,6 +55,14 @@ impl ApprovalView {
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
         named
     }
+}
+
+/// An approval that runs or waits, before any name is looked up for it.
+#[derive(Debug, Clone)]
+pub(crate) struct Undecided {
+    pub(crate) approval: Approval,
+    pub(crate) action: Action,
+    pub(crate) basis: Basis,
 }
 
 /// How far a set is.

@@ -27,11 +27,6 @@ impl OfficialLists {
     #[boxed]
     pub async fn gaps(&self, person: &SpiffeId, filter: &GapFilter) -> Result<GapReport, AppError> {
         let drafted = self.open_drafts(person).await?;
-        if filter.is_missing_entries() {
-            let found = self.missing_entries().await?;
-            let gaps = found.gaps.iter().map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
-            return Ok(GapReport { gaps, dismissed: found.dismissed, idle_rules: found.idle_rules.clone() });
-        }
         let surveyed = self.survey_of(filter.wants_details()).await?;
         let gaps = surveyed.wanted(&surveyed.report.gaps, filter).into_iter();
         let gaps = gaps.map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();

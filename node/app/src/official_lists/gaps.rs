@@ -16,9 +16,9 @@ use serde::{Deserialize, Serialize};
 use crate::agreed_list::EntryView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::{check_because, judgement, parse_judgement};
 use crate::official_lists::subjects::Subjects;
-use crate::official_lists::{MissingEntries, OfficialLists};
 
 pub(super) const KIND: &str = "gap";
 
@@ -40,20 +40,9 @@ pub struct GapFilter {
 }
 
 impl GapFilter {
-    fn missing_entries() -> Self {
-        Self { kinds: BTreeSet::from([GapKind::MissingEntry]), ..Self::default() }
-    }
-
     /// Whether missing details can match. Finding them reads every entry.
     pub(super) fn wants_details(&self) -> bool {
         self.kinds.is_empty() || self.kinds.contains(&GapKind::MissingDetail)
-    }
-
-    /// Whether the filter selects exactly all missing entries.
-    pub(super) fn is_missing_entries(&self) -> bool {
-        let Self { ids, kinds, members, entries, programmes, name } = self;
-        let is_narrower = !(ids.is_empty() && members.is_empty() && entries.is_empty() && programmes.is_empty());
-        kinds.iter().eq([&GapKind::MissingEntry]) && !is_narrower && name.is_none()
     }
 }
 
@@ -99,14 +88,6 @@ pub(crate) struct SurveyResult {
 impl OfficialLists {
     pub(crate) async fn survey(&self) -> Result<SurveyResult, AppError> {
         self.survey_of(true).await
-    }
-
-    /// The subjects that are on official lists but not on the agreed list.
-    pub(super) async fn survey_missing_entries(&self) -> Result<MissingEntries, AppError> {
-        let (surveyed, filter) = (self.survey_of(false).await?, GapFilter::missing_entries());
-        let gaps = surveyed.wanted(&surveyed.report.gaps, &filter).into_iter().cloned().collect();
-        let dismissed = surveyed.wanted(&surveyed.report.dismissed, &filter).len();
-        Ok(MissingEntries { gaps, dismissed, idle_rules: surveyed.idle_rules })
     }
 
     pub(super) async fn survey_of(&self, with_details: bool) -> Result<SurveyResult, AppError> {

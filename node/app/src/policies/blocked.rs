@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::obstacle::Obstacle;
 use comity_core::release::{Action as View, Party};
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
+use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
 use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
@@ -22,8 +22,8 @@ pub struct BlockedAnswer {
     pub record: RecordId,
     /// The partner that it is for.
     pub party: MemberId,
-    /// Its marking, as a banner line.
-    pub banner: String,
+    /// That of the record.
+    pub marking: Marking,
 }
 
 impl Policies {
@@ -48,8 +48,8 @@ impl Policies {
                     && self.is_blocked_by_policy(&party, &candidate)
                     && !outbox.ever_received(candidate.record).await.map_err(InternalError::Store)?.contains(&member)
                 {
-                    let banner = candidate.marking.to_string();
-                    blocked.push(BlockedAnswer { record: candidate.record, party: member, banner });
+                    let marking = candidate.marking.as_ref().clone();
+                    blocked.push(BlockedAnswer { record: candidate.record, party: member, marking });
                 }
             }
         }

@@ -25,10 +25,9 @@ pub(crate) struct Basis {
 }
 
 impl Basis {
-    /// The banner line that covers all markings; empty if there are none.
-    pub(crate) fn banner(&self) -> String {
-        let markings = self.markings.iter().map(|(_, marking, _)| marking.clone());
-        markings.reduce(|all, next| all.combine(&next)).map(|all| all.to_string()).unwrap_or_default()
+    /// A marking that covers all of them, if there are any.
+    pub(crate) fn marking(&self) -> Option<Marking> {
+        self.markings.iter().map(|(_, marking, _)| marking.clone()).reduce(|all, next| all.combine(&next))
     }
 }
 

@@ -79,13 +79,27 @@ impl Records {
     /// Whether a person may learn of a recall that reached this node. Whoever is cleared for any version of the copy
     /// may have printed it.
     pub(crate) async fn may_know_recall(&self, person: &SpiffeId, recall: &ReceivedRecall) -> Result<bool, AppError> {
-        let history = self.marking_history(recall.record).await?;
-        let mut markings = Vec::from_iter(history.iter().map(|it| (&it.marking, it.since)));
-        markings.extend(recall.marking.as_ref().map(|marking| (marking, recall.received)));
-        if markings.is_empty() {
-            return Ok(self.may_see_lost(person));
-        }
-        Ok(markings.into_iter().any(|(marking, at)| self.policies.is_cleared(person, recall.origin, marking, at)))
+        Ok(!self.known_recalls(person, vec![recall.clone()]).await?.is_empty())
+    }
+
+    /// Those of these recalls for which [`Self::may_know_recall`] holds.
+    pub(crate) async fn known_recalls(
+        &self,
+        person: &SpiffeId,
+        mut recalls: Vec<ReceivedRecall>,
+    ) -> Result<Vec<ReceivedRecall>, AppError> {
+        let records: Vec<RecordId> = recalls.iter().map(|recall| recall.record).collect();
+        let histories = self.store.markings().histories(&records).await.map_err(InternalError::Store)?;
+        recalls.retain(|recall| {
+            let history = histories.get(&recall.record).into_iter().flatten();
+            let mut markings = Vec::from_iter(history.map(|it| (&it.marking, it.since)));
+            markings.extend(recall.marking.as_ref().map(|marking| (marking, recall.received)));
+            if markings.is_empty() {
+                return self.may_see_lost(person);
+            }
+            markings.into_iter().any(|(marking, at)| self.policies.is_cleared(person, recall.origin, marking, at))
+        });
+        Ok(recalls)
     }
 
     /// The newest version of a record for which a person is cleared, whether or not it is still stored.

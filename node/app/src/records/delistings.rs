@@ -10,7 +10,7 @@ use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_
 use comity_core::document::{Document, DocumentVersion, ReadBody};
 use comity_core::list::{BallotId, BallotState, EntryId, Motion};
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations};
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Violations};
 use comity_store::judgements::{Judgement, JudgementError};
 use comity_store::records::RecordState;
 use jiff::civil::Date;
@@ -68,6 +68,16 @@ pub struct DelistingView {
     pub ballot: Option<BallotId>,
     /// Whether the entry has left the list, by that ballot or in another way.
     pub has_left_list: bool,
+    pub(crate) undelivered: Option<Undelivered>,
+}
+
+/// An unanswered request, or its refusal, that two people decided to send and that the other member does not see.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Undelivered {
+    pub(crate) to: MemberId,
+    pub(crate) is_refusal: bool,
+    /// Whether only the version of that member's node prevents it.
+    pub(crate) is_held_back: bool,
 }
 
 /// The status of a request for delisting.
@@ -91,8 +101,8 @@ struct DelistingRecord {
     content: ReadBody,
     /// For this member's record, the partners that see it; `None` for a received one.
     shown_to: Option<BTreeSet<MemberId>>,
-    /// The partners that get it once their node is upgraded.
-    held_back_from: BTreeSet<MemberId>,
+    /// The partners with which it is shared, and that see nothing of it.
+    blind: BTreeMap<MemberId, NoAccess>,
 }
 
 impl DelistingRecord {
@@ -103,8 +113,13 @@ impl DelistingRecord {
             id,
             content,
             shown_to,
-            held_back_from: BTreeSet::new(),
+            blind: BTreeMap::new(),
         })
+    }
+
+    fn undelivered_to(&self, to: MemberId) -> Option<Undelivered> {
+        let is_refusal = matches!(self.content, ReadBody::DelistingRefusal(_));
+        self.blind.get(&to).map(|why| Undelivered { to, is_refusal, is_held_back: *why == NoAccess::HeldBack })
     }
 
     /// Whether a member knows this record. Only then does it have an effect for that member.
@@ -202,7 +217,9 @@ impl Records {
         is_same: impl Fn(&ReadBody) -> bool,
     ) -> Result<(), AppError> {
         let all = self.delisting_records(author).await?;
-        let Some(earlier) = all.iter().find(|it| it.held_back_from.contains(&to) && is_same(&it.content)) else {
+        let Some(earlier) =
+            all.iter().find(|it| it.blind.get(&to) == Some(&NoAccess::HeldBack) && is_same(&it.content))
+        else {
             return Ok(());
         };
         let problem = format!("this was approved already as {}, which {to} gets once its node is upgraded", earlier.id);
@@ -277,6 +294,13 @@ impl Records {
             })
             .map(|(_, refusal)| ((refusal.request, refusal.about), refusal.reason.as_str()))
             .collect();
+        let unsent_refusals: BTreeMap<RecordId, Undelivered> = all
+            .iter()
+            .filter_map(|found| match &found.content {
+                ReadBody::DelistingRefusal(it) => Some((it.request, found.undelivered_to(it.request.originator())?)),
+                _ => None,
+            })
+            .collect();
         let wrote = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
         let read = |it: Judgement| (it.matter, String::from_utf8_lossy(&it.document).into_owned());
         let mut wrote: BTreeMap<String, String> = wrote.into_iter().map(read).collect();
@@ -303,6 +327,11 @@ impl Records {
             } else {
                 DelistingState::Waiting
             };
+            let undelivered = match state {
+                DelistingState::NotSent => found.undelivered_to(proposer),
+                DelistingState::Waiting => unsent_refusals.get(&found.id).copied(),
+                DelistingState::Tabled | DelistingState::LeftList | DelistingState::Refused(_) => None,
+            };
             let from = wrote.remove(&found.id.to_string()).unwrap_or_default();
             views.push(DelistingView {
                 id: found.id,
@@ -312,18 +341,11 @@ impl Records {
                 state,
                 ballot: ballot.map(|(id, _)| id),
                 has_left_list: !is_listed,
+                undelivered,
             });
         }
         views.sort_by_key(|view| (view.request.due, view.id));
         Ok(views)
-    }
-
-    /// Requests that this member has to answer, and until when.
-    pub(crate) async fn delistings_to_answer(&self, person: &SpiffeId) -> Result<Vec<(RecordId, Timestamp)>, AppError> {
-        let own = self.members.member();
-        let waits = |it: &DelistingView| it.proposer == own && it.state == DelistingState::Waiting;
-        let requests = self.delisting_requests(person).await?.into_iter().filter(waits);
-        Ok(requests.map(|it| (it.id, it.request.due_time())).collect())
     }
 
     /// The ballot on an entry's delisting that was tabled after the request and not withdrawn, and whether it was rejected.
@@ -364,11 +386,10 @@ impl Records {
         }
         // INVARIANT: a share that gives no access does not count as sent.
         let blind = self.policies.shares_without_access(shares).await?;
-        for DelistingRecord { id, shown_to, held_back_from, .. } in &mut all {
-            let Some(parties) = shown_to else { continue };
-            held_back_from
-                .extend(parties.iter().filter(|party| blind.get(&(*id, **party)) == Some(&NoAccess::HeldBack)));
-            parties.retain(|party| !blind.contains_key(&(*id, *party)));
+        for record in &mut all {
+            let Some(parties) = &mut record.shown_to else { continue };
+            record.blind.extend(parties.iter().filter_map(|party| Some((*party, *blind.get(&(record.id, *party))?))));
+            parties.retain(|party| !record.blind.contains_key(party));
         }
         below = None;
         for _ in 0..READS_MAX {

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::{Inquiry, LinkTarget, ReadBody};
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
 use jiff::civil::Date;
 
 use crate::boxed::boxed;
@@ -18,6 +18,8 @@ use crate::records::{Position, Records};
 #[derive(Debug, Clone)]
 pub struct InquiryView {
     pub record: RecordView,
+    /// The asker's reference.
+    pub(crate) case: String,
     pub due: Date,
     /// For a received request, only this member.
     pub asked: BTreeMap<MemberId, InquiryState>,
@@ -44,10 +46,10 @@ impl Records {
         let (mut views, mut replies) = (BTreeMap::new(), Vec::new());
         for record in self.in_force(person, RecordKind::Inquiry, &is_wanted).await? {
             match record.body() {
-                Some(ReadBody::Inquiry(Inquiry { due, .. })) => {
+                Some(ReadBody::Inquiry(Inquiry { case, due, .. })) => {
                     views.insert(
                         (record.id(), record.version()),
-                        InquiryView { asked: self.asked_by(&record), record, due },
+                        InquiryView { asked: self.asked_by(&record), record, case, due },
                     );
                 }
                 Some(ReadBody::InquiryReply(reply)) => replies.push((record, reply)),
@@ -75,13 +77,6 @@ impl Records {
         let RecordView::Own(own) = inquiry else { return [(self.members.member(), InquiryState::Waiting)].into() };
         let state = |party| if own.is_seen_by(party) { InquiryState::Waiting } else { InquiryState::NotSent };
         own.row.shares.keys().map(|party| (*party, state(*party))).collect()
-    }
-
-    /// The requests without a reply of this member, and until when it is due.
-    pub(crate) async fn inquiries_to_answer(&self, person: &SpiffeId) -> Result<Vec<(RecordId, Timestamp)>, AppError> {
-        let waits = |it: &InquiryView| it.asked.get(&self.members.member()) == Some(&InquiryState::Waiting);
-        let waiting = self.inquiries(person).await?.into_iter().filter(waits);
-        Ok(waiting.map(|it| (it.record.id(), Timestamp::end_of_day(it.due))).collect())
     }
 
     /// The proposals and the evidence on a request's entries, the incidents of that evidence, and the incidents of its dates and countries

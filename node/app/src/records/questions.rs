@@ -1,55 +1,52 @@
-//! Partners' questions about this member's proposals, and their requests for onward release.
+//! Partners' questions about proposals.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use comity_core::document::{Document, ReadBody, Stance};
-use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::document::{ReadBody, Stance};
+use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
-use crate::error::{AppError, InternalError};
-use crate::records::Records;
-use crate::records::view::ReceivedCopy;
+use crate::error::AppError;
+use crate::records::view::RecordView;
+use crate::records::{Position, Records};
 
-/// How many rows of each kind are looked at; the newest ones.
-const ROWS_MAX: usize = 200;
+pub(crate) struct Question {
+    pub(crate) id: RecordId,
+    pub(crate) proposal: RecordId,
+    pub(crate) received: Timestamp,
+    pub(crate) marking: Marking,
+}
 
 impl Records {
-    /// The questions and requests received after `since` that the person may see. Answered requests are left out;
-    /// answers to questions are not tracked.
-    pub(crate) async fn asked_since(&self, person: &SpiffeId, since: Timestamp) -> Result<Vec<RecordId>, AppError> {
-        let mut asked = Vec::new();
-        for kind in [RecordKind::Opinion, RecordKind::Request] {
-            let copies = self.store.copies().list(Some(kind), None, ROWS_MAX).await.map_err(InternalError::Store)?;
-            for copy in copies.into_iter().filter(|copy| copy.received >= since) {
-                let copy = ReceivedCopy::read(copy)?;
-                if self.asks(&copy) && self.may_see_copy(person, &copy) {
-                    asked.push(copy.record);
-                }
+    /// The questions that the person may see, and that this member has not answered since they came, the oldest first.
+    /// An answer counts once the partner that asked can see it.
+    pub(crate) async fn unanswered_questions(&self, person: &SpiffeId) -> Result<Vec<Question>, AppError> {
+        let is_question = |record: &RecordView| opinion(record).is_some_and(|(_, stance)| stance == Stance::Question);
+        let asked = self.all_of(person, RecordKind::Opinion, &is_question, Position::RECEIVED).await?;
+        if asked.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut answered = BTreeMap::<(RecordId, MemberId), Timestamp>::new();
+        for record in self.all_of(person, RecordKind::Opinion, &|_| true, Position::OWN).await? {
+            let (RecordView::Own(own), Some((proposal, _))) = (&record, opinion(&record)) else { continue };
+            for party in own.row.shares.keys().filter(|party| own.is_seen_by(**party)) {
+                // The newest comes first.
+                answered.entry((proposal, *party)).or_insert(own.row.created);
             }
         }
-        if asked.iter().any(|record| record.kind() == RecordKind::Request) {
-            let answered = self.answered_requests().await?;
-            asked.retain(|record| !answered.contains(record));
-        }
-        Ok(asked)
-    }
-
-    fn asks(&self, copy: &ReceivedCopy) -> bool {
-        let about = match copy.body.clone().map(ReadBody::upgraded) {
-            // Requests for delisting are no opinions here: they have a due date and their own reminders.
-            Some(ReadBody::Opinion(opinion)) if opinion.stance == Stance::Question => opinion.about,
-            Some(ReadBody::Request(request)) => request.about,
-            _ => return false,
-        };
-        about.originator() == self.members.member()
-    }
-
-    async fn answered_requests(&self) -> Result<BTreeSet<RecordId>, AppError> {
-        let grants = self.store.records().list(Some(RecordKind::Grant), None, ROWS_MAX);
-        let grants = grants.await.map_err(InternalError::Store)?;
-        let requests = grants.into_iter().filter_map(|row| match row.document {
-            Document::Grant(grant) => grant.request,
-            _ => None,
+        let questions = asked.iter().rev().filter_map(|record| {
+            let (RecordView::Received(copy), (proposal, _)) = (record, opinion(record)?) else { return None };
+            let (id, received) = (copy.record, copy.received);
+            let is_open = answered.get(&(proposal, id.originator())).is_none_or(|at| *at <= received);
+            is_open.then(|| Question { id, proposal, received, marking: record.marking().clone() })
         });
-        Ok(requests.collect())
+        Ok(questions.collect())
+    }
+}
+
+/// The proposal and the stance of an opinion. A delisting request in the form of an opinion is none.
+fn opinion(record: &RecordView) -> Option<(RecordId, Stance)> {
+    match record.body()?.upgraded() {
+        ReadBody::Opinion(opinion) => Some((opinion.about, opinion.stance)),
+        _ => None,
     }
 }

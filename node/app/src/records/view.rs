@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use comity_core::document::{LinkTarget, ReadBody, Title};
 use comity_core::list::BallotId;
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
-use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
+use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
@@ -163,6 +163,13 @@ impl RecordView {
         match self {
             Self::Own(own) => own.row.version,
             Self::Received(copy) => copy.discover.version,
+        }
+    }
+
+    pub(crate) fn marking(&self) -> &Marking {
+        match self {
+            Self::Own(own) => own.row.document.marking(),
+            Self::Received(copy) => &copy.discover.marking,
         }
     }
 

@@ -65,11 +65,16 @@ impl SentReminders {
         known.len() > before
     }
 
-    /// The items to remind a person of now. Also forgets those that are no longer pending.
+    /// Forgets a person's items that are no longer pending.
+    pub(super) fn forget_ended(&mut self, person: &str, waiting: &[Waiting]) {
+        let pending: BTreeSet<String> = waiting.iter().map(|it| digest(&it.what)).collect();
+        self.0.entry(person.to_owned()).or_default().retain(|what, _| pending.contains(what));
+    }
+
+    /// The items to remind a person of now.
     pub(super) fn due_items(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> DueItems {
         let waiting: BTreeMap<String, &Waiting> = waiting.iter().map(|it| (digest(&it.what), it)).collect();
         let known = self.0.entry(person.to_owned()).or_default();
-        known.retain(|what, _| waiting.contains_key(what));
         let is_due_again = |it: &Waiting, times: &Times| !times.again && is_time_to_remind(it, times.first, now);
         // For each group: a deadline of which the person is reminded now.
         let deadlines: BTreeMap<usize, Timestamp> = waiting
@@ -125,6 +130,7 @@ mod tests {
 
     /// How many items are due at `now`. Marks them as sent, and reloads the state from its JSON.
     fn tell(told: &mut SentReminders, waiting: &[Waiting], now: &str) -> usize {
+        told.forget_ended(PERSON, waiting);
         told.add_late_arrivals(PERSON, waiting, at(now));
         let due_items = told.due_items(PERSON, waiting, at(now));
         let count = due_items.len();

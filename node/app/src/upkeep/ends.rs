@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use comity_core::task::OwnCertificate;
 use comity_core::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 
@@ -30,6 +31,16 @@ impl Ends {
         match self {
             Self::Certificate | Self::DnsCertificate | Self::ConsoleCertificate | Self::Authority => None,
             Self::PartnerCertificate(partner) | Self::PartnerAuthority(partner) => Some(partner),
+        }
+    }
+
+    pub(super) fn own(self) -> Option<OwnCertificate> {
+        match self {
+            Self::Certificate => Some(OwnCertificate::Node),
+            Self::DnsCertificate => Some(OwnCertificate::Dns),
+            Self::ConsoleCertificate => Some(OwnCertificate::Console),
+            Self::Authority => Some(OwnCertificate::Authority),
+            Self::PartnerCertificate(_) | Self::PartnerAuthority(_) => None,
         }
     }
 

@@ -10,7 +10,6 @@ use jiff::{SignedDuration, Timestamp};
 
 use super::approvals::outcome;
 use super::approvals::status::state;
-use super::subject::Task;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Table};
@@ -69,28 +68,9 @@ impl Asked {
         Ok(asked)
     }
 
-    pub(super) fn covered(&self) -> Covered {
-        let mut covered = Covered::default();
-        for approval in self.0.iter().filter(|approval| approval.state == ApprovalState::Pending) {
-            let ids = match approval.kind {
-                Some(ApprovalKind::Share | ApprovalKind::Table) => &mut covered.proposals,
-                Some(ApprovalKind::Vote) => &mut covered.ballots,
-                _ => continue,
-            };
-            ids.insert(approval.resource.clone());
-            ids.extend(approval.set.iter().flat_map(|set| set.resources.iter().cloned()));
-        }
-        covered
-    }
-
     /// The address of the first of them.
     pub(super) fn address(&self) -> Option<String> {
         self.0.first().map(|approval| format!("/approvals/{}", approval.id))
-    }
-
-    /// The partners for which a new policy was requested.
-    pub(super) fn policy_parties(&self) -> HashSet<MemberId> {
-        self.0.iter().flat_map(policy_parties).copied().collect()
     }
 
     pub(super) fn marking(&self) -> HighestMarking {
@@ -117,21 +97,6 @@ impl Asked {
             vec![link.note(visit.colleague(&approval.author.to_string())), state(language, approval).note(note)]
         });
         Table::new(language, words.title, &[words.what, words.state], rows.collect())
-    }
-}
-
-/// The ids of the proposals and ballots whose tasks only need an approval.
-#[derive(Default)]
-pub(super) struct Covered {
-    proposals: HashSet<String>,
-    ballots: HashSet<String>,
-}
-
-impl Covered {
-    pub(super) fn contains(&self, task: &Task) -> bool {
-        let has = |ids: &HashSet<String>, page: &str| task.to.strip_prefix(page).is_some_and(|id| ids.contains(id));
-        // A task with a deadline is shown until the vote is cast.
-        has(&self.proposals, "/proposals/") || (task.due.is_none() && has(&self.ballots, "/ballots/"))
     }
 }
 

@@ -14,7 +14,6 @@ use askama::Template;
 use comity_core::rpc::Rpc;
 
 use self::question::Kind;
-use super::subject::{Subject, nothing_waits};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -23,12 +22,10 @@ use crate::problem::Problem;
 use crate::texts::texts;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
 /// The call that reads the answers.
 const READ: &str = "AuditService/WatchAccessRecords";
 
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/audit",
         call: Rpc::named("AuditService/GetAccessCheckpoint"),

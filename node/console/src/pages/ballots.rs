@@ -14,21 +14,16 @@ pub(super) mod words;
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter};
-use comity_core::Role;
 use comity_core::rpc::Rpc;
 
 use self::open::{groups, open_ballots};
 use self::words::Words;
-use super::asked::Asked;
-use super::subject::{Subject, Task};
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/ballots",
         call: Rpc::named("BallotService/ListBallots"),
@@ -54,24 +49,6 @@ const PAGES: &[Page] = &[
 
 /// How many of the newest ballots the complete list has.
 const ALL_MAX: usize = 1_000;
-
-async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    // Recipients have no vote.
-    if visit.person.role != Role::Operator || !visit.node().row().voting {
-        return Ok(Vec::new());
-    }
-    let (ballots, _) = open_ballots(visit, "").await?;
-    if ballots.is_empty() {
-        return Ok(Vec::new());
-    }
-    // The start page reports it if the approvals cannot be read.
-    let covered = Asked::pending(visit, None).await.unwrap_or_default().covered();
-    let task = |group: &Vec<Ballot>| {
-        let tasks = group.iter().filter_map(|ballot| Some((ballot, position::task(visit, ballot)?)));
-        together::task(visit.language, tasks.filter(|(_, task)| !covered.contains(task)).collect())
-    };
-    Ok(groups(ballots).iter().filter_map(task).collect())
-}
 
 #[derive(Template)]
 #[template(path = "ballots/list.html")]

@@ -8,7 +8,7 @@ mod tables;
 mod timeline;
 
 use askama::Template;
-use comity_client::answer::BallotKind;
+use comity_client::answer::{BallotKind, TaskFilter, Tasks};
 use comity_core::list::CaseId;
 use comity_core::rpc::Rpc;
 use futures::future::OptionFuture;
@@ -16,8 +16,8 @@ use futures::join;
 
 use self::file::CaseFile;
 use self::next_step::NextStep;
-use super::subject::{Subject, nothing_waits};
 use super::{list, proposals};
+use crate::marking::HighestMarking;
 use crate::motion::kind_name;
 use crate::page::{Page, PageContent};
 use crate::parts::{Event, Stages, Table};
@@ -25,9 +25,7 @@ use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/cases/{id}",
         call: Rpc::named("ListService/GetEntry"),
@@ -116,8 +114,13 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         file.opened.as_ref().map(|(record, status)| Box::pin(proposals::show::section(visit, record, status)));
     let entry = file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.opened.is_none())));
     let ballot = file.open_ballot().map(|ballot| Box::pin(PageContent::default().with_undecided(visit, ballot.id)));
-    let (proposal, entry, ballot) =
-        join!(OptionFuture::from(proposal), OptionFuture::from(entry), OptionFuture::from(ballot));
+    let filter = TaskFilter { about: file.ids(), ..TaskFilter::default() };
+    let found = Box::pin(Tasks::list(visit.node(), &filter, 1, ""));
+    let (proposal, entry, ballot, found) =
+        join!(OptionFuture::from(proposal), OptionFuture::from(entry), OptionFuture::from(ballot), found);
+    let found = found.map_err(Problem::from);
+    let banners = found.iter().flatten().flat_map(|found| &found.tasks).map(|task| task.banner.as_str());
+    let marking = HighestMarking::of(banners).and(&file.marking());
     let (proposal, mut entry, ballot) = (proposal.transpose()?, entry.transpose()?, ballot.transpose()?);
     if let (Some(_), Some(section), Some(entry)) = (&proposal, &mut entry, &file.entry) {
         let title = fill(words.entry, &[&entry.id.to_string()]);
@@ -149,14 +152,14 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let summary = Summary {
         words,
         stages: stages::of(visit, &file),
-        next: NextStep::of(visit, &file, &page.undecided),
+        next: NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await,
         events: timeline::of(visit, &file),
         is_not_held,
         is_not_public: file.entry.is_none() && file.open_ballot().is_some_and(|ballot| ballot.kind == BallotKind::List),
     };
     page.content.insert_str(0, &summary.render()?);
     page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
-    page.marking = page.marking.and(&file.marking());
+    page.marking = page.marking.and(&marking);
     let number = file.entry.as_ref().map(|entry| entry.id.to_string()).or(file.proposal.map(|id| id.to_string()));
     let caption = number.map_or_else(|| words.case.to_owned(), |number| fill(words.numbered, &[&number]));
     Ok(page.caption(caption).breadcrumbs(vec![(above.to_owned(), to.to_owned())]))

@@ -9,7 +9,6 @@ use comity_core::timestamp::Timestamp;
 use jiff::civil::Time;
 
 use super::editor::reader::Reader;
-use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
@@ -43,9 +42,7 @@ texts! { struct Words {
     done: "The handover has been recorded.", "La remise a été consignée.";
 } }
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[Page {
+pub(super) const PAGES: &[Page] = &[Page {
     path: "/evidence/{id}/handover",
     call: Rpc::named("RecordService/AddCustodyEvent"),
     in_navigation: None,

@@ -11,7 +11,6 @@ use comity_core::rpc::Rpc;
 use comity_core::{RecordKind, Role};
 
 use super::editor::step::Draft as _;
-use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
@@ -30,9 +29,7 @@ texts! { struct Words {
     changed: "Last updated", "Dernière mise à jour";
 } }
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/incidents",
         call: Rpc::named("RecordService/ListRecords"),

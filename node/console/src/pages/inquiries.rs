@@ -1,4 +1,4 @@
-//! Requests for assistance: the tasks, the list, and one request with the records that may fit.
+//! Requests for assistance: the list, and one request with the records that may fit.
 
 mod reply;
 
@@ -9,7 +9,6 @@ use comity_core::document::ReadBody;
 use comity_core::rpc::Rpc;
 
 use super::record_page::{self, RecordPage, page_of};
-use super::subject::{Subject, Task};
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
@@ -17,12 +16,9 @@ use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
-use crate::time_zone;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/inquiries",
         call: Rpc::named("InquiryService/ListInquiries"),
@@ -53,10 +49,9 @@ const PAGES: &[Page] = &[
     },
 ];
 
-texts! { struct Words {
+texts! { pub(super) struct Words {
     title: "Requests for assistance", "Demandes d’assistance";
     by_due: "Received and own requests, by due date", "Demandes reçues et émises, par échéance";
-    task: "Reply to the {}", "Répondre à la {}";
     from: "From {}", "Émise par {}";
     request: "Request", "Demande";
     due: "Reply due by", "Échéance de la réponse";
@@ -78,25 +73,6 @@ texts! { struct Words {
     decline: "Decline", "Décliner";
     withdraw: "Withdraw the request", "Retirer la demande";
 } }
-
-async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    if visit.person.role != Role::Operator {
-        return Ok(Vec::new());
-    }
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let task = |InquiryStatus { record, due, asked }| {
-        let note = match asked.get(&visit.person.member)? {
-            InquiryState::Waiting => fill(words.from, &[&language.the(record.originator.as_str())]),
-            InquiryState::ReplyNotSent => words.reply_not_sent_note.to_owned(),
-            InquiryState::NotSent | InquiryState::Declined | InquiryState::Answered | InquiryState::Unknown => {
-                return None;
-            }
-        };
-        let (text, due) = (fill(words.task, &[&language.record_title(&record)]), time_zone::end_of_day(due));
-        Some(Task { text, to: page_of(&record), note, due, banner: record.banner })
-    };
-    Ok(all(visit).await?.into_iter().filter_map(task).collect())
-}
 
 async fn all(visit: &Visit) -> Result<Vec<InquiryStatus>, Problem> {
     match InquiryStatus::list(visit.node(), None).await {

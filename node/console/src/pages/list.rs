@@ -11,7 +11,7 @@ mod own;
 pub(super) mod show;
 mod ties;
 mod to_amend;
-mod to_end;
+pub(super) mod to_end;
 mod words;
 
 use askama::Template;
@@ -23,9 +23,7 @@ use comity_core::rpc::Rpc;
 
 pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
-pub(super) use self::to_end::measures_to_end;
 use self::words::Words;
-use super::subject::{Subject, Task};
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -33,8 +31,6 @@ use crate::parts::{Cell, Listing, NextPage, Search, Table};
 use crate::problem::Problem;
 use crate::texts::fill;
 use crate::visit::Visit;
-
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
 
 /// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.
 const PART: usize = 1_000;
@@ -45,7 +41,7 @@ const SORT_AND_FILTER: [&str; 3] = ["entries-sort", "entries-filter", "entries-t
 /// How many states a row names.
 const STATES_MAX: usize = 5;
 
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/list",
         call: Rpc::named("ListService/ListEntries"),
@@ -96,11 +92,6 @@ const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(delist::send(visit))),
     },
 ];
-
-async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    let (to_end, to_amend) = futures::try_join!(to_end::waiting(visit), to_amend::waiting(visit))?;
-    Ok(to_end.into_iter().chain(to_amend).collect())
-}
 
 #[derive(Template)]
 #[template(path = "list/list.html")]

@@ -24,6 +24,7 @@ texts! { struct Words {
     title: "More sections", "Autres rubriques";
     recalls: "Recalls", "Rappels";
     releases: "Onward releases", "Transmissions à un tiers";
+    measures: "Measures to end", "Mesures à lever";
 } }
 
 #[derive(Template)]
@@ -33,17 +34,24 @@ struct More {
 }
 
 fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let (words, role) = (Words::of(visit.language), visit.person.role);
-    let pages = SUBJECTS.iter().flat_map(|subject| subject.pages);
-    let pages = pages.filter(|page| page.call.roles.contains(&role) && !is_in_header(page, role));
+    let links = links(visit, |page| !is_in_header(page, visit.person.role));
+    PageContent::new(Words::of(visit.language).title, HighestMarking::default(), &More { links })
+}
+
+/// Links to the sections that are wanted, and that this person can open.
+pub(super) fn links(visit: &Visit, is_wanted: impl Fn(&Page) -> bool) -> Vec<Cell> {
+    let words = Words::of(visit.language);
+    let pages = SUBJECTS.iter().copied().flatten();
+    let pages = pages.filter(|page| page.call.roles.contains(&visit.person.role) && is_wanted(page));
     let pages = pages.filter(|page| !page.call.needs_list || visit.node().row().voting);
     let links = pages.filter_map(|page| {
         let name = match page.path {
             "/recalls" => words.recalls,
             "/releases" => words.releases,
+            "/measures" => words.measures,
             _ => page.in_navigation?(visit.language),
         };
         Some(Cell::link(name, page.path))
     });
-    PageContent::new(words.title, HighestMarking::default(), &More { links: links.collect() })
+    links.collect()
 }

@@ -1,30 +1,30 @@
-//! The subjects that follow the start page in the navigation. The start page shows their tasks.
+//! The subjects that follow the start page in the navigation.
 
 use comity_core::Role;
 
-use super::subject::Subject;
 use super::{approvals, audit, ballots, list, partners, proposals, recalls, releases, requests};
 use crate::page::Page;
 
-pub(super) static SUBJECTS: &[Subject] = &[
-    approvals::SUBJECT,
-    proposals::SUBJECT,
-    ballots::SUBJECT,
-    list::SUBJECT,
-    requests::SUBJECT,
-    super::inquiries::SUBJECT,
-    super::screening::SUBJECT,
-    recalls::SUBJECT,
-    releases::SUBJECT,
-    super::record_actions::SUBJECT,
-    partners::SUBJECT,
-    super::cases::SUBJECT,
-    super::news::SUBJECT,
-    super::incidents::SUBJECT,
-    super::handover::SUBJECT,
-    super::sets::SUBJECT,
-    super::staff::SUBJECT,
-    audit::SUBJECT,
+pub(super) static SUBJECTS: &[&[Page]] = &[
+    approvals::PAGES,
+    proposals::PAGES,
+    ballots::PAGES,
+    list::PAGES,
+    requests::PAGES,
+    super::inquiries::PAGES,
+    super::screening::PAGES,
+    recalls::PAGES,
+    releases::PAGES,
+    super::record_actions::PAGES,
+    partners::PAGES,
+    super::cases::PAGES,
+    super::news::PAGES,
+    super::tasks::PAGES,
+    super::incidents::PAGES,
+    super::handover::PAGES,
+    super::sets::PAGES,
+    super::staff::PAGES,
+    audit::PAGES,
 ];
 
 /// What operators and approvers use every day. They reach their other sections through `/more`.

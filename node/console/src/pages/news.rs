@@ -9,7 +9,6 @@ use comity_core::news::NewsKind;
 use comity_core::rpc::Rpc;
 use comity_core::{RecordKind, Role};
 
-use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
@@ -17,9 +16,7 @@ use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[Page {
+pub(super) const PAGES: &[Page] = &[Page {
     path: "/news",
     call: Rpc::named("CaseService/GetNews"),
     in_navigation: Some(|language| Words::of(language).title),

@@ -8,7 +8,6 @@ mod groups;
 mod policy;
 mod preview;
 mod show;
-mod tasks;
 
 use askama::Template;
 use comity_client::answer::{BlockedAnswer, Policy};
@@ -17,7 +16,6 @@ use futures::try_join;
 
 pub(super) use self::describe::sees;
 use self::policy::InForce;
-use super::subject::Subject;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table, Tone};
@@ -26,9 +24,7 @@ use crate::roster;
 use crate::texts::texts;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(tasks::waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/partners",
         call: Rpc::named("PolicyService/ListPolicies"),

@@ -15,16 +15,12 @@ pub(super) mod share;
 pub(super) mod show;
 mod status;
 mod table;
-pub(super) mod tasks;
 
 use comity_core::rpc::Rpc;
 
-use super::subject::Subject;
 use crate::page::Page;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(tasks::waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/proposals",
         call: Rpc::named("RecordService/ListRecords"),

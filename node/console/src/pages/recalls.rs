@@ -8,7 +8,6 @@ use comity_core::RecordId;
 use comity_core::rpc::Rpc;
 
 use super::record_page::{self, RecordPage};
-use super::subject::Subject;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
@@ -16,9 +15,7 @@ use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(received::waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/recalls",
         call: Rpc::named("RecallService/ListRecalls"),

@@ -9,15 +9,12 @@ use comity_client::answer::{Record, RecordState};
 use comity_core::Role;
 use comity_core::rpc::Rpc;
 
-use super::subject::{Subject, nothing_waits};
 use crate::page::Page;
 use crate::parts::Cell;
 use crate::texts::texts;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/records/{id}/withdraw",
         call: Rpc::named("RecordService/WithdrawRecord"),

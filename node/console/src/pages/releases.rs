@@ -3,22 +3,18 @@
 mod show;
 mod status;
 
-use comity_core::Role;
 use comity_core::rpc::Rpc;
 
-use self::status::{Releases, Status};
+use self::status::Releases;
 use super::record_page::{self, RecordPage, name_of};
-use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::texts;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/releases",
         call: Rpc::named("ReleaseService/ListReleases"),
@@ -35,36 +31,11 @@ const PAGES: &[Page] = &[
     },
 ];
 
-/// How many requests the start page shows.
-const TASKS_MAX: usize = 20;
-
 texts! { struct Words {
-    task: "Answer the request {} for the onward release of “{}” {}", "Répondre à la demande {} visant à transmettre « {} » {}";
     lead: "Only a record’s originator can release it to a third party. To request this, go to the page of the partner’s record.", "Seul l’émetteur d’un document peut le transmettre à un tiers. Pour en faire la demande, rendez-vous sur la page du document du partenaire.";
     own: "Your ministry’s records", "Documents de votre ministère";
     others: "Partners’ records", "Documents des partenaires";
 } }
-
-async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    if visit.person.role != Role::Operator {
-        return Ok(Vec::new());
-    }
-    let (language, own) = (visit.language, visit.person.member);
-    let releases =
-        Releases::get(visit, |release| release.grant.is_none() && release.record.originator() == own).await?;
-    let open = releases.all.iter().filter(|release| releases.status(release) == Status::ToAnswer);
-    let tasks = open.take(TASKS_MAX).filter_map(|release| {
-        let (by, to) = (language.of_state(release.requested_by.as_str()), language.to_state(release.to.as_str()));
-        Some(Task {
-            text: fill(Words::of(language).task, &[&by, &name_of(language, &releases.titles, release.record), &to]),
-            to: format!("/releases/{}", release.request?),
-            note: release.purpose.clone(),
-            due: None,
-            banner: releases.banner(release).to_owned(),
-        })
-    });
-    Ok(tasks.collect())
-}
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));

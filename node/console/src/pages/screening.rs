@@ -10,7 +10,6 @@ use comity_core::subject::typed_number::plain_digits;
 use comity_names::Customer;
 
 use super::editor::lines;
-use super::subject::Subject;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Choice, Form, Item, Table};
@@ -18,9 +17,7 @@ use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |_| Box::pin(async { Ok(Vec::new()) }) };
-
-const PAGES: &[Page] = &[Page {
+pub(super) const PAGES: &[Page] = &[Page {
     path: "/screening",
     call: Rpc::named("MatchService/ScreenName"),
     in_navigation: Some(|language| Words::of(language).title),

@@ -11,7 +11,6 @@ use comity_core::Role;
 use comity_core::rpc::Rpc;
 
 use self::selection::Selection;
-use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::Cell;
@@ -28,9 +27,7 @@ texts! { struct Words {
     measures: "Record one legal act of your state against several listed persons or entities.", "Enregistrez un même acte juridique de votre État à l’encontre de plusieurs personnes ou entités inscrites.";
 } }
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/sets",
         call: Rpc::named("SetService/TableProposals"),

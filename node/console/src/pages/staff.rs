@@ -10,7 +10,6 @@ use comity_core::clearance::Person;
 use comity_core::rpc::Rpc;
 
 use self::table::StaffTable;
-use super::subject::{Subject, nothing_waits};
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -19,11 +18,9 @@ use crate::problem::Problem;
 use crate::texts::texts;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
-
 const APPLY: &Rpc = Rpc::named("PolicyService/ApplyPeople");
 
-const PAGES: &[Page] = &[
+pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/staff",
         call: Rpc::named("PolicyService/GetPeople"),

@@ -42,6 +42,7 @@ impl Gap {
 
 crate::words! {
     /// The kinds of gaps, in the order of a report.
+    #[derive(serde::Deserialize)]
     pub enum GapKind {
         /// A sanctioned subject is in scope, and there is no entry for it.
         MissingEntry = "missing_entry",

@@ -362,6 +362,7 @@ impl Caller<'_> {
                 v1::ExportDossierRequest { approval: subject.approval.clone(), ..Default::default() }.encode_to_vec()
             }
             "CaseService/GetCase" => v1::GetCaseRequest { id: record }.encode_to_vec(),
+            "TaskService/ListTasks" => v1::ListTasksRequest { wait: true, ..Default::default() }.encode_to_vec(),
             "CaseService/GetNews" => v1::GetNewsRequest::default().encode_to_vec(),
             "BallotService/AcknowledgeBallot" => {
                 v1::AcknowledgeBallotRequest { ballot: silent.clone(), ..Default::default() }.encode_to_vec()

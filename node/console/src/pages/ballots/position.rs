@@ -4,11 +4,9 @@ use comity_client::answer::{Ballot, BallotState, Silence};
 use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, Choice};
 
-use super::words::title;
 use crate::language::Language;
-use crate::pages::subject::Task;
 use crate::parts::{Cell, Tone};
-use crate::texts::{fill, texts};
+use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
@@ -92,24 +90,10 @@ pub(in crate::pages) fn own(visit: &Visit, ballot: &Ballot) -> Cell {
     of_member(visit.language, ballot, visit.person.member)
 }
 
-/// The task for this ministry. `None` if it has answered or has no vote.
-pub(in crate::pages) fn task(visit: &Visit, ballot: &Ballot) -> Option<Task> {
-    let (language, words, member) = (visit.language, super::words::Words::of(visit.language), visit.person.member);
-    let can_vote = ballot.electorate.contains(&member);
-    let has_voted = ballot.vote_of(member).is_some();
-    let (text, due) = match &ballot.silence {
-        _ if !can_vote || has_voted => return None,
-        Some(silence) if silence.notice_over || silence.acknowledgement_of(member).is_some() => {
-            return None;
-        }
-        Some(silence) => (words.notice, silence.notice_until),
-        None => (words.vote, ballot.due_time),
-    };
-    Some(Task {
-        text: fill(text, &[&title(language, ballot)]),
-        to: format!("/ballots/{}", ballot.id),
-        note: fill(words.proposed_by, &[&language.the(ballot.proposer.as_str())]),
-        due,
-        banner: String::new(),
-    })
+/// Whether this ministry has neither voted on an open ballot nor acknowledged it, and still can.
+pub(in crate::pages) fn is_unanswered(visit: &Visit, ballot: &Ballot) -> bool {
+    let member = visit.person.member;
+    ballot.electorate.contains(&member)
+        && ballot.vote_of(member).is_none()
+        && ballot.silence.as_ref().is_none_or(|it| !it.notice_over && it.acknowledgement_of(member).is_none())
 }

@@ -1,4 +1,4 @@
-//! Ballots that were tabled together: one row in the list, one task, and a page with all of them.
+//! Ballots that were tabled together: one row in the list, and a page with all of them.
 
 use askama::Template;
 use comity_client::answer::Ballot;
@@ -10,7 +10,6 @@ use super::{position, row};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::pages::subject::Task;
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -19,7 +18,6 @@ use crate::visit::Visit;
 texts! { struct Words {
     title: "Ballots tabled together", "Scrutins déposés ensemble";
     count: "{} ballots tabled together", "{} scrutins déposés ensemble";
-    task: "Your ministry has not answered {} ballots that were tabled together", "Votre ministère n’a pas encore répondu à {} scrutins déposés ensemble";
     names: "Tabled by {}: {}", "Déposés par {} : {}";
     each: "Each is decided separately.", "Chacun fait l’objet d’une décision distincte.";
     first_due: "Each is decided separately. The first deadline is {}.", "Chacun fait l’objet d’une décision distincte. La première échéance est fixée au {}.";
@@ -60,7 +58,7 @@ pub(super) fn row_of(visit: &Visit, group: &[Ballot]) -> Option<Vec<Cell>> {
         0 => String::new(),
         count => fill(words.held, &[&count.to_string()]),
     };
-    let own = match group.iter().filter_map(|ballot| position::task(visit, ballot)).count() {
+    let own = match group.iter().filter(|ballot| position::is_unanswered(visit, ballot)).count() {
         0 => Cell::tag(words.answered, Tone::Neutral),
         count => Cell::tag(fill(words.unanswered, &[&count.to_string()]), Tone::Waiting),
     };
@@ -80,19 +78,7 @@ pub(super) fn can_answer_in_set(visit: &Visit, ballot: &Ballot) -> bool {
     visit.person.role == Role::Operator
         && ballot.is_open()
         && ballot.proposal.is_some()
-        && position::task(visit, ballot).is_some()
-}
-
-/// One task for the ballots of a group that have one.
-pub(super) fn task(language: Language, mut tasks: Vec<(&Ballot, Task)>) -> Option<Task> {
-    let [(first, _), _, ..] = tasks.as_slice() else { return tasks.pop().map(|(_, task)| task) };
-    Some(Task {
-        text: fill(Words::of(language).task, &[&tasks.len().to_string()]),
-        to: address(first),
-        note: note(language, first, tasks.iter().map(|(ballot, _)| *ballot)),
-        due: tasks.iter().filter_map(|(_, task)| task.due).min(),
-        banner: String::new(),
-    })
+        && position::is_unanswered(visit, ballot)
 }
 
 #[derive(Template)]
@@ -116,7 +102,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let mut group = groups(ballots).into_iter().find(|group| group.iter().any(|it| it.id == id)).unwrap_or_default();
     group.retain(Ballot::is_open);
-    group.sort_by_cached_key(|ballot| (position::task(visit, ballot).is_none(), ballot.subject.clone()));
+    group.sort_by_cached_key(|ballot| (!position::is_unanswered(visit, ballot), ballot.subject.clone()));
     let can_answer = group.iter().any(|ballot| can_answer_in_set(visit, ballot));
     let rows = group.iter().map(|ballot| row::of(visit, ballot)).collect();
     let page = Together {

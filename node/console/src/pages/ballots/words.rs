@@ -18,8 +18,6 @@ texts! { pub(super) struct Words {
     what: "Motion", "Objet";
     next: "Progress", "Avancement";
     own: "Your ministry", "Votre ministère";
-    vote: "Your ministry has not voted yet: {}", "Votre ministère n’a pas encore voté : {}";
-    notice: "Your ministry has not acknowledged this yet: {}", "Votre ministère n’en a pas encore accusé réception : {}";
     proposed_by: "Tabled by {}", "Déposé par {}";
     status: "Status", "Statut";
     tabled: "Tabled on", "Date de dépôt";

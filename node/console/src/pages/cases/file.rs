@@ -127,6 +127,13 @@ impl CaseFile {
         proposals
     }
 
+    /// The ids by which a task belongs to the case.
+    pub(super) fn ids(&self) -> Vec<String> {
+        let entry = self.entry.iter().map(|entry| entry.id.to_string());
+        let ballots = self.ballots.iter().map(|ballot| ballot.id.to_string());
+        entry.chain(ballots).chain(self.proposals().iter().map(RecordId::to_string)).collect()
+    }
+
     /// Of the records that are only named.
     pub(super) fn marking(&self) -> HighestMarking {
         let records =

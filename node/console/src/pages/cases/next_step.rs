@@ -1,13 +1,14 @@
-//! The one thing that this person should do next in a case.
+//! The one thing that this person should do next in a case: their first task on it, or else advice.
 
-use comity_client::answer::{DelistingState, ProposalStatus, Record};
+use comity_client::answer::{ProposalStatus, Task, Tasks};
 use comity_core::Role;
+use comity_core::task::TaskKind;
 
 use super::file::CaseFile;
-use crate::pages::ballots::{next, position};
-use crate::pages::list::measures_to_end;
-use crate::pages::proposals::tasks::unanswered;
+use crate::pages::ballots::next;
+use crate::pages::tasks::{self, sentence};
 use crate::parts::Cell;
+use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -15,14 +16,8 @@ texts! { struct Words {
     nothing: "No action is required of you.", "Aucune action n’est attendue de votre part.";
     pending: "A request on this case is awaiting approval by a second person in your ministry.", "Une demande concernant ce dossier attend l’approbation d’une seconde personne de votre ministère.";
     see_pending: "View the request for approval", "Voir la demande d’approbation";
-    to_decide: "A request on this case is awaiting an approver’s decision.", "Une demande concernant ce dossier attend la décision d’un approbateur.";
-    decide: "Review the request", "Examiner la demande";
-    request: "Your ministry must reply to a delisting request by {}.", "Votre ministère doit répondre à une demande de radiation au plus tard le {}.";
-    answer_request: "Reply to the request", "Répondre à la demande";
-    answer_ballot: "Respond to the ballot", "Répondre au scrutin";
+    deadline: "Deadline: {} ({}).", "Échéance : {} ({}).";
     see_ballot: "View the ballot", "Voir le scrutin";
-    question: "A reply is due {}.", "Une réponse est due {}.";
-    reply: "Read the question and reply", "Lire la question et y répondre";
     draft: "No partner can see this draft. When it is complete, share it with partners or table it.", "Aucun partenaire ne voit ce projet. Une fois terminé, partagez-le avec des partenaires ou déposez-le.";
     edit: "Continue drafting", "Poursuivre la rédaction";
     shared: "The proposal is with your partners for comment. Table it when you want all states to decide.", "La proposition est soumise à l’avis de vos partenaires. Déposez-la lorsque vous souhaitez que tous les États se prononcent.";
@@ -54,28 +49,53 @@ enum Urgency {
 }
 
 impl NextStep {
-    /// `undecided` are the links to the pending approvals about the case.
-    pub(super) fn of(visit: &Visit, file: &CaseFile, undecided: &[Cell]) -> Self {
-        let words = Words::of(visit.language);
-        let is_operator = visit.person.role == Role::Operator;
-        let pending = || {
-            let to = &undecided.first()?.to;
-            Some(match is_operator {
-                true => Self::new(words.pending, words.see_pending, to).for_information(),
-                false => Self::new(words.to_decide, words.decide, to),
-            })
-        };
-        let due = if is_operator { end_measures(visit, file) } else { None };
-        due.or_else(pending)
-            .or_else(|| if is_operator { answer_request(visit, file) } else { None })
+    /// `found` are the tasks about the case, and `undecided` the links to its pending approvals.
+    pub(super) async fn of(
+        visit: &Visit,
+        file: &CaseFile,
+        found: Result<Option<&Tasks>, &Problem>,
+        undecided: &[Cell],
+    ) -> Self {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        if let Some(task) = found.ok().flatten().and_then(|found| found.tasks.first()) {
+            return Self::of_task(visit, file, task).await;
+        }
+        let pending = undecided.first().map(|it| Self::new(words.pending, words.see_pending, &it.to).for_information());
+        let advice = pending
             .or_else(|| on_ballot(visit, file))
-            .or_else(|| if is_operator { on_proposal(visit, file) } else { None })
-            .or_else(|| on_entry(visit, file))
-            .unwrap_or_else(|| Self {
-                sentences: vec![words.nothing.to_owned()],
-                link: None,
-                urgency: Urgency::Information,
-            })
+            .or_else(|| if visit.person.role == Role::Operator { on_proposal(visit, file) } else { None })
+            .or_else(|| on_entry(visit, file));
+        let mut step = advice.unwrap_or(Self { sentences: Vec::new(), link: None, urgency: Urgency::Information });
+        let notices = tasks::notices(language, found);
+        if !notices.is_empty() {
+            step.sentences.push(format!("{} {}", tasks::Words::of(language).incomplete, notices.join(" ")));
+        } else if step.sentences.is_empty() {
+            step.sentences.push(words.nothing.to_owned());
+        }
+        step
+    }
+
+    async fn of_task(visit: &Visit, file: &CaseFile, task: &Task) -> Self {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let said = sentence::of_all(visit, std::slice::from_ref(task)).await.pop().unwrap_or_default();
+        let mut sentences = vec![said.text, said.note, said.advice.to_owned()];
+        match file.open_ballot().filter(|ballot| ballot.id.to_string() == task.about) {
+            Some(ballot) => sentences.extend(next::sentences(language, ballot)),
+            None if task.due_time.is_some() => {
+                let deadline = tasks::deadline(language, task);
+                sentences.push(fill(words.deadline, &[&deadline.text, &deadline.note]));
+            }
+            None => {}
+        }
+        sentences.retain(|sentence| !sentence.is_empty());
+        let (to, urgency) = match task.kind.code {
+            // The task's own page is this one.
+            Some(TaskKind::FinishDraft { .. }) => (format!("{}/edit", said.to), Urgency::Action),
+            Some(TaskKind::EndMeasure { .. }) => (said.to, Urgency::Urgent),
+            _ => (said.to, Urgency::Action),
+        };
+        let has_link = !to.is_empty() && to != visit.path;
+        Self { sentences, link: has_link.then(|| Cell::link(said.button, to)), urgency }
     }
 
     fn new(sentence: impl Into<String>, text: &str, to: impl Into<String>) -> Self {
@@ -95,45 +115,20 @@ impl NextStep {
     }
 }
 
-fn end_measures(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
-    let link = measures_to_end(visit, file.entry.as_ref()?)?;
-    Some(NextStep { urgency: Urgency::Urgent, ..NextStep::new(link.note, &link.text, link.to) })
-}
-
-fn answer_request(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
-    let words = Words::of(visit.language);
-    let mut requests = file.requests.iter();
-    let request = requests.find(|it| it.state == DelistingState::Waiting && it.proposer == visit.person.member)?;
-    let sentence = fill(words.request, &[&visit.language.day(request.due)]);
-    Some(NextStep::new(sentence, words.answer_request, format!("/requests/{}", request.id)))
-}
-
 fn on_ballot(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
     let (words, ballot) = (Words::of(visit.language), file.open_ballot()?);
-    let (text, urgency) = match visit.person.role == Role::Operator && position::task(visit, ballot).is_some() {
-        true => (words.answer_ballot, Urgency::Action),
-        false => (words.see_ballot, Urgency::Information),
-    };
-    let link = Some(Cell::link(text, format!("/ballots/{}", ballot.id)));
-    Some(NextStep { sentences: next::sentences(visit.language, ballot), link, urgency })
+    let link = Some(Cell::link(words.see_ballot, format!("/ballots/{}", ballot.id)));
+    Some(NextStep { sentences: next::sentences(visit.language, ballot), link, urgency: Urgency::Information })
 }
 
 fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
-    let (language, words, own) = (visit.language, Words::of(visit.language), visit.person.member);
+    let (words, own) = (Words::of(visit.language), visit.person.member);
     let (record, status) = file.opened.as_ref()?;
     let page = |page: &str| format!("/proposals/{}{page}", record.id);
     if record.originator != own {
         let has_commented = file.opinions.iter().any(|opinion| opinion.originator == own);
         let can_comment = *status == ProposalStatus::Received && record.read_body().is_some() && !has_commented;
         return can_comment.then(|| NextStep::new(words.received, words.comment, "#questions"));
-    }
-    // A released node lists delisting requests as questions.
-    let is_question = |question: &&Record| file.requests.iter().all(|request| request.id != question.id);
-    if let Some(question) = unanswered(&file.opinions, own).into_iter().find(is_question)
-        && !record.is_withdrawn_or_recalled()
-    {
-        let to = language.to_state(question.originator.as_str());
-        return Some(NextStep::new(fill(words.question, &[&to]), words.reply, "#questions"));
     }
     match status {
         ProposalStatus::Draft => Some(NextStep::new(words.draft, words.edit, page("/edit"))),

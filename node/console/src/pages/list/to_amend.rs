@@ -1,35 +1,15 @@
 //! The entries that still name the subject of an annulled one. Their proposer has a task.
 
 use comity_client::answer::Entry;
-use comity_core::Role;
 
-use super::entry::name;
 use crate::language::Language;
-use crate::pages::subject::Task;
-use crate::problem::Problem;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
-    task: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     warning: "This text still names the subject of an annulled entry ({}), in a link or in prose. Its proposer should propose an amendment, or record a review if somebody else is meant.", "Ce texte nomme encore la personne ou l’entité d’une inscription annulée ({}), dans un lien ou dans une phrase. L’État qui l’a proposé doit proposer une modification, ou consigner un réexamen s’il s’agit de quelqu’un d’autre.";
 } }
 
 pub(super) fn warning(language: Language, entry: &Entry) -> Option<String> {
     let annulled: Vec<String> = entry.names_annulled.iter().map(ToString::to_string).collect();
     (!annulled.is_empty()).then(|| fill(Words::of(language).warning, &[&annulled.join(", ")]))
-}
-
-pub(super) async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    if visit.person.role != Role::Operator || !visit.node().row().voting {
-        return Ok(Vec::new());
-    }
-    let task = |entry: &Entry| Task {
-        text: fill(Words::of(visit.language).task, &[&name(entry)]),
-        to: format!("/list/{}", entry.id),
-        note: String::new(),
-        due: None,
-        banner: String::new(),
-    };
-    Ok(Entry::to_amend(visit.node()).await?.iter().map(task).collect())
 }

@@ -1,20 +1,16 @@
 //! Gaps: subjects on official lists that the agreed list lacks. A proposal for each can begin with the data of these lists.
 
-use std::time::Duration;
-
 use askama::Template;
 use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft, ScopeVersion, Snapshot};
 use comity_core::Role;
 use comity_core::gaps::{GapKind, MissingDetail};
 use comity_core::marking::{Marking, Tier};
 use futures::try_join;
-use tokio::time::timeout;
 
 use super::official;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::subject::Task;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item, Listing, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -56,19 +52,10 @@ texts! { struct Words {
     begin: "Start a proposal", "Commencer une proposition";
     begun: "Draft created: {}. Check the information from the lists, and describe the involvement in chemical weapons.", "Projet créé : {}. Vérifiez les informations issues des listes et décrivez l’implication en matière d’armes chimiques.";
     choose: "Select a classification.", "Sélectionnez un niveau de classification.";
-    task: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";
-    later: "Review gaps in the agreed list: the lists are being compared", "Examiner les lacunes de la liste commune : comparaison en cours";
-    more_than: "more than {}", "plus de {}";
-    and_others: "{} and others", "{} et d’autres";
 } }
 
 /// The kinds of gaps for which a proposal helps.
 const KINDS: [GapKind; 2] = [GapKind::MissingEntry, GapKind::MissingDetail];
-/// How many gaps the start page counts.
-const COUNTED_MAX: u16 = 1_000;
-const NAMED_MAX: usize = 3;
-/// How long the start page waits for the gaps.
-const WAIT_MAX: Duration = Duration::from_secs(1);
 
 #[derive(Template)]
 #[template(path = "proposals/gaps.html")]
@@ -92,45 +79,8 @@ struct One {
     ask: CompleteForm,
 }
 
-/// At most `size` gaps, or all for 0, and the token of the next page.
-async fn read(visit: &Visit, filter: &GapFilter, size: u16) -> Result<(Vec<Gap>, String), Problem> {
-    let found = answer::Gaps::page(visit.node(), filter, size, "").await?.ok_or(Problem::NotMade)?;
-    Ok((found.gaps, found.next_page_token))
-}
-
-/// One task for all gaps without a proposal.
-pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
-    // Recipients have no list.
-    if !visit.node().row().voting {
-        return Ok(None);
-    }
-    let words = Words::of(visit.language);
-    let filter = GapFilter { kinds: vec![GapKind::MissingEntry], ..Default::default() };
-    // After a list has changed, the first comparison takes long. The node finishes it, and the next page shows the result.
-    let Ok(read) = timeout(WAIT_MAX, read(visit, &filter, COUNTED_MAX)).await else {
-        return Ok(Some(Task {
-            text: words.later.to_owned(),
-            to: "/proposals/gaps".to_owned(),
-            note: String::new(),
-            due: None,
-            banner: String::new(),
-        }));
-    };
-    let (mut gaps, token) = read?;
-    gaps.retain(|gap| gap.drafted.is_none());
-    if gaps.is_empty() {
-        return Ok(None);
-    }
-    let count = gaps.len().to_string();
-    let names: Vec<&str> = gaps.iter().take(NAMED_MAX).map(|gap| gap.subject.as_str()).collect();
-    let names = names.join("; ");
-    Ok(Some(Task {
-        text: fill(words.task, &[&if token.is_empty() { count } else { fill(words.more_than, &[&count]) }]),
-        to: "/proposals/gaps".to_owned(),
-        note: if gaps.len() > NAMED_MAX { fill(words.and_others, &[&names]) } else { names },
-        due: None,
-        banner: String::new(),
-    }))
+async fn read(visit: &Visit, filter: &GapFilter) -> Result<Vec<Gap>, Problem> {
+    Ok(answer::Gaps::page(visit.node(), filter, 0, "").await?.ok_or(Problem::NotMade)?.gaps)
 }
 
 fn missing(language: Language, gap: &Gap) -> Cell {
@@ -168,7 +118,7 @@ fn address_of(drafted: &Drafted) -> String {
 pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = GapFilter { kinds: KINDS.into(), name: visit.asked(Search::NAME).to_owned(), ..Default::default() };
-    let ((gaps, _), lacks) = try_join!(Box::pin(read(visit, &filter, 0)), Box::pin(lacks(visit)))?;
+    let (gaps, lacks) = try_join!(Box::pin(read(visit, &filter)), Box::pin(lacks(visit)))?;
     let rows = gaps.iter().map(|gap| {
         let status = if gap.drafted.is_none() {
             Cell::tag(words.open, Tone::Waiting)
@@ -202,7 +152,7 @@ async fn gap_of(visit: &Visit) -> Result<Gap, Problem> {
         return Err(Problem::OtherRole);
     }
     let filter = GapFilter { ids: vec![visit.parsed_id("gap")?], ..Default::default() };
-    let (gaps, _) = read(visit, &filter, 0).await?;
+    let gaps = read(visit, &filter).await?;
     gaps.into_iter().find(|gap| gap.kind.is_some_and(|kind| KINDS.contains(&kind))).ok_or(Problem::Missing)
 }
 

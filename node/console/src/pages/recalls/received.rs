@@ -2,29 +2,18 @@
 
 use comity_client::answer::{RecallAnswer, ReceivedRecall};
 use comity_core::{RecordId, Role};
-use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage};
-use crate::pages::subject::Task;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-/// How long the start page shows a recall.
-const SHOWN_FOR: SignedDuration = SignedDuration::from_hours(14 * 24);
-/// How many recalls the start page searches.
-const RECENT_MAX: usize = 1000;
-/// More recalls by one partner are one task.
-const TASKS_MAX: usize = 3;
-
 texts! { struct Words {
-    task: "Destroy your printouts and copies of a record recalled by {}", "Détruire vos impressions et copies d’un document rappelé par {}";
-    task_many: "Destroy your printouts and copies of {} records recalled by {}", "Détruire vos impressions et copies de {} documents rappelés par {}";
     title: "Record recalled by {}", "Document rappelé par {}";
     deleted_lead: "Your ministry’s node has deleted its copy. Destroy any printouts, saved files or notes that you have made of it.", "Le nœud de votre ministère a supprimé sa copie. Détruisez les impressions, fichiers et notes que vous en auriez tirés.";
     retained_lead: "Your ministry had decided to retain its copy, and has replied to that effect. The copy stays on the node, but nobody can open it. Stop retaining it as soon as you are free to do so.", "Votre ministère avait décidé de conserver sa copie et a répondu en ce sens. La copie demeure sur le nœud, mais personne ne peut l’ouvrir. Mettez fin à sa conservation dès que possible.";
@@ -44,32 +33,6 @@ texts! { struct Words {
     write: "Enter what is beyond your control, and why.", "Indiquez ce qui échappe à votre contrôle, et pourquoi.";
     sentence: "once a second person in your ministry has approved it, this is sent {} as your reply. It cannot be undone.", "après l’approbation d’une seconde personne de votre ministère, cette réponse est transmise {}. Elle est irrévocable.";
 } }
-
-pub(super) async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
-    if visit.person.role != Role::Operator {
-        return Ok(Vec::new());
-    }
-    let (words, now) = (Words::of(visit.language), Timestamp::now());
-    let mut recalls = ReceivedRecall::list(visit.node(), RECENT_MAX).await?;
-    recalls
-        .retain(|it| is_automatic(it.answer) && it.receive_time.is_some_and(|at| now.duration_since(at) <= SHOWN_FOR));
-    recalls.sort_by_key(|recall| recall.originator);
-    let task = |text, to, note| Task { text, to, note, due: None, banner: String::new() };
-    let mut tasks = Vec::new();
-    for of_partner in recalls.chunk_by(|one, other| one.originator == other.originator) {
-        let Some(partner) = of_partner.first().map(|it| visit.language.the(it.originator.as_str())) else { continue };
-        if of_partner.len() > TASKS_MAX {
-            let text = fill(words.task_many, &[&of_partner.len().to_string(), &partner]);
-            tasks.push(task(text, "/recalls#received-listing".to_owned(), String::new()));
-        } else {
-            let one = |it: &ReceivedRecall| {
-                task(fill(words.task, &[&partner]), format!("/recalls/{}", it.id), it.record.to_string())
-            };
-            tasks.extend(of_partner.iter().map(one));
-        }
-    }
-    Ok(tasks)
-}
 
 /// By its own id, or by that of the record.
 pub(in crate::pages) async fn find(visit: &Visit, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {

@@ -120,12 +120,6 @@ impl Releases {
         Ok(Self { all, titles, member, own_requests, pending })
     }
 
-    /// The marking of the record or, once that is gone, of the request.
-    pub(super) fn banner(&self, release: &OnwardRelease) -> &str {
-        let found = self.titles.of(release.record).or_else(|| self.titles.of(release.request?));
-        found.map_or("", |title| &title.banner)
-    }
-
     pub(super) fn is_held(&self, record: RecordId) -> bool {
         self.titles.is_unsupported || self.titles.of(record).is_some()
     }

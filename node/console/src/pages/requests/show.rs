@@ -80,8 +80,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let is_settled =
         matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
     let next = not_sent.map_or(if is_own && is_settled { words.inform } else { "" }, |why| why.in_words(language));
-    let withdraw = (visit.person.role == Role::Operator && not_sent == Some(NotSent::OldNode))
-        .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
+    let withdraw = (visit.person.role == Role::Operator
+        && not_sent.is_some_and(|it| it.is_held_back && !it.is_refusal))
+    .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
     let page = One { words, about: facts(visit, &request), next, withdraw, answer };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),

@@ -15,11 +15,10 @@ use crate::visit::Visit;
 
 /// Why the other state does not see a request, or its refusal, that two people decided to send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum NotSent {
-    Policy,
-    OldNode,
-    RefusalByPolicy,
-    RefusalByOldNode,
+pub(in crate::pages) struct NotSent {
+    pub(in crate::pages) is_refusal: bool,
+    /// Whether the reason is that state's old node, and not the policy.
+    pub(in crate::pages) is_held_back: bool,
 }
 
 impl NotSent {
@@ -40,28 +39,24 @@ impl NotSent {
         let filter = RecordFilter { state: Some(RecordState::Draft), ..RecordFilter::of_kind(RecordKind::Opinion) };
         let (records, _) = Record::list(visit.node(), &filter, usize::MAX).await?;
         let why = |record: &Record| {
-            let (request, by_policy, by_old_node) = match &record.title.code {
-                Some(Title::DelistingRefusal { request }) => (*request, Self::RefusalByPolicy, Self::RefusalByOldNode),
-                _ => (record.id, Self::Policy, Self::OldNode),
+            let (request, is_refusal) = match &record.title.code {
+                Some(Title::DelistingRefusal { request }) => (*request, true),
+                _ => (record.id, false),
             };
             let addressee = addressees.get(&request)?;
             let share = record.all_shares.iter().find(|share| share.party == *addressee)?;
-            Some((request, if share.is_held_back { by_old_node } else { by_policy }))
+            Some((request, Self { is_refusal, is_held_back: share.is_held_back }))
         };
         Ok(records.iter().filter_map(why).collect())
     }
 
-    pub(super) fn in_words(self, language: Language) -> &'static str {
-        match self {
-            Self::Policy => Words::of(language).denied,
-            Self::OldNode => Words::of(language).held_back,
-            Self::RefusalByPolicy => Words::of(language).refusal_denied,
-            Self::RefusalByOldNode => Words::of(language).refusal_held_back,
+    pub(in crate::pages) fn in_words(self, language: Language) -> &'static str {
+        match (self.is_refusal, self.is_held_back) {
+            (false, false) => Words::of(language).denied,
+            (false, true) => Words::of(language).held_back,
+            (true, false) => Words::of(language).refusal_denied,
+            (true, true) => Words::of(language).refusal_held_back,
         }
-    }
-
-    pub(super) const fn is_refusal(self) -> bool {
-        matches!(self, Self::RefusalByPolicy | Self::RefusalByOldNode)
     }
 }
 

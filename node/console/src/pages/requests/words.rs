@@ -2,7 +2,7 @@
 
 use crate::texts::texts;
 
-texts! { pub(super) struct Words {
+texts! { pub(in crate::pages) struct Words {
     navigation: "Requests", "Demandes";
     title: "Delisting requests", "Demandes de radiation";
     by_due: "Requests, by deadline", "Demandes, par échéance";
@@ -12,11 +12,8 @@ texts! { pub(super) struct Words {
     due: "Reply due by", "Échéance de la réponse";
     answers: "Responsible state", "État responsable";
     registered_by: "registered by {}", "enregistrée par {}";
-    task: "Reply to the request to delist {}", "Répondre à la demande de radiation de {}";
-    not_reached: "The request to delist {} has not reached {}", "La demande de radiation de {} n’est pas parvenue {}";
     denied: "Your ministry’s sharing policy does not allow that state to see your replies and requests. Ask your policy officer to allow them.", "La politique de partage de votre ministère ne permet pas à cet État de voir vos réponses et vos demandes. Demandez à votre responsable des politiques de partage de les autoriser.";
     held_back: "It will reach that state once its node is upgraded. To send it now, withdraw it and register it again.", "Elle parviendra à cet État après la mise à niveau de son nœud. Pour la transmettre dès maintenant, retirez-la et enregistrez-la de nouveau.";
-    refusal_not_reached: "Your refusal of the request to delist {} has not reached {}", "Votre refus de la demande de radiation de {} n’est pas parvenu {}";
     refusal_denied: "Your refusal was approved, but your ministry’s sharing policy does not allow the state that registered the request to see it. Ask your policy officer to allow “Replies and requests”. You need not reply again.", "Votre refus a été approuvé, mais la politique de partage de votre ministère ne permet pas à l’État qui a enregistré la demande d’en prendre connaissance. Demandez à votre responsable des politiques de partage d’autoriser les « Réponses et demandes ». Il est inutile de répondre de nouveau.";
     refusal_held_back: "Your refusal was approved. It will reach the state that registered the request once that state’s node is upgraded.", "Votre refus a été approuvé. Il parviendra à l’État qui a enregistré la demande après la mise à niveau de son nœud.";
     not_sent: "not yet sent", "pas encore transmise";

@@ -1,0 +1,71 @@
+//! `TaskService`.
+
+use comity_app::{ServingState, TaskFilter, TaskView};
+use comity_core::task::{Deadline, TaskKind};
+use comity_core::{Cause, FieldProblem, canonical};
+use comity_proto::v1;
+use tonic::{Request, Response, Status};
+
+use crate::caller::context;
+use crate::paging::unknown_token;
+use crate::reading::{self, Reading};
+use crate::services::service::service;
+use crate::{convert, status};
+
+service!(Tasks);
+
+/// A task shows up to four things, and one leaf of the access log names all those of a page.
+const PAGE_MAX: usize = 200;
+const IDS_MAX: usize = 1_000;
+
+#[tonic::async_trait]
+impl v1::task_service_server::TaskService for Tasks {
+    async fn list_tasks(
+        &self,
+        request: Request<v1::ListTasksRequest>,
+    ) -> Result<Response<v1::ListTasksResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let is_stale_ok = reading::asked(request.metadata().as_ref())? == Reading::Stale;
+        let v1::ListTasksRequest { page_size, page_token, kind, about, wait } = request.into_inner();
+        let size = convert::limit("page_size", page_size, PAGE_MAX, PAGE_MAX)?;
+        let after = (!page_token.is_empty()).then(|| canonical::from_slice(page_token.as_bytes()));
+        let after = after.transpose().map_err(|_| unknown_token())?;
+        let kind = Some(kind).filter(|kind| !kind.is_empty());
+        if kind.as_ref().is_some_and(|kind| !TaskKind::words().contains(kind)) {
+            let known = TaskKind::words().join(", ");
+            return Err(status::field("kind", Cause::Choice.explained(format!("expected one of {known}"))));
+        }
+        if about.len() > IDS_MAX {
+            return Err(status::field("about", FieldProblem::TooMany { max: IDS_MAX }));
+        }
+        let is_held = self.node.confirmation.serving_state() != ServingState::Serving;
+        let filter = TaskFilter { kind, about: about.into_iter().collect(), waits: wait, is_stale_ok, is_held };
+        let mut page = self.node.tasks.list(&caller.peer.id, &filter, after, size).await.map_err(status::of)?;
+        scope.touch_all(page.tasks.iter_mut().flat_map(|task| std::mem::take(&mut task.touched)));
+        let next = page.next.map(|place| String::from_utf8_lossy(&canonical::to_vec(&place)).into_owned());
+        let incomplete = page
+            .incomplete
+            .iter()
+            .map(|it| v1::TasksIncomplete { code: Some(convert::code(it)), message: it.to_string() });
+        Ok(Response::new(v1::ListTasksResponse {
+            tasks: page.tasks.into_iter().map(task).collect(),
+            next_page_token: next.unwrap_or_default(),
+            incomplete: incomplete.collect(),
+        }))
+    }
+}
+
+fn task(view: TaskView) -> v1::Task {
+    v1::Task {
+        kind: Some(convert::code(&view.kind)),
+        word: view.kind.word(),
+        summary: view.kind.to_string(),
+        about: view.about,
+        count: u32::try_from(view.count).unwrap_or(u32::MAX),
+        names: view.names,
+        due_time: view.due.and_then(|due| convert::time(due.instant())),
+        due_day: if let Some(Deadline::Day(day)) = view.due { day.to_string() } else { String::new() },
+        banner: view.marking.map(|marking| marking.to_string()).unwrap_or_default(),
+        approval: view.approval.map(|approval| convert::approval(approval, false, comity_system::now())),
+    }
+}

@@ -1,0 +1,82 @@
+//! The gaps that are this member's tasks. They are asked for at every visit of the start page, so the node keeps them.
+
+use std::sync::{Arc, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use comity_core::SpiffeId;
+use comity_core::gaps::Gap;
+use comity_core::task::is_task;
+
+use crate::error::{AppError, InternalError};
+use crate::official_lists::{InputVersions, KeptGaps, OfficialLists};
+
+/// How long every caller waits for a comparison that needs no new index of the official lists.
+const SHORT_WAIT: Duration = Duration::from_millis(250);
+
+impl OfficialLists {
+    /// The open gaps without a draft that the person may know of. `None` if the comparison takes longer than
+    /// `patience`: it goes on, and a later call has the result.
+    pub(crate) async fn own_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Vec<Gap>>, AppError> {
+        let Some(gaps) = self.current_gaps(patience).await? else { return Ok(None) };
+        if gaps.is_empty() {
+            return Ok(Some(Vec::new()));
+        }
+        let drafted = self.open_drafts(person).await?;
+        Ok(Some(gaps.iter().filter(|gap| drafted.of(gap).is_none()).cloned().collect()))
+    }
+
+    async fn current_gaps(&self, patience: Duration) -> Result<Option<Arc<Vec<Gap>>>, AppError> {
+        let versions = self.input_versions().await?;
+        if versions.snapshots.is_empty() {
+            return Ok(Some(Arc::default()));
+        }
+        let has_failed = match self.kept_gaps().clone() {
+            KeptGaps::Of(of, gaps) if of == versions => return Ok(Some(gaps)),
+            kept => matches!(kept, KeptGaps::Failed),
+        };
+        let has_index = self
+            .kept
+            .try_lock()
+            .is_ok_and(|kept| kept.as_ref().is_some_and(|joined| joined.imported.snapshots == versions.snapshots));
+        let lists = self.clone();
+        let comparison = tokio::spawn(async move { lists.compare().await });
+        match tokio::time::timeout(if has_index { patience.max(SHORT_WAIT) } else { patience }, comparison).await {
+            Ok(ended) => ended.map_err(|error| InternalError::Stopped(error.to_string()))?.map(Some),
+            Err(_) if has_failed => Err(InternalError::Stopped("the last comparison of lists failed".into()).into()),
+            Err(_) => Ok(None),
+        }
+    }
+
+    async fn compare(&self) -> Result<Arc<Vec<Gap>>, AppError> {
+        let _comparing = self.comparing.lock().await;
+        // INVARIANT: the versions are read before the lists, so a change in between is seen by the next call.
+        let versions = self.input_versions().await?;
+        if let KeptGaps::Of(of, gaps) = self.kept_gaps().clone()
+            && of == versions
+        {
+            return Ok(gaps);
+        }
+        let is_own = |gap: &Gap| is_task(gap.kind);
+        let found = self.survey_of(false).await.map(|it| Arc::new(it.report.gaps.into_iter().filter(is_own).collect()));
+        let kept = match &found {
+            Ok(gaps) => KeptGaps::Of(versions, Arc::clone(gaps)),
+            Err(error) => {
+                tracing::error!(%error, "cannot compare the official lists with the agreed list");
+                KeptGaps::Failed
+            }
+        };
+        *self.kept_gaps() = kept;
+        found
+    }
+
+    async fn input_versions(&self) -> Result<InputVersions, AppError> {
+        let snapshots = self.snapshots(None, None).await?;
+        let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
+        let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
+        Ok(InputVersions { snapshots, publications, judged, day: now.as_seconds() / 86_400 })
+    }
+
+    fn kept_gaps(&self) -> MutexGuard<'_, KeptGaps> {
+        self.own_gaps.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

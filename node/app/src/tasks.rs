@@ -1,0 +1,205 @@
+//! The one list of what waits for a person. The console, the commands and the notifications all read it.
+//!
+//! INVARIANT: a task is derived only from what its person may see, so nothing that is hidden from them adds, ends,
+//! counts or orders one.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+mod approvals;
+mod ballots;
+mod entries;
+pub(crate) mod item;
+mod policies;
+mod records;
+mod rooms;
+pub(crate) mod shown;
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use comity_core::task::{Incomplete, TaskSource};
+use comity_core::{KnownSync, Role, SpiffeId};
+use comity_store::markings::HiddenMarkings;
+use futures::future::{BoxFuture, join_all};
+
+use self::item::Item;
+pub(crate) use self::rooms::Rooms;
+use self::rooms::{Asking, Pending};
+use self::shown::{Place, TaskView};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::room::room;
+
+/// How long a caller that wants to wait for the comparison with official lists does so.
+pub(crate) const COMPARISON_WAIT: Duration = Duration::from_secs(20);
+
+room! {
+    /// Derives each person's tasks from the other rooms.
+    Tasks
+}
+
+/// The state that clones of [`Tasks`] share.
+type Fields = Rooms;
+
+/// Which tasks are wanted.
+#[derive(Debug, Clone, Default)]
+pub struct TaskFilter {
+    /// Only those with this [word](comity_core::task::TaskKind::word), each item as a task of its own.
+    pub kind: Option<String>,
+    /// Only those about one of these ids. Empty for all.
+    pub about: BTreeSet<String>,
+    /// Whether to wait for the comparison with official lists.
+    pub waits: bool,
+    /// Whether this node's copy of the agreed list will do, even if no quorum confirms it.
+    pub is_stale_ok: bool,
+    /// Whether the node does not serve, because its access log is not confirmed.
+    pub is_held: bool,
+}
+
+/// A page of a person's tasks.
+#[derive(Debug, Clone)]
+pub struct TaskPage {
+    pub tasks: Vec<TaskView>,
+    /// Where the next page begins.
+    pub next: Option<Place>,
+    pub incomplete: Vec<Incomplete>,
+}
+
+/// What some sources have for one person.
+#[derive(Default)]
+pub(crate) struct Found {
+    pub(crate) items: Vec<Item>,
+    pub(crate) incomplete: Vec<Incomplete>,
+}
+
+impl Tasks {
+    pub(crate) fn new(rooms: Rooms) -> Self {
+        Self(KnownSync::new(rooms))
+    }
+
+    /// A person's tasks after a place, the earliest deadline first. A source that fails is named in the answer.
+    ///
+    /// # Errors
+    /// The names of the tasks cannot be read.
+    #[boxed]
+    pub async fn list(
+        &self,
+        person: &SpiffeId,
+        filter: &TaskFilter,
+        after: Option<Place>,
+        size: usize,
+    ) -> Result<TaskPage, AppError> {
+        // INVARIANT: a node that does not serve shows only what it shows through other calls, too.
+        let (sources, held): (Vec<_>, Vec<_>) = (self.sources_of(person.role()).into_iter())
+            .partition(|source| !filter.is_held || matches!(source, TaskSource::Approvals | TaskSource::Certificates));
+        // Without the barrier, a node that is cut off would report that no ballot waits.
+        let needs_quorum = !filter.is_stale_ok && sources.contains(&TaskSource::Ballots);
+        let is_stale = needs_quorum && self.agreed_list.read_barrier().await.is_err();
+        let patience = if filter.waits { COMPARISON_WAIT } else { Duration::ZERO };
+        let Found { mut items, mut incomplete } = self.find(person, &sources, patience, &filter.about).await;
+        incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
+        incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
+        items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
+        let (tasks, next) = shown::page(items, filter.kind.is_none(), after, size);
+        Ok(TaskPage { tasks: self.views(tasks).await?, next, incomplete })
+    }
+
+    /// The items of which a person is notified. Drafts are the ministry's own work in progress, and are left out.
+    pub(crate) async fn to_notify(&self, person: &SpiffeId, patience: Duration) -> Found {
+        let mut sources = self.sources_of(person.role());
+        sources.retain(|source| *source != TaskSource::Drafts);
+        self.find(person, &sources, patience, &BTreeSet::new()).await
+    }
+
+    fn sources_of(&self, role: Role) -> Vec<TaskSource> {
+        use TaskSource as S;
+        let has_list = self.agreed_list.ensure_holds_list().is_ok();
+        let is_for_role = |source: &TaskSource| match source {
+            S::Approvals => role == Role::Approver,
+            S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator && has_list,
+            S::Inquiries | S::Releases | S::Questions | S::Drafts | S::Recalls => role == Role::Operator,
+            S::Messages | S::Policies | S::Groups => role == Role::Policy,
+            S::Certificates => role == Role::Admin,
+        };
+        S::ALL.iter().copied().filter(is_for_role).collect()
+    }
+
+    #[boxed]
+    async fn find(
+        &self,
+        person: &SpiffeId,
+        sources: &[TaskSource],
+        patience: Duration,
+        about: &BTreeSet<String>,
+    ) -> Found {
+        let (mut found, now) = (Found::default(), comity_system::now());
+        let mut fail = |part: TaskSource, error: AppError| {
+            tracing::error!(source = part.as_str(), %error, "some tasks cannot be worked out");
+            found.incomplete.push(Incomplete::Failed { part });
+        };
+        let pending = match self.approvals.undecided(person, now).await {
+            Ok(approvals) => Pending::new(approvals),
+            Err(error) => {
+                fail(TaskSource::Approvals, error);
+                Pending::default()
+            }
+        };
+        let asking = Asking { person, own: self.members.member(), now, pending, patience, about };
+        let mut is_comparing = false;
+        for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
+            match read {
+                Ok(Some(items)) => found.items.extend(items.into_iter().filter(|item| item.is_about_any(about))),
+                Ok(None) => is_comparing = true,
+                Err(error) => fail(*source, error),
+            }
+        }
+        let is_unconfirmed = sources.contains(&TaskSource::Questions)
+            && self.has_unconfirmed_copies(person).await.unwrap_or_else(|error| {
+                fail(TaskSource::Questions, error);
+                false
+            });
+        found.incomplete.extend(is_comparing.then_some(Incomplete::Comparing));
+        found.incomplete.extend(is_unconfirmed.then_some(Incomplete::CopiesUnconfirmed));
+        found
+    }
+
+    /// `None` while the official lists are being compared.
+    fn read<'a>(&'a self, source: TaskSource, of: &'a Asking) -> BoxFuture<'a, Result<Option<Vec<Item>>, AppError>> {
+        Box::pin(async move {
+            Ok(Some(match source {
+                TaskSource::Approvals => self.approvals_to_decide(of),
+                TaskSource::Ballots => self.open_ballots(of),
+                TaskSource::Entries => self.own_entries(of),
+                TaskSource::Annulments => self.annulled_names().await?,
+                TaskSource::Gaps => return self.own_gaps(of).await,
+                TaskSource::Delistings => self.delisting_requests(of).await?,
+                TaskSource::Inquiries => self.inquiries(of).await?,
+                TaskSource::Releases => self.release_requests(of).await?,
+                TaskSource::Questions => self.questions(of).await?,
+                TaskSource::Drafts => self.drafts(of).await?,
+                TaskSource::Recalls => self.printouts(of).await?,
+                TaskSource::Messages => self.blocked_messages(of).await?,
+                TaskSource::Policies => self.expiring_policies(of),
+                TaskSource::Groups => self.new_group_members(of).await?,
+                TaskSource::Certificates => self.expiring_certificates(of),
+            }))
+        })
+    }
+
+    /// Whether a restore hides copies that may be questions or requests. Only people who get counts of records learn it.
+    async fn has_unconfirmed_copies(&self, person: &SpiffeId) -> Result<bool, AppError> {
+        let is_any = async |hidden: HiddenMarkings| {
+            let partners = self.store.copies().unconfirmed_origins(&hidden).await.map_err(InternalError::Store)?;
+            Ok(partners.into_iter().any(|partner| self.members.exchanges_with(partner)))
+        };
+        // Nearly always there are none, and then no marking needs to be read.
+        if !is_any(HiddenMarkings::default()).await? {
+            return Ok(false);
+        }
+        let Some(hidden) = self.policies.uncounted(person).await? else { return Ok(false) };
+        is_any(hidden).await
+    }
+}
+
+#[cfg(test)]
+mod tests;

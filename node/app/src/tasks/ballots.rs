@@ -1,0 +1,58 @@
+//! The tasks of open ballots.
+
+use comity_core::list::{Ballot, ListState, Procedure};
+use comity_core::tabled_together::{Tabling, tabled_together};
+use comity_core::task::{Deadline, TaskKind};
+
+use crate::tasks::item::{Item, Name};
+use crate::tasks::rooms::{Asking, Rooms};
+
+impl Rooms {
+    /// Ballots that were tabled together are one task for each kind.
+    pub(super) fn open_ballots(&self, of: &Asking) -> Vec<Item> {
+        self.agreed_list.consensus().read(|list| {
+            let tabling =
+                |it: &&Ballot| Some(Tabling { proposer: it.proposer, kind: it.motion.kind(), at: it.tabled_at });
+            let mut items = Vec::new();
+            for (group, ballots) in tabled_together(list.open_ballots(), tabling).into_iter().enumerate() {
+                for ballot in ballots {
+                    items.extend(items_of(ballot, of).into_iter().map(|item| {
+                        let item = item.named(name_of(list, ballot)).grouped(group, 1).notified_with_group();
+                        item.also_about(ballot.proposal()).also_about(ballot.motion.entry())
+                    }));
+                }
+            }
+            items
+        })
+    }
+}
+
+fn items_of(ballot: &Ballot, of: &Asking) -> Vec<Item> {
+    let (id, proposer, motion) = (ballot.id, ballot.proposer, || Box::new(ballot.motion.clone()));
+    let has_no_vote = ballot.electorate.contains(&of.own) && !ballot.votes.contains_key(&of.own);
+    let vote = || Item::new(TaskKind::Vote { ballot: id, proposer, motion: motion() }, id).notified("ballot");
+    let mut items = Vec::new();
+    match &ballot.procedure {
+        Procedure::Consents(_) => items.extend((has_no_vote && !of.pending.voted.contains(&id)).then(vote)),
+        Procedure::ReverseSilence(reverse) => {
+            // The proposer's own vote counts only towards a delisting before the period ends.
+            let counts = proposer != of.own || ballot.early_yes_missing().is_some();
+            items.extend((has_no_vote && counts).then(|| vote().due(Deadline::At(reverse.until))));
+        }
+        Procedure::Silence(silence) => {
+            if has_no_vote && !silence.notice_over && !silence.acknowledged.contains_key(&of.own) {
+                let kind = TaskKind::Acknowledge { ballot: id, proposer, motion: motion() };
+                items.push(Item::new(kind, id).notified("ballot").due(Deadline::At(silence.notice_until)));
+            }
+        }
+    }
+    items
+}
+
+fn name_of(list: &ListState, ballot: &Ballot) -> Name {
+    match ballot.motion.entry() {
+        _ if ballot.motion.has_subject() => Name::Subject(ballot.public_part),
+        Some(entry) => Name::of_entry(list, entry),
+        None => Name::None,
+    }
+}

@@ -1,0 +1,130 @@
+//! The tasks of records: partners' requests, questions and recalls, and this member's drafts.
+
+use std::collections::BTreeMap;
+
+use comity_core::RecordId;
+use comity_core::calendar::days_after;
+use comity_core::recall::Answer;
+use comity_core::task::{Deadline, TaskKind};
+use comity_store::recalls::ReceivedRecall;
+
+use crate::error::AppError;
+use crate::records::delistings::{DelistingState, DelistingView, Undelivered};
+use crate::records::inquiries::InquiryState;
+use crate::records::onward::OnwardState;
+use crate::records::titles::RecordTitle;
+use crate::tasks::item::{Item, Name};
+use crate::tasks::rooms::{Asking, Rooms};
+
+/// More drafts are one task.
+const DRAFTS_SEPARATE_MAX: usize = 10;
+/// More recalls by one partner are one task.
+const RECALLS_SEPARATE_MAX: usize = 3;
+
+impl Rooms {
+    pub(super) async fn delisting_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let views = self.records.delisting_requests(of.person).await?;
+        Ok(self.agreed_list.consensus().read(|list| {
+            let items = views.iter().filter_map(|view| {
+                let item = delisting_item(view, of)?.marked(&view.request.marking);
+                Some(item.named(Name::of_entry(list, &view.request.entry)).also_about([&view.request.entry]))
+            });
+            items.collect()
+        }))
+    }
+
+    pub(super) async fn inquiries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let items = self.records.inquiries(of.person).await?.into_iter().filter_map(|view| {
+            let is_reply_blocked = match view.asked.get(&of.own)? {
+                InquiryState::Waiting => false,
+                InquiryState::ReplyNotSent => true,
+                InquiryState::NotSent | InquiryState::Declined | InquiryState::Answered => return None,
+            };
+            let inquiry = view.record.id();
+            let item = Item::new(TaskKind::AnswerInquiry { inquiry, is_reply_blocked }, inquiry).notified("inquiry");
+            Some(item.due(Deadline::Day(view.due)).named(Name::Title(inquiry, view.case)).marked(view.record.marking()))
+        });
+        Ok(items.collect())
+    }
+
+    /// A request lapses when its record is withdrawn or recalled.
+    pub(super) async fn release_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let mut open = self.records.onward_releases(of.person).await?;
+        open.retain(|view| view.state == OnwardState::Open && view.record.originator() == of.own);
+        let titles =
+            self.titles(of, open.iter().flat_map(|view| view.request.into_iter().chain([view.record]))).await?;
+        let items = open.into_iter().filter_map(|view| {
+            let request = view.request.filter(|request| !of.pending.answered.contains(request))?;
+            let item = Item::new(TaskKind::AnswerRelease { request, to: view.to, purpose: view.purpose }, request);
+            let item = item.notified("record").also_about([view.record]).marked(&titles.get(&request)?.marking);
+            Some(titled(item, titles.get(&view.record)?))
+        });
+        Ok(items.collect())
+    }
+
+    /// One for each proposal.
+    pub(super) async fn questions(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let questions = self.records.unanswered_questions(of.person).await?;
+        let titles = self.titles(of, questions.iter().map(|question| question.proposal)).await?;
+        let mut items = BTreeMap::<RecordId, Item>::new();
+        for question in questions {
+            let (proposal, asker, received) = (question.proposal, question.id.originator(), question.received);
+            let Some(title) = titles.get(&proposal) else { continue };
+            let new = || titled(Item::new(TaskKind::AnswerQuestion { proposal, asker, received }, proposal), title);
+            let mut item = items.remove(&proposal).unwrap_or_else(new);
+            item.keys.push(format!("record/{}", question.id));
+            items.insert(proposal, item.marked(&question.marking));
+        }
+        Ok(items.into_values().collect())
+    }
+
+    pub(super) async fn drafts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let is_wanted = |id: &RecordId| {
+            !of.pending.sent.contains(id) && (of.about.is_empty() || of.about.contains(&id.to_string()))
+        };
+        let items = self.records.draft_proposals(of.person, &is_wanted).await?.into_iter().map(|row| {
+            let item = Item::new(TaskKind::FinishDraft { proposal: row.id, author: row.author }, row.id);
+            let item = item.named(Name::Title(row.id, row.document.title())).marked(row.document.marking());
+            item.grouped("", DRAFTS_SEPARATE_MAX)
+        });
+        Ok(items.collect())
+    }
+
+    /// The node has deleted its copy of a recalled record. People may have copies of their own.
+    pub(super) async fn printouts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let is_wanted = |it: &ReceivedRecall| it.answer == Answer::Destroyed && of.now <= days_after(it.received, 14);
+        let items = self.recalls.received_among(of.person, &is_wanted).await?.into_iter().map(|it| {
+            let item = Item::new(TaskKind::DestroyPrintouts { recall: it.recall, record: it.record }, it.recall);
+            item.notified("record").also_about([it.record]).grouped(it.origin, RECALLS_SEPARATE_MAX)
+        });
+        Ok(items.collect())
+    }
+
+    /// The titles of those records that the person holds.
+    async fn titles(
+        &self,
+        of: &Asking<'_>,
+        ids: impl Iterator<Item = RecordId>,
+    ) -> Result<BTreeMap<RecordId, RecordTitle>, AppError> {
+        let titles = self.records.titles(of.person, &Vec::from_iter(ids)).await?;
+        Ok(titles.into_iter().map(|title| (title.id, title)).collect())
+    }
+}
+
+fn titled(item: Item, title: &RecordTitle) -> Item {
+    item.named(Name::Title(title.id, title.english.clone())).marked(&title.marking)
+}
+
+fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
+    let (request, entry) = (view.id, view.request.entry.clone());
+    let kind = match (&view.state, view.undelivered) {
+        (_, Some(Undelivered { to, is_refusal, is_held_back })) => {
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back }
+        }
+        (DelistingState::Waiting, None) if view.proposer == of.own => {
+            TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }
+        }
+        _ => return None,
+    };
+    Some(Item::new(kind, request).notified("delisting").due(Deadline::Day(view.request.due)))
+}

@@ -1,0 +1,81 @@
+//! What the sources of tasks read: the other rooms, and who is asking.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use comity_core::action::{Action, CommandAction, RecordAction};
+use comity_core::approval::ApprovalKind;
+use comity_core::list::BallotId;
+use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
+use comity_store::NationalStore;
+
+use crate::agreed_list::AgreedList;
+use crate::approvals::Approvals;
+use crate::approvals::view::Undecided;
+use crate::ballots::Ballots;
+use crate::members::Members;
+use crate::official_lists::OfficialLists;
+use crate::policies::Policies;
+use crate::recalls::Recalls;
+use crate::records::Records;
+use crate::upkeep::Upkeep;
+
+/// The rooms from which tasks are derived.
+pub struct Rooms {
+    pub(crate) store: NationalStore,
+    pub(crate) members: Members,
+    pub(crate) upkeep: Upkeep,
+    pub(crate) agreed_list: AgreedList,
+    pub(crate) policies: Policies,
+    pub(crate) records: Records,
+    pub(crate) ballots: Ballots,
+    pub(crate) recalls: Recalls,
+    pub(crate) approvals: Approvals,
+    pub(crate) official_lists: OfficialLists,
+}
+
+/// One question for a person's tasks.
+pub(super) struct Asking<'a> {
+    pub(super) person: &'a SpiffeId,
+    pub(super) own: MemberId,
+    pub(super) now: Timestamp,
+    pub(super) pending: Pending,
+    /// How long to wait for the comparison with official lists.
+    pub(super) patience: Duration,
+    /// The ids of the case that is asked for, if one is. A source may leave out what is about none of them.
+    pub(super) about: &'a BTreeSet<String>,
+}
+
+/// The undecided approvals that the person may see, and what they would settle. A task without a deadline is left out
+/// while only its approval is missing, and returns if that is refused.
+#[derive(Default)]
+pub(super) struct Pending {
+    pub(super) approvals: Vec<Undecided>,
+    /// The records that would be shared or tabled.
+    pub(super) sent: BTreeSet<RecordId>,
+    pub(super) voted: BTreeSet<BallotId>,
+    /// The requests for onward release that would be answered.
+    pub(super) answered: BTreeSet<RecordId>,
+    /// The partners that would get a new policy.
+    pub(super) policies: BTreeSet<MemberId>,
+}
+
+impl Pending {
+    pub(super) fn new(approvals: Vec<Undecided>) -> Self {
+        let mut pending = Self::default();
+        for Undecided { approval, action, .. } in &approvals {
+            match action {
+                Action::Policy(_) => pending.policies.extend(action.act().parties),
+                Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),
+                _ if matches!(approval.kind, ApprovalKind::Share | ApprovalKind::Table) => {
+                    pending.sent.extend(action.records());
+                }
+                _ => pending.voted.extend(action.commands().iter().filter_map(|command| match command {
+                    CommandAction::Vote { ballot, .. } => Some(*ballot),
+                    _ => None,
+                })),
+            }
+        }
+        Self { approvals, ..pending }
+    }
+}

@@ -1,0 +1,158 @@
+//! Tasks as they are shown: sorted, with like items joined, in pages, and with their names.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::HashMap;
+
+use comity_core::access::Touched;
+use comity_core::canonical::Hex32;
+use comity_core::code::Code as _;
+use comity_core::task::{Deadline, TaskKind};
+use comity_core::{Marking, Timestamp};
+use serde::{Deserialize, Serialize};
+
+use crate::approvals::view::ApprovalView;
+use crate::ballots::subject_name;
+use crate::error::{AppError, InternalError};
+use crate::tasks::item::{Item, Name};
+use crate::tasks::rooms::Rooms;
+
+/// How many items of a task are named.
+const NAMED_MAX: usize = 3;
+
+/// One thing to do, or several like ones.
+#[derive(Debug, Clone)]
+pub struct TaskView {
+    /// With the arguments of the first item.
+    pub kind: TaskKind,
+    /// The id of the first item.
+    pub about: String,
+    pub count: usize,
+    /// Those of the first items, as far as they have one.
+    pub names: Vec<String>,
+    pub due: Option<Deadline>,
+    /// It covers all items.
+    pub marking: Option<Marking>,
+    /// The approval to decide on.
+    pub approval: Option<ApprovalView>,
+    /// What the task shows, for the access log.
+    pub touched: Vec<Touched>,
+}
+
+/// The place of a task in the list. It has nothing that the task does not show.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Place(Timestamp, usize, String, String);
+
+impl Place {
+    fn of(item: &Item) -> Self {
+        let rank = TaskKind::CODES.iter().position(|code| *code == item.kind.code()).unwrap_or_default();
+        Self(item.due.map_or(Timestamp::MAX, Deadline::instant), rank, item.kind.word(), item.about.clone())
+    }
+}
+
+/// The items of each of the first `size` tasks after a place, and the place of the last one if more follow.
+pub(super) fn page(
+    items: Vec<Item>,
+    is_grouped: bool,
+    after: Option<Place>,
+    size: usize,
+) -> (Vec<Vec<Item>>, Option<Place>) {
+    let mut items: Vec<(Place, Item)> = items.into_iter().map(|item| (Place::of(&item), item)).collect();
+    items.sort_by(|(one, _), (other, _)| one.cmp(other));
+    let key = |(Place(.., word, _), item): &(Place, Item)| {
+        item.group.as_ref().filter(|_| is_grouped).map(|group| ((word.clone(), group.key.clone()), group.separate_max))
+    };
+    let mut lengths = HashMap::<_, usize>::new();
+    items.iter().filter_map(key).for_each(|(key, _)| *lengths.entry(key).or_default() += 1);
+    // A group has the place of its first item.
+    let (mut tasks, mut begun) = (Vec::<(Place, Vec<Item>)>::new(), HashMap::new());
+    for item in items {
+        let group = key(&item).filter(|(key, separate_max)| lengths.get(key) > Some(separate_max));
+        let index = group.map_or(tasks.len(), |(key, _)| *begun.entry(key).or_insert(tasks.len()));
+        match tasks.get_mut(index) {
+            Some((_, task)) => task.push(item.1),
+            None => tasks.push((item.0, vec![item.1])),
+        }
+    }
+    tasks.retain(|(place, _)| Some(place) > after.as_ref());
+    let has_more = tasks.len() > size;
+    tasks.truncate(size);
+    let next = tasks.last().filter(|_| has_more).map(|(place, _)| place.clone());
+    (tasks.into_iter().map(|(_, items)| items).collect(), next)
+}
+
+impl Rooms {
+    pub(super) async fn views(&self, tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
+        let named = tasks.iter().flat_map(|items| items.iter().take(NAMED_MAX));
+        let digests: Vec<Hex32> =
+            named.filter_map(|item| if let Name::Subject(digest) = item.name { Some(digest) } else { None }).collect();
+        let texts = match digests.is_empty() {
+            true => Default::default(),
+            false => self.agreed_list.consensus().public_texts(&digests).await.map_err(InternalError::List)?,
+        };
+        let mut views = Vec::with_capacity(tasks.len());
+        for items in tasks {
+            let Some(first) = items.first() else { continue };
+            let markings = items.iter().filter_map(|item| item.marking.clone());
+            let mut view = TaskView {
+                kind: first.kind.clone(),
+                about: first.about.clone(),
+                count: items.iter().map(|item| item.count).sum(),
+                names: Vec::new(),
+                due: first.due,
+                marking: markings.reduce(|all, next| all.combine(&next)),
+                approval: None,
+                touched: Vec::new(),
+            };
+            for Item { about, name, .. } in items.into_iter().take(NAMED_MAX) {
+                if !matches!(&name, Name::Title(record, _) if record.to_string() == about) {
+                    view.touched.push(Touched::resource(about));
+                }
+                match name {
+                    Name::None => {}
+                    Name::Public(name) => view.names.push(name),
+                    Name::Subject(digest) => view.names.extend(texts.get(&digest).map(|it| subject_name(&it.bytes))),
+                    Name::Title(record, title) => {
+                        view.touched.push(Touched::record(record, None).by("title"));
+                        view.names.push(title);
+                    }
+                    Name::Approval(undecided) => {
+                        let approval = self.approvals.view_in_list(*undecided).await?;
+                        view.touched.extend(approval.named_records());
+                        view.approval = Some(approval);
+                    }
+                }
+            }
+            view.names.retain(|name| !name.is_empty());
+            views.push(view);
+        }
+        Ok(views)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn item(about: &str, hour: Option<i64>) -> Item {
+        let due = hour.and_then(|hour| Timestamp::from_micros(hour * 3_600_000_000));
+        Item::new(TaskKind::Approve, about).due(due.map(Deadline::At))
+    }
+
+    fn abouts(tasks: &[Vec<Item>]) -> Vec<String> {
+        tasks.iter().map(|items| items.iter().map(|item| item.about.as_str()).collect()).collect()
+    }
+
+    #[test]
+    fn a_large_group_is_one_task_at_its_earliest_deadline_and_each_task_is_on_one_page() {
+        let mut items = vec![item("x", None), item("y", Some(2))];
+        items.extend([("a", 3), ("b", 1), ("c", 9)].map(|(about, hour)| item(about, Some(hour)).grouped("many", 2)));
+        items.extend([("d", 4), ("e", 5)].map(|(about, hour)| item(about, Some(hour)).grouped("few", 2)));
+        assert_eq!(abouts(&page(items.clone(), true, None, 9).0), ["bac", "y", "d", "e", "x"]);
+        assert_eq!(abouts(&page(items.clone(), false, None, 9).0), ["b", "y", "a", "d", "e", "c", "x"]);
+        let (first, next) = page(items.clone(), true, None, 3);
+        let (second, end) = page(items, true, next, 2);
+        assert_eq!([abouts(&first).join(" "), abouts(&second).join(" ")], ["bac y d", "e x"]);
+        assert_eq!(end, None);
+    }
+}

@@ -1,0 +1,120 @@
+//! What waits for the caller.
+
+use comity_core::task::{Incomplete, TaskKind};
+use comity_proto::v1;
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use serde::Serialize;
+use tonic::Code;
+
+use super::approval::Approval;
+use crate::coded::Coded;
+use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{instant, parse_optional};
+
+/// The most tasks of one call.
+const PAGE_MAX: usize = 200;
+
+/// The caller's tasks, the earliest deadline first.
+#[derive(Debug, Clone, Default)]
+pub struct Tasks {
+    pub tasks: Vec<Task>,
+    /// Why some may be missing. Nothing waits only if this is empty, too.
+    pub incomplete: Vec<Coded<Incomplete>>,
+    /// Where the tasks beyond the limit begin. Empty if there are none.
+    pub next_page_token: String,
+}
+
+/// One thing to do, or several like ones.
+#[derive(Debug, Clone, Serialize)]
+pub struct Task {
+    /// The word by which its kind is selected.
+    #[serde(rename = "kind")]
+    pub word: String,
+    /// With the arguments of the first item.
+    #[serde(rename = "summary")]
+    pub kind: Coded<TaskKind>,
+    /// The id of the first item.
+    pub about: String,
+    pub count: u32,
+    /// Those of the first three items, as far as they have one.
+    pub names: Vec<String>,
+    /// The earliest deadline.
+    pub due_time: Option<Timestamp>,
+    /// The last day, if the deadline is a day.
+    pub due_day: Option<Date>,
+    /// A marking that covers all items, in one line.
+    pub banner: String,
+    /// The approval to decide on.
+    #[serde(skip)]
+    pub approval: Option<Box<Approval>>,
+}
+
+/// Which tasks are listed. By default all, and many like items are one task.
+#[derive(Debug, Clone, Default)]
+pub struct TaskFilter {
+    /// Only those with this [word](Task::word), each item as a task of its own. Empty for all.
+    pub kind: String,
+    /// Only those about one of these entries, ballots or records. Empty for all.
+    pub about: Vec<String>,
+    /// Whether to wait for the comparison with official lists.
+    pub wait: bool,
+}
+
+impl Tasks {
+    /// Up to `limit` tasks, from the place of a token on. `None` from nodes before 0.5.0.
+    pub async fn list(node: &Node, filter: &TaskFilter, limit: usize, token: &str) -> Result<Option<Self>, CallError> {
+        let mut found = Self { next_page_token: token.to_owned(), ..Self::default() };
+        loop {
+            let TaskFilter { kind, about, wait } = filter.clone();
+            let page_size = limit.saturating_sub(found.tasks.len()).clamp(1, PAGE_MAX) as i32;
+            let request = v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, wait };
+            let page = match node.tasks().list_tasks(request).await {
+                Err(status) if status.code() == Code::Unimplemented => return Ok(None),
+                page => page?.into_inner(),
+            };
+            let is_last = page.next_page_token.is_empty() || page.tasks.is_empty();
+            found.next_page_token = page.next_page_token;
+            for reason in page.incomplete.into_iter().map(|it| Coded::read(it.code, it.message)) {
+                if !found.incomplete.contains(&reason) {
+                    found.incomplete.push(reason);
+                }
+            }
+            for task in page.tasks {
+                found.tasks.push(Task::read(task)?);
+            }
+            if is_last || found.tasks.len() >= limit {
+                return Ok(Some(found));
+            }
+        }
+    }
+}
+
+impl Task {
+    /// The deadline, for a reader in this time zone. A day ends there.
+    pub fn deadline(&self, zone: &TimeZone) -> Option<Timestamp> {
+        let end = self.due_day.and_then(|day| day.tomorrow().ok()?.to_zoned_datetime(zone.clone()).ok());
+        end.map(|end| end.timestamp()).or(self.due_time)
+    }
+
+    /// Whether it stands for more items than it names.
+    pub fn has_more_names(&self) -> bool {
+        !self.names.is_empty() && self.count as usize > self.names.len()
+    }
+
+    fn read(task: v1::Task) -> Result<Self, CallError> {
+        Ok(Self {
+            word: task.word,
+            kind: Coded::read(task.kind, task.summary),
+            about: task.about,
+            count: task.count,
+            names: task.names,
+            due_time: instant(task.due_time.as_ref()),
+            due_day: parse_optional("due_day", &task.due_day)?,
+            banner: task.banner,
+            approval: task.approval.map(Approval::try_from).transpose()?.map(Box::new),
+        })
+    }
+}

@@ -1,0 +1,178 @@
+//! The node's tasks for this person: their table, which the start page shows too, and the items of one kind.
+
+pub(super) mod sentence;
+mod words;
+
+use askama::Template;
+use comity_client::answer::{Task, TaskFilter, Tasks};
+use comity_core::rpc::Rpc;
+use comity_core::task::Incomplete;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use crate::fields::address;
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Page, PageContent};
+use crate::parts::{Cell, NextPage, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::time_zone;
+use crate::visit::Visit;
+
+pub(super) const PAGES: &[Page] = &[Page {
+    path: "/tasks",
+    call: Rpc::named("TaskService/ListTasks"),
+    in_navigation: None,
+    show: |visit| Box::pin(show(visit)),
+    send: None,
+}];
+
+texts! { pub(super) struct Words {
+    title: "Tasks", "Tâches";
+    by_due: "Most urgent first", "Par ordre d’urgence";
+    what: "Task", "Tâche";
+    until: "Deadline", "Échéance";
+    nothing: "You have no outstanding tasks.", "Vous n’avez aucune tâche en attente.";
+    none_of_kind: "You have no such tasks.", "Vous n’avez aucune tâche de ce type.";
+    more: "View further tasks", "Voir les tâches suivantes";
+    no_end: "None", "Aucune";
+    overdue: "overdue", "en retard";
+    today: "today", "aujourd’hui";
+    tomorrow: "tomorrow", "demain";
+    days_left: "{} days left", "encore {} jours";
+    incomplete: "You may have tasks that are not shown.", "Certaines de vos tâches peuvent ne pas être affichées.";
+    old_node: "Your ministry’s node needs an upgrade to list tasks. Tell your administrator.",
+        "Le nœud de votre ministère doit être mis à niveau pour indiquer les tâches. Prévenez votre administrateur.";
+    comparing: "The official lists are being compared with the agreed list. Reload this page in a moment.",
+        "La comparaison des listes officielles avec la liste commune est en cours. Rechargez la page dans un instant.";
+    no_quorum: "Too few nodes are reachable, so the newest ballots and entries may not be known here.",
+        "Trop peu de nœuds sont joignables : les derniers scrutins et inscriptions peuvent être inconnus ici.";
+    not_serving: "Your ministry’s node is out of service until its access log is confirmed.",
+        "Le nœud de votre ministère est hors service tant que son journal des accès n’est pas confirmé.";
+    unconfirmed: "Since the node was restored, some partners have not confirmed their questions and requests.",
+        "Depuis la restauration du nœud, certains partenaires n’ont pas confirmé leurs questions et demandes.";
+    failed: "Your ministry’s node cannot read some of its data ({}). Tell your administrator.",
+        "Le nœud de votre ministère ne peut pas lire certaines données ({}). Prévenez votre administrateur.";
+} }
+
+/// How many tasks one page shows.
+const PAGE_SIZE: usize = 200;
+
+/// One page of tasks in words: `parts/tasks.html`.
+pub(super) struct TaskTable {
+    pub(super) words: &'static Words,
+    pub(super) table: Table,
+    /// Why tasks may be missing.
+    pub(super) notices: Vec<String>,
+    /// What stands in place of an empty table. Empty if tasks may be missing.
+    pub(super) nothing: &'static str,
+    /// The address of the tasks that follow. Empty if there are none.
+    pub(super) more: String,
+    pub(super) marking: HighestMarking,
+}
+
+impl TaskTable {
+    /// `found` is `None` from a node that is too old.
+    pub(super) async fn of(visit: &Visit, found: Result<Option<&Tasks>, &Problem>) -> Self {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let known = found.ok().flatten();
+        let tasks = known.map_or(&[][..], |known| &known.tasks);
+        let sentences = sentence::of_all(visit, tasks).await;
+        let rows = tasks.iter().zip(sentences).map(|(task, sentence)| {
+            vec![Cell::link(sentence.text, sentence.to).note(sentence.note), deadline(language, task)]
+        });
+        let notices = notices(language, found);
+        let token = known.map(|known| known.next_page_token.as_str()).filter(|token| !token.is_empty());
+        Self {
+            words,
+            table: Table::new(language, words.by_due, &[words.what, words.until], rows.collect()),
+            nothing: if notices.is_empty() { words.nothing } else { "" },
+            notices,
+            more: token.map(|token| address("/tasks", [(NextPage::TOKEN, token)])).unwrap_or_default(),
+            marking: HighestMarking::of(tasks.iter().map(|task| task.banner.as_str())),
+        }
+    }
+}
+
+/// The first page of the tasks that a filter selects.
+pub(super) async fn read(visit: &Visit, filter: &TaskFilter) -> Result<Option<Tasks>, Problem> {
+    Ok(Tasks::list(visit.node(), filter, PAGE_SIZE, "").await?)
+}
+
+/// Why tasks may be missing, in sentences. Empty if none is.
+pub(super) fn notices(language: Language, found: Result<Option<&Tasks>, &Problem>) -> Vec<String> {
+    let words = Words::of(language);
+    let found = match found {
+        Ok(Some(found)) => found,
+        Ok(None) => return vec![words.old_node.to_owned()],
+        Err(problem) => return vec![problem.explain(language).join(" ")],
+    };
+    let notices = found.incomplete.iter().map(|reason| match reason.code {
+        Some(Incomplete::Comparing) => words.comparing.to_owned(),
+        Some(Incomplete::NoQuorum) => words.no_quorum.to_owned(),
+        Some(Incomplete::NotServing) => words.not_serving.to_owned(),
+        Some(Incomplete::CopiesUnconfirmed) => words.unconfirmed.to_owned(),
+        Some(Incomplete::Failed { part }) => fill(words.failed, &[&language.term("task_source", part.as_str())]),
+        None => language.in_english(&reason.english),
+    });
+    notices.collect()
+}
+
+/// The deadline, with the days that are left as its note.
+pub(super) fn deadline(language: Language, task: &Task) -> Cell {
+    let zone = time_zone::local();
+    match task.deadline(&zone) {
+        Some(due) => Cell::from(language.end(Some(due))).note(days_left(language, Timestamp::now(), due, &zone)),
+        None => Cell::from(Words::of(language).no_end),
+    }
+}
+
+/// Counts days of the calendar. A deadline at midnight belongs to the day before.
+fn days_left(language: Language, now: Timestamp, due: Timestamp, zone: &TimeZone) -> String {
+    let words = Words::of(language);
+    let day = |at: Timestamp| at.to_zoned_datetime(zone.clone()).date();
+    let last = due.checked_sub(jiff::SignedDuration::from_nanos(1)).unwrap_or(due);
+    match day(last).duration_since(day(now)).as_hours() / 24 {
+        _ if due <= now => words.overdue.to_owned(),
+        0 => words.today.to_owned(),
+        1 => words.tomorrow.to_owned(),
+        days => fill(words.days_left, &[&days.to_string()]),
+    }
+}
+
+#[derive(Template)]
+#[template(path = "tasks.html")]
+struct List {
+    tasks: TaskTable,
+    next_page: NextPage,
+}
+
+/// With `kind`: the items that one task stands for.
+async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let filter = TaskFilter { kind: visit.asked("kind").to_owned(), wait: true, ..TaskFilter::default() };
+    let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(found.as_ref())).await };
+    if tasks.notices.is_empty() && !visit.query.is_empty() {
+        tasks.nothing = words.none_of_kind;
+    }
+    let next_page = visit.next_page(&found.unwrap_or_default().next_page_token);
+    PageContent::new(words.title, tasks.marking.clone(), &List { tasks, next_page })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn days_left_are_counted_in_the_readers_time_zone() {
+        let (now, paris) = ("2027-03-04T20:00:00Z".parse().unwrap(), TimeZone::get("Europe/Paris").unwrap());
+        for (due, expected) in
+            [("04T19:59", "overdue"), ("04T23:00", "today"), ("04T23:01", "tomorrow"), ("09T08:00", "5 days left")]
+        {
+            let due = format!("2027-03-{due}:00Z").parse().unwrap();
+            assert_eq!(days_left(Language::English, now, due, &paris), expected);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+//! A task in words, and the page on which it is done.
+
+use comity_client::answer::{Approval, Task};
+use comity_core::MemberId;
+use comity_core::document::Title;
+use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::task::TaskKind;
+
+use super::words::Words;
+use crate::language::Language;
+use crate::motion;
+use crate::pages::{inquiries, list, requests};
+use crate::texts::fill;
+use crate::visit::Visit;
+
+#[derive(Default)]
+pub(in crate::pages) struct Sentence {
+    pub(in crate::pages) text: String,
+    /// Who asked for it, or what it is about.
+    pub(in crate::pages) note: String,
+    /// The address of its page. Empty if it is done outside the console.
+    pub(in crate::pages) to: String,
+    /// What a case's page adds.
+    pub(in crate::pages) advice: &'static str,
+    /// The text of the button on a case's page.
+    pub(in crate::pages) button: &'static str,
+}
+
+impl Sentence {
+    fn note(self, note: impl Into<String>) -> Self {
+        Self { note: note.into(), ..self }
+    }
+
+    fn button(self, button: &'static str) -> Self {
+        Self { button, ..self }
+    }
+}
+
+/// Describes each task, with at most one call.
+pub(in crate::pages) async fn of_all(visit: &Visit, tasks: &[Task]) -> Vec<Sentence> {
+    let approvals: Vec<Approval> = tasks.iter().filter_map(|task| task.approval.as_deref().cloned()).collect();
+    let mut acts = visit.approval_sentences(&approvals).await.into_iter();
+    let describe = |task: &Task| {
+        let act = task.approval.as_ref().and_then(|_| acts.next()).unwrap_or_default();
+        let author = match (&task.approval, &task.kind.code) {
+            (Some(approval), _) => visit.colleague(&approval.author.to_string()),
+            (None, Some(TaskKind::FinishDraft { author, .. })) => visit.colleague(&author.to_string()),
+            (None, _) => String::new(),
+        };
+        Describing { language: visit.language, words: Words::of(visit.language), task, act, author }.sentence()
+    };
+    tasks.iter().map(describe).collect()
+}
+
+struct Describing<'a> {
+    language: Language,
+    words: &'static Words,
+    task: &'a Task,
+    /// What the task's approval would do.
+    act: String,
+    /// The colleague who wrote its approval or draft.
+    author: String,
+}
+
+impl Describing<'_> {
+    fn sentence(&self) -> Sentence {
+        let Self { language, words, task, .. } = *self;
+        let Some(kind) = &task.kind.code else {
+            return Sentence { text: language.in_english(&task.kind.english), ..Sentence::default() }
+                .note(self.names());
+        };
+        let (name, count, is_many) = (self.name(), &task.count.to_string(), task.count > 1);
+        let the = |member: MemberId| language.the(member.as_str());
+        match kind {
+            TaskKind::Approve => self
+                .say("{}", &[&self.act], format!("/approvals/{}", task.about))
+                .note(&self.author)
+                .button(words.decide),
+            TaskKind::EndMeasure { is_annulled: true, .. } if is_many => self.many(words.end_annulled_many),
+            TaskKind::EndMeasure { .. } if is_many => self.many(words.end_delisted_many),
+            TaskKind::EndMeasure { entry, is_annulled, measures } => {
+                let text = if *is_annulled { words.end_annulled } else { words.end_delisted };
+                let (advice, button) = list::to_end::advice(language, *is_annulled);
+                let sentence = self.say(text, &[name], format!("/list/{entry}/end")).note(language.measures(measures));
+                Sentence { advice, button, ..sentence }
+            }
+            TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
+            TaskKind::DestroyPrintouts { record, .. } if is_many => {
+                self.say(words.printouts_many, &[count, &the(record.originator())], self.items())
+            }
+            TaskKind::DestroyPrintouts { recall, record } => {
+                let sentence = self.say(words.printouts, &[&the(record.originator())], format!("/recalls/{recall}"));
+                sentence.note(record.to_string())
+            }
+            TaskKind::Vote { ballot, proposer, motion } => {
+                self.ballot([words.vote, words.unanswered_many], *ballot, *proposer, motion)
+            }
+            TaskKind::Acknowledge { ballot, proposer, motion } => {
+                self.ballot([words.acknowledge, words.unanswered_many], *ballot, *proposer, motion)
+            }
+            TaskKind::AnswerDelisting { request, entry, was_rejected } => {
+                let shared = requests::Words::of(language);
+                let registered = fill(shared.registered_by, &[&the(request.originator())]);
+                let sentence = self.say(words.delisting, &[&self.numbered(entry)], format!("/requests/{request}"));
+                sentence
+                    .note(if *was_rejected { shared.after_ballot } else { &registered })
+                    .button(words.reply_to_request)
+            }
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back } => {
+                let text = if *is_refusal { words.refusal_not_sent } else { words.request_not_sent };
+                let sentence = self.say(text, &[&self.numbered(entry), &self.to(*to)], format!("/requests/{request}"));
+                sentence
+                    .note(requests::NotSent { is_refusal: *is_refusal, is_held_back: *is_held_back }.in_words(language))
+            }
+            TaskKind::AnswerInquiry { inquiry, is_reply_blocked } => {
+                let shared = inquiries::Words::of(language);
+                let title = language.title_of(&Title::Inquiry { case: name.to_owned() });
+                let from = fill(shared.from, &[&the(inquiry.originator())]);
+                let note = if *is_reply_blocked { shared.reply_not_sent_note } else { &from };
+                self.say(words.inquiry, &[&title], format!("/inquiries/{inquiry}")).note(note)
+            }
+            TaskKind::AnswerRelease { request, to, purpose } => {
+                let (by, to) = (language.of_state(request.originator().as_str()), language.to_state(to.as_str()));
+                let sentence = self.say(words.release, &[&by, name, &to], format!("/releases/{request}"));
+                sentence.note(purpose).button(words.reply_to_request)
+            }
+            TaskKind::AnswerQuestion { proposal, asker, received } => {
+                let to = format!("/proposals/{proposal}#questions");
+                let sentence = self.say(words.question, &[&self.to(*asker), name], to);
+                sentence.note(language.time(Some(received.to_jiff()))).button(words.reply)
+            }
+            TaskKind::CloseGap { .. } => {
+                let to = if is_many { "/proposals/gaps".to_owned() } else { format!("/proposals/gaps/{}", task.about) };
+                Sentence { to, ..self.many(words.missing_entry) }
+            }
+            TaskKind::FinishDraft { .. } if is_many => self.many(words.draft_many),
+            TaskKind::FinishDraft { proposal, .. } => {
+                self.say(words.draft, &[name], format!("/proposals/{proposal}")).note(&self.author).button(words.edit)
+            }
+            TaskKind::UnblockMessages { party } => {
+                let text = if is_many { words.blocked_many } else { words.blocked };
+                self.say(text, &[&the(*party), count], format!("/partners/{party}"))
+            }
+            TaskKind::RenewPolicy { party } => self.say(words.policy, &[&the(*party)], format!("/partners/{party}")),
+            TaskKind::ExtendGroupPolicy { group, parties } => {
+                let to = language.to_states(parties.iter().map(MemberId::as_str));
+                self.say(words.group, &[&group.to_string(), &to], format!("/groups/{group}/decide"))
+            }
+            TaskKind::RenewCertificate { certificate } => {
+                self.say(words.certificate, &[&language.term("own_certificate", certificate.as_str())], String::new())
+            }
+        }
+    }
+
+    fn say(&self, text: &str, values: &[&str], to: String) -> Sentence {
+        Sentence { text: fill(text, values), to, button: self.words.open, ..Sentence::default() }
+    }
+
+    /// A task that stands for several items, and leads to them.
+    fn many(&self, text: &str) -> Sentence {
+        self.say(text, &[&self.task.count.to_string()], self.items()).note(self.names())
+    }
+
+    fn items(&self) -> String {
+        format!("/tasks?kind={}", self.task.word)
+    }
+
+    fn ballot(&self, [one, many]: [&str; 2], id: BallotId, proposer: MemberId, motion: &Motion) -> Sentence {
+        let (language, words) = (self.language, self.words);
+        let proposer = &language.the(proposer.as_str());
+        if self.task.count > 1 {
+            let note = fill(words.tabled_by_many, &[proposer, &self.names()]);
+            return Sentence { to: format!("/ballots/{id}/together"), note, ..self.many(many) };
+        }
+        let title = motion::in_words(language, motion, self.task.names.first().map_or("", String::as_str));
+        self.say(one, &[&title], format!("/ballots/{id}"))
+            .note(fill(words.tabled_by, &[proposer]))
+            .button(words.respond)
+    }
+
+    /// The name of the first item, or its id if the name was erased.
+    fn name(&self) -> &str {
+        self.task.names.first().unwrap_or(&self.task.about)
+    }
+
+    fn names(&self) -> String {
+        let names = self.task.names.join("; ");
+        if self.task.has_more_names() { fill(self.words.and_others, &[&names]) } else { names }
+    }
+
+    /// The name and the number of an entry. Only the number if its text was erased.
+    fn numbered(&self, entry: &EntryId) -> String {
+        self.task.names.first().map_or_else(|| entry.to_string(), |name| format!("{name} ({entry})"))
+    }
+
+    /// A state as the object of “answer” or “reach”, which have a preposition in French.
+    fn to(&self, member: MemberId) -> String {
+        match self.language {
+            Language::English => self.language.the(member.as_str()),
+            Language::French => self.language.to_state(member.as_str()),
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! Tasks: what waits for a person. The node derives them from its state, and its clients choose the words.
+
+use std::sync::LazyLock;
+
+use jiff::civil::Date;
+
+use crate::code::Code as _;
+use crate::gaps::GapKind;
+use crate::list::{BallotId, EntryId, Measure, Motion};
+use crate::party_group::GroupName;
+use crate::{MemberId, RecordId, SpiffeId, Timestamp};
+
+crate::code::codes! {
+    /// What is to be done. Of two tasks with the same deadline, the kind that stands first here comes first. If a task
+    /// stands for several items, the arguments are those of the first.
+    #[derive(thiserror::Error)]
+    pub enum TaskKind {
+        #[error("approve or refuse a request")]
+        Approve = "APPROVE",
+        /// This member still has `measures` on an entry that has left the list.
+        #[error("end this member's measure on {} entry", if *is_annulled { "an annulled" } else { "a delisted" })]
+        EndMeasure = "END_MEASURE" { entry: EntryId, is_annulled: bool, measures: Vec<Measure> },
+        #[error("remove the name of an annulled subject from an entry")]
+        RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
+        #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
+        DestroyPrintouts = "DESTROY_PRINTOUTS" { recall: RecordId, record: RecordId },
+        #[error("vote on a ballot of {proposer}")]
+        Vote = "VOTE" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        #[error("acknowledge a ballot of {proposer}")]
+        Acknowledge = "ACKNOWLEDGE" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        /// If it `was_rejected` in a ballot, the applicant is still owed the reasons.
+        #[error("answer a delisting request")]
+        AnswerDelisting = "ANSWER_DELISTING" { request: RecordId, entry: EntryId, was_rejected: bool },
+        /// A request or its refusal was approved, and the other member does not see it.
+        #[error(
+            "a delisting request{} has not reached {to}: {}",
+            if *is_refusal { "'s refusal" } else { "" },
+            if *is_held_back { "its node needs an upgrade" } else { "the policy does not allow it" }
+        )]
+        DelistingNotSent = "DELISTING_NOT_SENT" {
+            request: RecordId,
+            entry: EntryId,
+            to: MemberId,
+            is_refusal: bool,
+            is_held_back: bool,
+        },
+        #[error(
+            "answer a request for assistance from {}{}",
+            inquiry.originator(),
+            if *is_reply_blocked { ", which does not see the approved reply" } else { "" }
+        )]
+        AnswerInquiry = "ANSWER_INQUIRY" { inquiry: RecordId, is_reply_blocked: bool },
+        #[error("answer the request of {} for an onward release to {to}", request.originator())]
+        AnswerRelease = "ANSWER_RELEASE" { request: RecordId, to: MemberId, purpose: String },
+        #[error("answer a question of {asker} on a proposal")]
+        AnswerQuestion = "ANSWER_QUESTION" { proposal: RecordId, asker: MemberId, received: Timestamp },
+        #[error("{}", what_closes(*kind))]
+        CloseGap = "CLOSE_GAP" { kind: GapKind, entry: Option<EntryId> },
+        #[error("finish a draft, then share or table it")]
+        FinishDraft = "FINISH_DRAFT" { proposal: RecordId, author: SpiffeId },
+        #[error("review the policy for {party}: it blocks an approved message")]
+        UnblockMessages = "UNBLOCK_MESSAGES" { party: MemberId },
+        #[error("renew the policy for {party}: it expires")]
+        RenewPolicy = "RENEW_POLICY" { party: MemberId },
+        #[error("decide whether the new members of {group} get its policy")]
+        ExtendGroupPolicy = "EXTEND_GROUP_POLICY" { group: GroupName, parties: Vec<MemberId> },
+        #[error("renew the {certificate} certificate")]
+        RenewCertificate = "RENEW_CERTIFICATE" { certificate: OwnCertificate },
+    }
+}
+
+impl TaskKind {
+    /// The word by which people and programs select it: its code in lower case, or the kind of its gap.
+    pub fn word(&self) -> String {
+        match self {
+            Self::CloseGap { kind, .. } => kind.as_str().to_owned(),
+            other => other.code().to_ascii_lowercase(),
+        }
+    }
+
+    /// Every [word](Self::word).
+    pub fn words() -> &'static [String] {
+        static WORDS: LazyLock<Vec<String>> = LazyLock::new(|| {
+            let codes = TaskKind::CODES.iter().filter(|code| **code != "CLOSE_GAP");
+            let gaps = GapKind::ALL.iter().filter(|kind| is_task(**kind)).map(ToString::to_string);
+            codes.map(|code| code.to_ascii_lowercase()).chain(gaps).collect()
+        });
+        &WORDS
+    }
+}
+
+/// Whether gaps of this kind are tasks.
+pub const fn is_task(kind: GapKind) -> bool {
+    matches!(kind, GapKind::MissingEntry)
+}
+
+const fn what_closes(kind: GapKind) -> &'static str {
+    match kind {
+        GapKind::MissingEntry => "propose a subject that is on official lists and not on the agreed list",
+        GapKind::MissingMeasure => "attach a measure that this member's official list has",
+        GapKind::MissingDetail => "add a detail from this member's official list to an entry",
+        GapKind::DelistedAtSource => "end a measure or review an entry: an official list has removed its subject",
+        GapKind::NoContribution => "propose an entry or attach a measure",
+        GapKind::ReviewDue => "review an entry",
+        GapKind::MixedEntry => "amend an entry that mixes two subjects",
+        GapKind::IgnoredMatch => "merge two entries, or correct the match that would join them",
+    }
+}
+
+crate::words! {
+    /// A certificate that this member's administrator renews.
+    #[derive(serde::Deserialize)]
+    pub enum OwnCertificate {
+        /// The one that the node shows to partners.
+        Node = "node",
+        /// The one with DNS names, for standard clients.
+        Dns = "dns",
+        /// The one of the console's port.
+        Console = "console",
+        /// The root of this member's certificate authority.
+        Authority = "authority",
+    }
+}
+
+/// When a task must be done.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Deadline {
+    /// Before this instant.
+    At(Timestamp),
+    /// On this day at the latest, in the reader's time zone.
+    Day(Date),
+}
+
+impl Deadline {
+    /// A day ends in UTC.
+    pub fn instant(self) -> Timestamp {
+        match self {
+            Self::At(instant) => instant,
+            Self::Day(day) => Timestamp::end_of_day(day),
+        }
+    }
+}
+
+crate::words! {
+    /// A part of the node's state from which tasks are derived. If one cannot be read, the others still are.
+    #[derive(serde::Deserialize)]
+    #[allow(missing_docs, reason = "a name that says everything needs no comment")]
+    pub enum TaskSource {
+        Approvals = "approvals",
+        Ballots = "ballots",
+        Entries = "entries",
+        Annulments = "annulments",
+        Gaps = "gaps",
+        Delistings = "delistings",
+        Inquiries = "inquiries",
+        Releases = "releases",
+        Questions = "questions",
+        Drafts = "drafts",
+        Recalls = "recalls",
+        Messages = "messages",
+        Policies = "policies",
+        Groups = "groups",
+        Certificates = "certificates",
+    }
+}
+
+crate::code::codes! {
+    /// Why a list of tasks may lack some.
+    #[derive(Copy, thiserror::Error)]
+    pub enum Incomplete {
+        #[error("the official lists are still being compared with the agreed list")]
+        Comparing = "COMPARING",
+        #[error("too few nodes answer, so this node may not know the newest ballots and entries")]
+        NoQuorum = "NO_QUORUM",
+        #[error("the node does not serve, because its access log is not confirmed")]
+        NotServing = "NOT_SERVING",
+        #[error("some partners have not confirmed their records since the node was restored")]
+        CopiesUnconfirmed = "COPIES_UNCONFIRMED",
+        #[error("the node cannot read its {part}")]
+        Failed = "FAILED" { part: TaskSource },
+    }
+}
