@@ -14,7 +14,7 @@ use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
     approve, audit, ballot, console, context, delisting, dossier, gaps, importing, intake, list, matching, measure,
-    member, node_status, pki, policy, recall, records, release, screen, typed,
+    member, node_status, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
@@ -56,6 +56,8 @@ impl CommandLine {
 /// The top-level commands.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum Noun {
+    /// What waits for you, the most urgent first, each with the command to go on with
+    Tasks(tasks::TasksCommand),
     /// Proposals to designate a subject: draft, show, share, table, withdraw
     #[command(subcommand)]
     Proposal(records::proposal::ProposalCommand),
@@ -173,6 +175,7 @@ pub(crate) async fn run(
 async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonstration) -> Result<(), Failure> {
     // Boxed, because otherwise every command's future would be as large as the largest one.
     match noun {
+        Noun::Tasks(command) => Box::pin(tasks::run(command, session)).await,
         Noun::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
         Noun::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,
         Noun::Inquiry(command) => Box::pin(records::inquiry::run(command, session)).await,

@@ -57,6 +57,7 @@ mod session;
 mod sets;
 mod short_ids;
 mod tabled_page;
+mod tasks;
 mod typed;
 mod when;
 mod wire;

@@ -16,11 +16,15 @@ pub(crate) struct Limit {
 }
 
 impl Limit {
+    /// The most items that are shown.
+    pub(crate) fn rows(self, format: Format) -> usize {
+        self.limit.map_or(if format == Format::Table { ROWS } else { usize::MAX }, |limit| limit as usize)
+    }
+
     /// Keeps the first items.
     pub(crate) fn cut<T>(self, items: &mut Vec<T>, format: Format) -> LeftOut {
-        let usual = if format == Format::Table { ROWS } else { usize::MAX };
         let before = items.len();
-        items.truncate(self.limit.map_or(usual, |limit| limit as usize));
+        items.truncate(self.rows(format));
         LeftOut(before - items.len())
     }
 }
