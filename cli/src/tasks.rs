@@ -1,31 +1,52 @@
 //! `comity tasks`: what waits for this person, each with the command to go on with.
 
-use clap::Args;
+mod read;
+mod tick;
+
 use clap::builder::PossibleValuesParser;
-use comity_client::answer::{Task, TaskFilter, Tasks};
+use clap::{Args, Subcommand};
+use comity_client::answer::{Task, TaskFilter};
 use comity_core::code::Code as _;
 use comity_core::counted;
-use comity_core::task::TaskKind;
+use comity_core::task::{TaskKind, Tick};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::page::{Page, one_line};
-use crate::refusal::Asked;
 use crate::selection::Limit;
 use crate::session::Session;
 use crate::when;
 
 /// The arguments of `comity tasks`.
 #[derive(Debug, Clone, Args)]
-#[command(after_long_help = "Examples:\n  comity tasks\n  comity tasks --kind vote")]
+#[command(
+    args_conflicts_with_subcommands = true,
+    after_long_help = "Examples:\n  comity tasks\n  comity tasks --kind vote\n  comity tasks --ticked"
+)]
 pub(crate) struct TasksCommand {
+    #[command(subcommand)]
+    verb: Option<TaskVerb>,
     /// Only tasks of this kind, each item on its own
     #[arg(long, value_name = "KIND", value_parser = PossibleValuesParser::new(kinds()))]
     kind: Option<String>,
+    /// Show what was ticked off, by whom and when, instead of the open tasks
+    #[arg(long)]
+    ticked: bool,
     #[command(flatten)]
     limit: Limit,
+}
+
+/// The verbs of `comity tasks`.
+#[derive(Debug, Clone, Subcommand)]
+enum TaskVerb {
+    /// Tick off tasks that were done outside comity; your name and the time are stored and logged
+    ///
+    /// Each person ticks off their own printouts. The other ticks count for the whole ministry.
+    #[command(after_long_help = "Examples:\n  comity tasks tick measure_kept CW-2026-0001\n  \
+        comity tasks tick printouts_destroyed --all")]
+    Tick(tick::TickOptions),
 }
 
 fn kinds() -> impl Iterator<Item = &'static str> {
@@ -44,6 +65,8 @@ struct TaskView<'a> {
     #[serde(flatten)]
     task: &'a Task,
     command: String,
+    /// The command that ticks it off, or opens it again.
+    tick_command: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -53,16 +76,19 @@ struct IncompleteView<'a> {
 }
 
 pub(crate) async fn run(command: TasksCommand, session: &mut Session<'_>) -> Result<(), Failure> {
+    if let Some(TaskVerb::Tick(options)) = command.verb {
+        return tick::run(options, session).await;
+    }
     let node = session.node().await?;
-    let filter = TaskFilter { kind: command.kind.unwrap_or_default(), wait: true, ..TaskFilter::default() };
-    let found = Tasks::list(&node, &filter, command.limit.rows(session.output.format()), "").await;
-    let found =
-        found.map_err(|error| Asked::about("tasks", "comity node status").refused(error))?.ok_or_else(|| {
-            Failure::error("tasks: this member's node is older than 0.5.0, and does not list them")
-                .next("upgrade the node; until then see  comity approve list  and  comity ballot list --open")
-        })?;
+    let kind = command.kind.unwrap_or_default();
+    let filter = TaskFilter { kind, ticked: command.ticked, wait: true, ..TaskFilter::default() };
+    let found = read::tasks(&node, &filter, command.limit.rows(session.output.format())).await?;
     let options = session.output.repeated_options();
-    let tasks = found.tasks.iter().map(|task| TaskView { command: options.in_command(&next_command(task)), task });
+    let tasks = found.tasks.iter().map(|task| TaskView {
+        command: options.in_command(&next_command(task)),
+        tick_command: tick::command(task).map(|command| options.in_command(&command)),
+        task,
+    });
     let incomplete = found
         .incomplete
         .iter()
@@ -75,7 +101,7 @@ pub(crate) async fn run(command: TasksCommand, session: &mut Session<'_>) -> Res
             page.heading("you may have tasks that are not shown");
             page.fields("because", view.incomplete.iter().map(|it| it.message));
         } else if view.tasks.is_empty() {
-            page.line(if filter.kind.is_empty() { "no tasks" } else { "no tasks of this kind" });
+            page.line(if filter.kind.is_empty() && !filter.ticked { "no tasks" } else { "no such tasks" });
         }
         page.finish()
     })?;
@@ -85,7 +111,7 @@ pub(crate) async fn run(command: TasksCommand, session: &mut Session<'_>) -> Res
     Ok(())
 }
 
-fn describe(page: &mut Page, TaskView { task, command }: &TaskView) {
+fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView) {
     page.heading(&one_line(&task.kind.english));
     let is_many = task.count > 1;
     let names = format!("{}{}", task.names.join("; "), if task.has_more_names() { "; ..." } else { "" });
@@ -98,7 +124,16 @@ fn describe(page: &mut Page, TaskView { task, command }: &TaskView) {
         let overdue = if deadline <= Timestamp::now() { ", overdue" } else { "" };
         page.field(if is_many { "first due" } else { "due" }, format!("{due}{overdue}"));
     }
+    if let Some(by) = &task.ticked_by {
+        page.field("ticked off", format!("by {}, {}", by.name(), when::minute(task.tick_time)));
+    }
     page.command("next", command);
+    let label = match task.tick() {
+        _ if task.ticked_by.is_some() => "to reopen",
+        Some(Tick::MeasureKept) => "to keep it",
+        _ => "once done",
+    };
+    page.command(label, tick_command.as_deref().unwrap_or_default());
 }
 
 /// A command that shows what a task is about, and what can be done. None of them decides anything.
@@ -114,7 +149,9 @@ fn next_command(task: &Task) -> String {
         }
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. } | TaskKind::Acknowledge { ballot, .. } => format!("comity ballot show {ballot}"),
-        TaskKind::AnswerDelisting { request, .. } | TaskKind::DelistingNotSent { request, .. } => {
+        TaskKind::AnswerDelisting { request, .. }
+        | TaskKind::TellApplicant { request, .. }
+        | TaskKind::DelistingNotSent { request, .. } => {
             format!("comity delisting list --name {request}")
         }
         TaskKind::AnswerInquiry { inquiry, .. } => format!("comity inquiry show {inquiry}"),

@@ -211,11 +211,7 @@ impl Recalls {
     }
 
     fn view_of(&self, recall: StoredRecall) -> RecallView {
-        let read = |envelope: &Vec<u8>| {
-            let envelope = Envelope::from_bytes(envelope).ok()?;
-            comity_core::canonical::from_slice::<AnswerStatement>(&envelope.payload).ok()
-        };
-        let answers = recall.parties.iter().map(|party| party.envelope.as_ref().and_then(read)).collect();
+        let answers = recall.parties.iter().map(|party| party.envelope.as_deref().and_then(answer_statement)).collect();
         RecallView { recall, answers, dossiers: Vec::new() }
     }
 
@@ -408,6 +404,11 @@ impl Recalls {
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }
     }
+}
+
+/// What a stored answer says. It was verified or signed before it was stored.
+pub(crate) fn answer_statement(envelope: &[u8]) -> Option<AnswerStatement> {
+    comity_core::canonical::from_slice(&Envelope::from_bytes(envelope).ok()?.payload).ok()
 }
 
 impl From<RecallError> for AppError {

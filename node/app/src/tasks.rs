@@ -13,6 +13,7 @@ mod policies;
 mod records;
 mod rooms;
 pub(crate) mod shown;
+mod ticking;
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -48,6 +49,8 @@ pub struct TaskFilter {
     pub kind: Option<String>,
     /// Only those about one of these ids. Empty for all.
     pub about: BTreeSet<String>,
+    /// Whether those that were ticked off are wanted, each on its own, instead of the open ones.
+    pub ticked: bool,
     /// Whether to wait for the comparison with official lists.
     pub waits: bool,
     /// Whether this node's copy of the agreed list will do, even if no quorum confirms it.
@@ -96,11 +99,12 @@ impl Tasks {
         let needs_quorum = !filter.is_stale_ok && sources.contains(&TaskSource::Ballots);
         let is_stale = needs_quorum && self.agreed_list.read_barrier().await.is_err();
         let patience = if filter.waits { COMPARISON_WAIT } else { Duration::ZERO };
-        let Found { mut items, mut incomplete } = self.find(person, &sources, patience, &filter.about).await;
+        let asking = Asking { patience, with_ticked: filter.ticked, ..self.asking(person, &filter.about) };
+        let Found { mut items, mut incomplete } = self.find(asking, &sources).await;
         incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
-        let (tasks, next) = shown::page(items, filter.kind.is_none(), after, size);
+        let (tasks, next) = shown::page(items, filter.kind.is_none() && !filter.ticked, after, size);
         Ok(TaskPage { tasks: self.views(tasks).await?, next, incomplete })
     }
 
@@ -108,7 +112,7 @@ impl Tasks {
     pub(crate) async fn to_notify(&self, person: &SpiffeId, patience: Duration) -> Found {
         let mut sources = self.sources_of(person.role());
         sources.retain(|source| *source != TaskSource::Drafts);
-        self.find(person, &sources, patience, &BTreeSet::new()).await
+        self.find(Asking { patience, ..self.asking(person, &BTreeSet::new()) }, &sources).await
     }
 
     fn sources_of(&self, role: Role) -> Vec<TaskSource> {
@@ -117,22 +121,24 @@ impl Tasks {
         let is_for_role = |source: &TaskSource| match source {
             S::Approvals => role == Role::Approver,
             S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator && has_list,
-            S::Inquiries | S::Releases | S::Questions | S::Drafts | S::Recalls => role == Role::Operator,
+            S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
+            S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
             S::Certificates => role == Role::Admin,
         };
         S::ALL.iter().copied().filter(is_for_role).collect()
     }
 
-    #[boxed]
-    async fn find(
-        &self,
-        person: &SpiffeId,
-        sources: &[TaskSource],
-        patience: Duration,
-        about: &BTreeSet<String>,
-    ) -> Found {
-        let (mut found, now) = (Found::default(), comity_system::now());
+    fn asking<'a>(&self, person: &'a SpiffeId, about: &'a BTreeSet<String>) -> Asking<'a> {
+        let (own, now) = (self.members.member(), comity_system::now());
+        Asking { person, own, now, pending: Pending::default(), patience: Duration::ZERO, about, with_ticked: false }
+    }
+
+    /// The open items, or else those that were ticked off.
+    async fn find(&self, asking: Asking<'_>, sources: &[TaskSource]) -> Found {
+        let Asking { person, now, about, with_ticked, .. } = asking;
+        let mut found = Found::default();
+        let is_wanted = |item: &Item| item.is_about_any(about) && item.ticked.is_some() == with_ticked;
         let mut fail = |part: TaskSource, error: AppError| {
             tracing::error!(source = part.as_str(), %error, "some tasks cannot be worked out");
             found.incomplete.push(Incomplete::Failed { part });
@@ -144,11 +150,11 @@ impl Tasks {
                 Pending::default()
             }
         };
-        let asking = Asking { person, own: self.members.member(), now, pending, patience, about };
+        let asking = Asking { pending, ..asking };
         let mut is_comparing = false;
         for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
             match read {
-                Ok(Some(items)) => found.items.extend(items.into_iter().filter(|item| item.is_about_any(about))),
+                Ok(Some(items)) => found.items.extend(items.into_iter().filter(is_wanted)),
                 Ok(None) => is_comparing = true,
                 Err(error) => fail(*source, error),
             }
@@ -169,7 +175,7 @@ impl Tasks {
             Ok(Some(match source {
                 TaskSource::Approvals => self.approvals_to_decide(of),
                 TaskSource::Ballots => self.open_ballots(of),
-                TaskSource::Entries => self.own_entries(of),
+                TaskSource::Entries => self.own_entries(of).await?,
                 TaskSource::Annulments => self.annulled_names().await?,
                 TaskSource::Gaps => return self.own_gaps(of).await,
                 TaskSource::Delistings => self.delisting_requests(of).await?,

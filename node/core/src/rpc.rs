@@ -123,6 +123,8 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("TaskService/ListTasks", EVERYBODY,
         ["saw it among their tasks", "consultation parmi ses tâches"]).before_serving(),
+    Rpc::for_people("TaskService/TickTasks", READERS,
+        ["ticked off a task, or reopened it", "tâche marquée comme faite, ou rouverte"]).repeatable(),
 
     Rpc::for_people("MemberService/ListMembers", EVERYBODY, ["viewed the members", "consultation des membres"]).reads_list(),
     Rpc::for_people("MemberService/Invite", ADMINS, ["created an invitation", "création d’une invitation"]).needs_list().stream(),

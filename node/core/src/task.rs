@@ -31,6 +31,9 @@ crate::code::codes! {
         /// If it `was_rejected` in a ballot, the applicant is still owed the reasons.
         #[error("answer a delisting request")]
         AnswerDelisting = "ANSWER_DELISTING" { request: RecordId, entry: EntryId, was_rejected: bool },
+        /// This member registered the request, and so passes the refusal on.
+        #[error("tell the applicant that the delisting request was refused")]
+        TellApplicant = "TELL_APPLICANT" { request: RecordId, entry: EntryId },
         /// A request or its refusal was approved, and the other member does not see it.
         #[error(
             "a delisting request{} has not reached {to}: {}",
@@ -78,6 +81,17 @@ impl TaskKind {
         }
     }
 
+    /// How it is ticked off, if it is done outside comity.
+    pub const fn tick(&self) -> Option<Tick> {
+        match self {
+            Self::DestroyPrintouts { .. } => Some(Tick::PrintoutsDestroyed),
+            Self::TellApplicant { .. } => Some(Tick::ApplicantTold),
+            // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
+            Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
+            _ => None,
+        }
+    }
+
     /// Every [word](Self::word).
     pub fn words() -> &'static [String] {
         static WORDS: LazyLock<Vec<String>> = LazyLock::new(|| {
@@ -119,6 +133,43 @@ crate::words! {
         Console = "console",
         /// The root of this member's certificate authority.
         Authority = "authority",
+    }
+}
+
+crate::words! {
+    /// What a person says to end a task that is done outside comity.
+    pub enum Tick {
+        /// They have destroyed their own copies of a recalled record.
+        PrintoutsDestroyed = "printouts_destroyed",
+        /// The applicant for a delisting was told of the refusal.
+        ApplicantTold = "applicant_told",
+        /// This member keeps its measure on a delisted entry.
+        MeasureKept = "measure_kept",
+    }
+}
+
+impl Tick {
+    /// Whether each person ticks for themselves. Otherwise one tick ends the task for the whole ministry.
+    pub const fn is_personal(self) -> bool {
+        matches!(self, Self::PrintoutsDestroyed)
+    }
+
+    /// Where its tasks come from.
+    pub const fn source(self) -> TaskSource {
+        match self {
+            Self::PrintoutsDestroyed => TaskSource::Recalls,
+            Self::ApplicantTold => TaskSource::Delistings,
+            Self::MeasureKept => TaskSource::Entries,
+        }
+    }
+
+    /// The [word](TaskKind::word) of its tasks.
+    pub const fn task_word(self) -> &'static str {
+        match self {
+            Self::PrintoutsDestroyed => "destroy_printouts",
+            Self::ApplicantTold => "tell_applicant",
+            Self::MeasureKept => "end_measure",
+        }
     }
 }
 

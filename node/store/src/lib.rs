@@ -27,6 +27,7 @@ pub mod policies;
 pub mod recalls;
 pub mod records;
 pub mod request_id;
+pub mod ticks;
 pub mod witness;
 
 mod backend;

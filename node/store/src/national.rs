@@ -34,6 +34,7 @@ use crate::records::Records;
 use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
+use crate::ticks::Ticks;
 use crate::witness::Witness;
 use crate::{approvals, identity, incremental_vacuum, marking_backfill, rotation, schema, taken_back};
 
@@ -197,6 +198,10 @@ impl NationalStore {
     }
 
     /// Small facts about the store itself.
+    pub fn ticks(&self) -> Ticks {
+        Ticks::new(self.inner.database.clone())
+    }
+
     pub fn notes(&self) -> &Notes {
         &self.inner.notes
     }

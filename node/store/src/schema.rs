@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 14;
+pub const SCHEMA_VERSION: i64 = 15;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -36,6 +36,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(12, "unconfirmed copies", include_str!("../migrations/0012_unconfirmed_copies.sql")),
         step(13, "former markings", include_str!("../migrations/0013_former_markings.sql")),
         step(14, "after a restore", include_str!("../migrations/0014_after_a_restore.sql")),
+        step(15, "ticks", include_str!("../migrations/0015_ticks.sql")),
     ]
 }
 
@@ -45,6 +46,11 @@ fn in_dialect(sql: &str, dialect: Dialect) -> String {
         Dialect::Sqlite => (" BLOB", " INTEGER PRIMARY KEY", ") WITHOUT ROWID;"),
         Dialect::Postgres => (" BYTEA", " BIGINT PRIMARY KEY", ");"),
     };
+    let now = match dialect {
+        Dialect::Sqlite => "unixepoch()",
+        Dialect::Postgres => "CAST(EXTRACT(EPOCH FROM now()) AS BIGINT)",
+    };
+    let sql = &sql.replace("SECONDS_NOW", now);
     let sql = if dialect == Dialect::Postgres { &sql.replace("-- POSTGRES: ", "") } else { sql };
     sql.replace(" BYTES", bytes).replace(" ROWID PRIMARY KEY", row_number).replace(") CLUSTERED;", clustered)
 }

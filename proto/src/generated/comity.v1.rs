@@ -21439,6 +21439,9 @@ pub struct ListTasksRequest {
     /// Waits up to 20 s for the comparison with official lists, instead of answering that it is still running.
     #[prost(bool, tag = "5")]
     pub wait: bool,
+    /// The tasks that were ticked off and whose cause remains, each on its own, instead of the open ones.
+    #[prost(bool, tag = "6")]
+    pub ticked: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListTasksResponse {
@@ -21483,6 +21486,11 @@ pub struct Task {
     /// As in lists, if the task is to decide on it.
     #[prost(message, optional, tag = "10")]
     pub approval: ::core::option::Option<Approval>,
+    /// The SPIFFE id of the person who ticked it off. Empty if it is open.
+    #[prost(string, tag = "11")]
+    pub ticked_by: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "12")]
+    pub tick_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TasksIncomplete {
@@ -21492,6 +21500,22 @@ pub struct TasksIncomplete {
     #[prost(string, tag = "2")]
     pub message: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TickTasksRequest {
+    /// printouts_destroyed, which counts for the caller alone; applicant_told or measure_kept, which count for everybody.
+    #[prost(string, tag = "1")]
+    pub tick: ::prost::alloc::string::String,
+    /// The `Task.about` of each task: recalls, delisting requests or entries. 1 to 1000.
+    #[prost(string, repeated, tag = "2")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Takes the ticks back, so that the tasks are open again.
+    #[prost(bool, tag = "3")]
+    pub undo: bool,
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TickTasksResponse {}
 /// Generated client implementations.
 pub mod task_service_client {
     #![allow(
@@ -21609,6 +21633,31 @@ pub mod task_service_client {
                 .insert(GrpcMethod::new("comity.v1.TaskService", "ListTasks"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Ticks off tasks that are done outside comity, all or none, or takes their ticks back.
+        pub async fn tick_tasks(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TickTasksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::TickTasksResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.TaskService/TickTasks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.TaskService", "TickTasks"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -21630,6 +21679,14 @@ pub mod task_service_server {
             request: tonic::Request<super::ListTasksRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListTasksResponse>,
+            tonic::Status,
+        >;
+        /// Ticks off tasks that are done outside comity, all or none, or takes their ticks back.
+        async fn tick_tasks(
+            &self,
+            request: tonic::Request<super::TickTasksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::TickTasksResponse>,
             tonic::Status,
         >;
     }
@@ -21740,6 +21797,51 @@ pub mod task_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListTasksSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.TaskService/TickTasks" => {
+                    #[allow(non_camel_case_types)]
+                    struct TickTasksSvc<T: TaskService>(pub Arc<T>);
+                    impl<
+                        T: TaskService,
+                    > tonic::server::UnaryService<super::TickTasksRequest>
+                    for TickTasksSvc<T> {
+                        type Response = super::TickTasksResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TickTasksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as TaskService>::tick_tasks(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TickTasksSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

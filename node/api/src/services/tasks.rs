@@ -1,14 +1,20 @@
 //! `TaskService`.
 
-use comity_app::{ServingState, TaskFilter, TaskView};
-use comity_core::task::{Deadline, TaskKind};
-use comity_core::{Cause, FieldProblem, canonical};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use comity_app::{Node, ServingState, TaskFilter, TaskView};
+use comity_core::access::Touched;
+use comity_core::list::EntryId;
+use comity_core::task::{Deadline, TaskKind, Tick};
+use comity_core::{Cause, FieldProblem, RecordId, SpiffeId, canonical};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
 use crate::paging::unknown_token;
 use crate::reading::{self, Reading};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::{convert, status};
 
@@ -26,7 +32,7 @@ impl v1::task_service_server::TaskService for Tasks {
     ) -> Result<Response<v1::ListTasksResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let is_stale_ok = reading::asked(request.metadata().as_ref())? == Reading::Stale;
-        let v1::ListTasksRequest { page_size, page_token, kind, about, wait } = request.into_inner();
+        let v1::ListTasksRequest { page_size, page_token, kind, about, wait, ticked } = request.into_inner();
         let size = convert::limit("page_size", page_size, PAGE_MAX, PAGE_MAX)?;
         let after = (!page_token.is_empty()).then(|| canonical::from_slice(page_token.as_bytes()));
         let after = after.transpose().map_err(|_| unknown_token())?;
@@ -39,7 +45,7 @@ impl v1::task_service_server::TaskService for Tasks {
             return Err(status::field("about", FieldProblem::TooMany { max: IDS_MAX }));
         }
         let is_held = self.node.confirmation.serving_state() != ServingState::Serving;
-        let filter = TaskFilter { kind, about: about.into_iter().collect(), waits: wait, is_stale_ok, is_held };
+        let filter = TaskFilter { kind, about: about.into_iter().collect(), ticked, waits: wait, is_stale_ok, is_held };
         let mut page = self.node.tasks.list(&caller.peer.id, &filter, after, size).await.map_err(status::of)?;
         scope.touch_all(page.tasks.iter_mut().flat_map(|task| std::mem::take(&mut task.touched)));
         let next = page.next.map(|place| String::from_utf8_lossy(&canonical::to_vec(&place)).into_owned());
@@ -52,6 +58,32 @@ impl v1::task_service_server::TaskService for Tasks {
             next_page_token: next.unwrap_or_default(),
             incomplete: incomplete.collect(),
         }))
+    }
+
+    async fn tick_tasks(
+        &self,
+        request: Request<v1::TickTasksRequest>,
+    ) -> Result<Response<v1::TickTasksResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::TickTasksRequest { tick, ids, undo, .. } = request.into_inner();
+        let tick: Tick = convert::parse("tick", &tick)?;
+        if !(1..=IDS_MAX).contains(&ids.len()) {
+            return Err(status::field("ids", FieldProblem::none_or_too_many(ids.len(), IDS_MAX)));
+        }
+        let id = |text: &String| match tick {
+            Tick::MeasureKept => convert::parse("ids", text).map(|id: EntryId| id.to_string()),
+            Tick::PrintoutsDestroyed | Tick::ApplicantTold => {
+                convert::parse("ids", text).map(|id: RecordId| id.to_string())
+            }
+        };
+        let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;
+        scope.touch_all(ids.iter().map(|id| Touched::resource(id).by(if undo { "reopened" } else { tick.as_str() })));
+        let store = move |node: Arc<Node>, person: SpiffeId| async move {
+            node.tasks.tick(&person, tick, ids, undo).await.map_err(status::of)?;
+            Ok(v1::TickTasksResponse {})
+        };
+        Ok(Response::new(call.answer_once(store).await?))
     }
 }
 
@@ -66,6 +98,8 @@ fn task(view: TaskView) -> v1::Task {
         due_time: view.due.and_then(|due| convert::time(due.instant())),
         due_day: if let Some(Deadline::Day(day)) = view.due { day.to_string() } else { String::new() },
         banner: view.marking.map(|marking| marking.to_string()).unwrap_or_default(),
+        ticked_by: view.ticked.as_ref().map(|ticked| ticked.by.to_string()).unwrap_or_default(),
+        tick_time: view.ticked.and_then(|ticked| convert::time(ticked.at)),
         approval: view.approval.map(|approval| convert::approval(approval, false, comity_system::now())),
     }
 }

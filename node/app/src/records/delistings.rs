@@ -10,7 +10,7 @@ use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_
 use comity_core::document::{Document, DocumentVersion, ReadBody};
 use comity_core::list::{BallotId, BallotState, EntryId, Motion};
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Violations};
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::judgements::{Judgement, JudgementError};
 use comity_store::records::RecordState;
 use jiff::civil::Date;
@@ -69,6 +69,8 @@ pub struct DelistingView {
     /// Whether the entry has left the list, by that ballot or in another way.
     pub has_left_list: bool,
     pub(crate) undelivered: Option<Undelivered>,
+    /// When the refusal was written or received, if the request is refused.
+    pub(crate) refused: Option<Timestamp>,
 }
 
 /// An unanswered request, or its refusal, that two people decided to send and that the other member does not see.
@@ -99,6 +101,8 @@ pub enum DelistingState {
 struct DelistingRecord {
     id: RecordId,
     content: ReadBody,
+    /// When it was written or received.
+    at: Timestamp,
     /// For this member's record, the partners that see it; `None` for a received one.
     shown_to: Option<BTreeSet<MemberId>>,
     /// The partners with which it is shared, and that see nothing of it.
@@ -107,11 +111,12 @@ struct DelistingRecord {
 
 impl DelistingRecord {
     /// `None` for any other record.
-    fn read(id: RecordId, body: ReadBody, shown_to: Option<BTreeSet<MemberId>>) -> Option<Self> {
+    fn read(id: RecordId, body: ReadBody, at: Timestamp, shown_to: Option<BTreeSet<MemberId>>) -> Option<Self> {
         let content = body.upgraded();
         matches!(content, ReadBody::DelistingRequest(_) | ReadBody::DelistingRefusal(_)).then_some(Self {
             id,
             content,
+            at,
             shown_to,
             blind: BTreeMap::new(),
         })
@@ -283,7 +288,7 @@ impl Records {
     pub async fn delisting_requests(&self, person: &SpiffeId) -> Result<Vec<DelistingView>, AppError> {
         let all = self.delisting_records(person).await?;
         // INVARIANT: a refusal counts only if it is the proposer's, and is visible to the member that asked.
-        let refusals: BTreeMap<(RecordId, RecordId), &str> = all
+        let refusals: BTreeMap<(RecordId, RecordId), (&str, Timestamp)> = all
             .iter()
             .filter_map(|found| match &found.content {
                 ReadBody::DelistingRefusal(refusal) => Some((found, refusal)),
@@ -292,7 +297,7 @@ impl Records {
             .filter(|(found, refusal)| {
                 found.id.originator() == refusal.about.originator() && found.is_visible_to(refusal.request.originator())
             })
-            .map(|(_, refusal)| ((refusal.request, refusal.about), refusal.reason.as_str()))
+            .map(|(found, refusal)| ((refusal.request, refusal.about), (refusal.reason.as_str(), found.at)))
             .collect();
         let unsent_refusals: BTreeMap<RecordId, Undelivered> = all
             .iter()
@@ -316,11 +321,12 @@ impl Records {
                 continue;
             };
             let ballot = self.delisting_ballot(request);
+            let refusal = refusals.get(&(found.id, request.about));
             let state = if ballot.is_some_and(|(_, is_rejected)| !is_rejected) {
                 DelistingState::Tabled
             } else if !is_listed {
                 DelistingState::LeftList
-            } else if let Some(because) = refusals.get(&(found.id, request.about)) {
+            } else if let Some((because, _)) = refusal {
                 DelistingState::Refused((*because).to_owned())
             } else if !found.is_visible_to(proposer) {
                 DelistingState::NotSent
@@ -338,6 +344,7 @@ impl Records {
                 request: request.clone(),
                 proposer,
                 from,
+                refused: refusal.filter(|_| matches!(state, DelistingState::Refused(_))).map(|(_, at)| *at),
                 state,
                 ballot: ballot.map(|(id, _)| id),
                 has_left_list: !is_listed,
@@ -374,7 +381,7 @@ impl Records {
                 let shown_to = Some(row.shares.keys().copied().collect());
                 if is_current
                     && self.may_see_own(person, &row)
-                    && let Some(found) = DelistingRecord::read(row.id, row.document.read_body(), shown_to)
+                    && let Some(found) = DelistingRecord::read(row.id, row.document.read_body(), row.created, shown_to)
                 {
                     shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
                     all.push(found);
@@ -400,7 +407,9 @@ impl Records {
             for copy in copies {
                 let copy = ReceivedCopy::read(copy)?;
                 if self.may_see_copy(person, &copy) {
-                    all.extend(copy.body.and_then(|body| DelistingRecord::read(copy.record, body, None)));
+                    all.extend(
+                        copy.body.and_then(|body| DelistingRecord::read(copy.record, body, copy.received, None)),
+                    );
                 }
             }
             if last {

@@ -1,9 +1,8 @@
 //! The tasks of entries, of this member's measures, and of gaps.
 
-use comity_core::calendar::days_after;
 use comity_core::gaps::Gap;
 use comity_core::list::{Entry, EntryStatus, ListState, Measure};
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::task::{Deadline, TaskKind, Tick};
 
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
@@ -15,10 +14,10 @@ const SEPARATE_MAX: usize = 5;
 const MEASURES_MAX: usize = 5;
 
 impl Rooms {
-    pub(super) fn own_entries(&self, of: &Asking) -> Vec<Item> {
-        self.agreed_list
-            .consensus()
-            .read(|list| list.entries_after(None).filter_map(|entry| measures_to_end(list, entry, of)).collect())
+    pub(super) async fn own_entries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let items = (self.agreed_list.consensus())
+            .read(|list| list.entries_after(None).filter_map(|entry| measures_to_end(list, entry, of)).collect());
+        self.with_ticks(Tick::MeasureKept, of, items).await
     }
 
     /// This member's entries that still name the subject of an annulled one.
@@ -50,7 +49,7 @@ fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item>
     let EntryStatus::Delisted { ground, at } = entry.status else { return None };
     let is_annulled = ground.annuls();
     let measures: Vec<Measure> = own_measures(entry, of).take(MEASURES_MAX).cloned().collect();
-    if measures.is_empty() || (!is_annulled && days_after(at, 14) < of.now) {
+    if measures.is_empty() {
         return None;
     }
     let item = Item::new(TaskKind::EndMeasure { entry: entry.id.clone(), is_annulled, measures }, &entry.id);

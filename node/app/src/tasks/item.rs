@@ -7,6 +7,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, ListState};
 use comity_core::task::{Deadline, TaskKind};
 use comity_core::{Marking, RecordId};
+use comity_store::ticks::Ticked;
 
 use crate::approvals::view::Undecided;
 
@@ -30,6 +31,7 @@ pub(crate) struct Item {
     /// A person is notified once for each key. The store has digests of them, so a released key never changes.
     pub(crate) keys: Vec<String>,
     pub(crate) again_days: i64,
+    pub(super) ticked: Option<Ticked>,
 }
 
 /// Where the name of an item comes from. Texts are read only for the items that are shown.
@@ -74,6 +76,7 @@ impl Item {
             group: None,
             keys: Vec::new(),
             again_days: AGAIN_DAYS,
+            ticked: None,
         }
     }
 

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::RecordId;
 use comity_core::calendar::days_after;
 use comity_core::recall::Answer;
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::task::{Deadline, TaskKind, Tick};
+use comity_core::{RecordId, Timestamp};
 use comity_store::recalls::ReceivedRecall;
+use futures::try_join;
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
+use crate::recalls::answer_statement;
 use crate::records::delistings::{DelistingState, DelistingView, Undelivered};
 use crate::records::inquiries::InquiryState;
 use crate::records::onward::OnwardState;
@@ -20,17 +22,24 @@ use crate::tasks::rooms::{Asking, Rooms};
 const DRAFTS_SEPARATE_MAX: usize = 10;
 /// More recalls by one partner are one task.
 const RECALLS_SEPARATE_MAX: usize = 3;
+/// For how many days versions without ticks showed a recall or a refusal.
+const DAYS_WITHOUT_TICKS: u32 = 14;
 
 impl Rooms {
     pub(super) async fn delisting_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let views = self.records.delisting_requests(of.person).await?;
-        Ok(self.agreed_list.consensus().read(|list| {
+        let mut views = self.records.delisting_requests(of.person).await?;
+        if views.iter().any(|view| view.refused.is_some()) {
+            let since = self.store.ticks().since().await.map_err(InternalError::Store)?;
+            views.retain(|view| view.refused.is_none_or(|at| !had_ended(at, since)));
+        }
+        let items = self.agreed_list.consensus().read(|list| {
             let items = views.iter().filter_map(|view| {
                 let item = delisting_item(view, of)?.marked(&view.request.marking);
                 Some(item.named(Name::of_entry(list, &view.request.entry)).also_about([&view.request.entry]))
             });
             items.collect()
-        }))
+        });
+        self.with_ticks(Tick::ApplicantTold, of, items).await
     }
 
     pub(super) async fn inquiries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
@@ -92,9 +101,15 @@ impl Rooms {
 
     /// The node has deleted its copy of a recalled record. People may have copies of their own.
     pub(super) async fn printouts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let is_wanted = |it: &ReceivedRecall| it.answer == Answer::Destroyed && of.now <= days_after(it.received, 14);
+        let ticks = self.store.ticks();
+        let (ticked, since) =
+            try_join!(ticks.of(Tick::PrintoutsDestroyed, of.person), ticks.since()).map_err(InternalError::Store)?;
+        let is_wanted = |it: &ReceivedRecall| {
+            (of.with_ticked || !ticked.contains_key(&it.recall.to_string())) && asks_for_printouts(it, since)
+        };
         let items = self.recalls.received_among(of.person, &is_wanted).await?.into_iter().map(|it| {
             let item = Item::new(TaskKind::DestroyPrintouts { recall: it.recall, record: it.record }, it.recall);
+            let item = Item { ticked: ticked.get(&item.about).cloned(), ..item };
             item.notified("record").also_about([it.record]).grouped(it.origin, RECALLS_SEPARATE_MAX)
         });
         Ok(items.collect())
@@ -111,6 +126,24 @@ impl Rooms {
     }
 }
 
+/// Whether a version without ticks had ended the task of this time before the upgrade.
+fn had_ended(began: Timestamp, upgraded: Timestamp) -> bool {
+    days_after(began, DAYS_WITHOUT_TICKS) < upgraded
+}
+
+/// Nobody destroys a copy that the ministry must retain. That one copy is beyond its control says nothing of the
+/// others, but versions without ticks ended the task with that answer.
+pub(super) fn asks_for_printouts(recall: &ReceivedRecall, upgraded: Timestamp) -> bool {
+    // A retained copy may be destroyed long after its recall. Until the answer is signed, it has no time.
+    let answered = || answer_statement(&recall.reply).map_or(Timestamp::MAX, |answer| answer.answered_at);
+    match recall.answer {
+        Answer::Retained => false,
+        _ if recall.received >= upgraded => true,
+        Answer::Destroyed => !had_ended(recall.received, upgraded) || !had_ended(answered(), upgraded),
+        Answer::CannotComply => answered() >= upgraded,
+    }
+}
+
 fn titled(item: Item, title: &RecordTitle) -> Item {
     item.named(Name::Title(title.id, title.english.clone())).marked(&title.marking)
 }
@@ -124,7 +157,11 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
         (DelistingState::Waiting, None) if view.proposer == of.own => {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }
         }
+        (DelistingState::Refused(_), None) if request.originator() == of.own => {
+            TaskKind::TellApplicant { request, entry }
+        }
         _ => return None,
     };
-    Some(Item::new(kind, request).notified("delisting").due(Deadline::Day(view.request.due)))
+    let key = if view.refused.is_some() { "applicant" } else { "delisting" };
+    Some(Item::new(kind, request).notified(key).due(Deadline::Day(view.request.due)))
 }

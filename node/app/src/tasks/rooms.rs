@@ -6,6 +6,7 @@ use std::time::Duration;
 use comity_core::action::{Action, CommandAction, RecordAction};
 use comity_core::approval::ApprovalKind;
 use comity_core::list::BallotId;
+use comity_core::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_store::NationalStore;
 
@@ -13,11 +14,13 @@ use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::approvals::view::Undecided;
 use crate::ballots::Ballots;
+use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::official_lists::OfficialLists;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
+use crate::tasks::item::Item;
 use crate::upkeep::Upkeep;
 
 /// The rooms from which tasks are derived.
@@ -34,6 +37,24 @@ pub struct Rooms {
     pub(crate) official_lists: OfficialLists,
 }
 
+impl Rooms {
+    /// Adds to the items of a tick who has ticked them off.
+    pub(super) async fn with_ticks(
+        &self,
+        tick: Tick,
+        of: &Asking<'_>,
+        mut items: Vec<Item>,
+    ) -> Result<Vec<Item>, AppError> {
+        if items.iter().any(|item| item.kind.tick() == Some(tick)) {
+            let mut ticks = self.store.ticks().of(tick, of.person).await.map_err(InternalError::Store)?;
+            for item in items.iter_mut().filter(|item| item.kind.tick() == Some(tick)) {
+                item.ticked = ticks.remove(&item.about);
+            }
+        }
+        Ok(items)
+    }
+}
+
 /// One question for a person's tasks.
 pub(super) struct Asking<'a> {
     pub(super) person: &'a SpiffeId,
@@ -44,6 +65,8 @@ pub(super) struct Asking<'a> {
     pub(super) patience: Duration,
     /// The ids of the case that is asked for, if one is. A source may leave out what is about none of them.
     pub(super) about: &'a BTreeSet<String>,
+    /// Whether items that were ticked off are wanted. Otherwise a source may leave them out.
+    pub(super) with_ticked: bool,
 }
 
 /// The undecided approvals that the person may see, and what they would settle. A task without a deadline is left out

@@ -9,6 +9,7 @@ use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::task::{Deadline, TaskKind};
 use comity_core::{Marking, Timestamp};
+use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
 use crate::approvals::view::ApprovalView;
@@ -35,6 +36,7 @@ pub struct TaskView {
     pub marking: Option<Marking>,
     /// The approval to decide on.
     pub approval: Option<ApprovalView>,
+    pub ticked: Option<Ticked>,
     /// What the task shows, for the access log.
     pub touched: Vec<Touched>,
 }
@@ -102,6 +104,7 @@ impl Rooms {
                 due: first.due,
                 marking: markings.reduce(|all, next| all.combine(&next)),
                 approval: None,
+                ticked: first.ticked.clone(),
                 touched: Vec::new(),
             };
             for Item { about, name, .. } in items.into_iter().take(NAMED_MAX) {

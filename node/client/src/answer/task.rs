@@ -1,6 +1,7 @@
 //! What waits for the caller.
 
-use comity_core::task::{Incomplete, TaskKind};
+use comity_core::SpiffeId;
+use comity_core::task::{Incomplete, TaskKind, Tick};
 use comity_proto::v1;
 use jiff::Timestamp;
 use jiff::civil::Date;
@@ -47,6 +48,9 @@ pub struct Task {
     pub due_day: Option<Date>,
     /// A marking that covers all items, in one line.
     pub banner: String,
+    /// Who ticked it off. `None` while it is open.
+    pub ticked_by: Option<SpiffeId>,
+    pub tick_time: Option<Timestamp>,
     /// The approval to decide on.
     #[serde(skip)]
     pub approval: Option<Box<Approval>>,
@@ -59,6 +63,8 @@ pub struct TaskFilter {
     pub kind: String,
     /// Only those about one of these entries, ballots or records. Empty for all.
     pub about: Vec<String>,
+    /// Those that were ticked off, each on its own, instead of the open ones.
+    pub ticked: bool,
     /// Whether to wait for the comparison with official lists.
     pub wait: bool,
 }
@@ -68,9 +74,10 @@ impl Tasks {
     pub async fn list(node: &Node, filter: &TaskFilter, limit: usize, token: &str) -> Result<Option<Self>, CallError> {
         let mut found = Self { next_page_token: token.to_owned(), ..Self::default() };
         loop {
-            let TaskFilter { kind, about, wait } = filter.clone();
+            let TaskFilter { kind, about, ticked, wait } = filter.clone();
             let page_size = limit.saturating_sub(found.tasks.len()).clamp(1, PAGE_MAX) as i32;
-            let request = v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, wait };
+            let request =
+                v1::ListTasksRequest { page_size, page_token: found.next_page_token, kind, about, ticked, wait };
             let page = match node.tasks().list_tasks(request).await {
                 Err(status) if status.code() == Code::Unimplemented => return Ok(None),
                 page => page?.into_inner(),
@@ -90,9 +97,21 @@ impl Tasks {
             }
         }
     }
+
+    /// Ticks off the tasks about up to 1,000 ids, all or none. `undo` opens them again.
+    pub async fn tick(node: &Node, tick: Tick, ids: Vec<String>, undo: bool) -> Result<(), CallError> {
+        let request = v1::TickTasksRequest { tick: tick.to_string(), ids, undo, request_id: node.request_id() };
+        node.tasks().tick_tasks(request).await?;
+        Ok(())
+    }
 }
 
 impl Task {
+    /// How it is ticked off, if it is done outside comity.
+    pub fn tick(&self) -> Option<Tick> {
+        self.kind.code.as_ref()?.tick()
+    }
+
     /// The deadline, for a reader in this time zone. A day ends there.
     pub fn deadline(&self, zone: &TimeZone) -> Option<Timestamp> {
         let end = self.due_day.and_then(|day| day.tomorrow().ok()?.to_zoned_datetime(zone.clone()).ok());
@@ -114,6 +133,8 @@ impl Task {
             due_time: instant(task.due_time.as_ref()),
             due_day: parse_optional("due_day", &task.due_day)?,
             banner: task.banner,
+            ticked_by: parse_optional("ticked_by", &task.ticked_by)?,
+            tick_time: instant(task.tick_time.as_ref()),
             approval: task.approval.map(Approval::try_from).transpose()?.map(Box::new),
         })
     }

@@ -83,7 +83,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         None
     });
     problems.dedup();
-    let tasks = TaskTable::of(visit, found.as_ref().map(Option::as_ref)).await;
+    let tasks = TaskTable::of(visit, found.as_ref().map(Option::as_ref), false).await;
     let waiting = tasks.table.rows.len();
     let marking = tasks.marking.and(&asked.marking());
     let marking = news.iter().fold(marking, |marking, news| marking.and(&news.marking));

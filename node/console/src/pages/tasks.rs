@@ -1,12 +1,13 @@
 //! The node's tasks for this person: their table, which the start page shows too, and the items of one kind.
 
 pub(super) mod sentence;
+pub(super) mod tick;
 mod words;
 
 use askama::Template;
 use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::rpc::Rpc;
-use comity_core::task::Incomplete;
+use comity_core::task::{Incomplete, Tick};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
@@ -14,7 +15,7 @@ use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Table};
+use crate::parts::{Cell, CompleteForm, Item, NextPage, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::time_zone;
@@ -25,7 +26,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     call: Rpc::named("TaskService/ListTasks"),
     in_navigation: None,
     show: |visit| Box::pin(show(visit)),
-    send: None,
+    send: Some(|visit| Box::pin(tick::send(visit))),
 }];
 
 texts! { pub(super) struct Words {
@@ -33,6 +34,9 @@ texts! { pub(super) struct Words {
     by_due: "Most urgent first", "Par ordre d’urgence";
     what: "Task", "Tâche";
     until: "Deadline", "Échéance";
+    done: "Once done", "Une fois fait";
+    ticked: "Tasks that were ticked off", "Tâches marquées comme faites";
+    show_ticked: "View those that were ticked off", "Voir celles qui sont marquées comme faites";
     nothing: "You have no outstanding tasks.", "Vous n’avez aucune tâche en attente.";
     none_of_kind: "You have no such tasks.", "Vous n’avez aucune tâche de ce type.";
     more: "View further tasks", "Voir les tâches suivantes";
@@ -73,20 +77,32 @@ pub(super) struct TaskTable {
 }
 
 impl TaskTable {
-    /// `found` is `None` from a node that is too old.
-    pub(super) async fn of(visit: &Visit, found: Result<Option<&Tasks>, &Problem>) -> Self {
+    /// `found` is `None` from a node that is too old. `in_form`, a task that can be ticked off has a checkbox;
+    /// otherwise it has a button that leads to that form.
+    pub(super) async fn of(visit: &Visit, found: Result<Option<&Tasks>, &Problem>, in_form: bool) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
         let known = found.ok().flatten();
         let tasks = known.map_or(&[][..], |known| &known.tasks);
         let sentences = sentence::of_all(visit, tasks).await;
+        let has_ticks = tasks.iter().any(|task| task.ticked_by.is_some() || (!in_form && task.tick().is_some()));
         let rows = tasks.iter().zip(sentences).map(|(task, sentence)| {
-            vec![Cell::link(sentence.text, sentence.to).note(sentence.note), deadline(language, task)]
+            let link = Cell::link(sentence.text, sentence.to).note(sentence.note);
+            let (link, done) = match task.tick() {
+                Some(_) if in_form => {
+                    let by = tick::by_whom(visit, task).unwrap_or_default();
+                    (link.tick(tick::IDS, &task.about, tasks.len() == 1), by.into())
+                }
+                Some(tick) => (link, tick::button(language, tick, (task.count == 1).then_some(task.about.as_str()))),
+                None => (link, Cell::default()),
+            };
+            [link, deadline(language, task)].into_iter().chain(has_ticks.then_some(done)).collect()
         });
+        let columns: Vec<_> = [words.what, words.until].into_iter().chain(has_ticks.then_some(words.done)).collect();
         let notices = notices(language, found);
         let token = known.map(|known| known.next_page_token.as_str()).filter(|token| !token.is_empty());
         Self {
             words,
-            table: Table::new(language, words.by_due, &[words.what, words.until], rows.collect()),
+            table: Table::new(language, words.by_due, &columns, rows.collect()),
             nothing: if notices.is_empty() { words.nothing } else { "" },
             notices,
             more: token.map(|token| address("/tasks", [(NextPage::TOKEN, token)])).unwrap_or_default(),
@@ -145,20 +161,35 @@ fn days_left(language: Language, now: Timestamp, due: Timestamp, zone: &TimeZone
 #[template(path = "tasks.html")]
 struct List {
     tasks: TaskTable,
+    /// The form around the table.
+    ask: Option<CompleteForm>,
     next_page: NextPage,
+    /// Leads to the tasks that were ticked off.
+    other: Option<Cell>,
 }
 
 /// With `kind`: the items that one task stands for.
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
-    let filter = TaskFilter { kind: visit.asked("kind").to_owned(), wait: true, ..TaskFilter::default() };
+    let (kind, about) = (visit.asked("kind"), Some(visit.asked("about")).filter(|id| !id.is_empty()));
+    let can_tick = Tick::ALL.iter().any(|tick| tick.task_word() == kind);
+    let ticked = can_tick && !visit.asked(tick::TICKED).is_empty();
+    let filter =
+        TaskFilter { kind: kind.to_owned(), about: about.map(str::to_owned).into_iter().collect(), ticked, wait: true };
     let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
-    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(found.as_ref())).await };
+    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(found.as_ref()), can_tick).await };
     if tasks.notices.is_empty() && !visit.query.is_empty() {
         tasks.nothing = words.none_of_kind;
     }
-    let next_page = visit.next_page(&found.unwrap_or_default().next_page_token);
-    PageContent::new(words.title, tasks.marking.clone(), &List { tasks, next_page })
+    let (found, marking) = (found.unwrap_or_default(), tasks.marking.clone());
+    let to_ticked = [("kind", kind), (tick::TICKED, "yes")].into_iter().chain(about.map(|id| ("about", id)));
+    let page = List {
+        tasks,
+        ask: tick::form(visit, &found.tasks).filter(|_| can_tick),
+        next_page: visit.next_page(&found.next_page_token),
+        other: (can_tick && !ticked).then(|| Cell::link(words.show_ticked, address("/tasks", to_ticked))),
+    };
+    PageContent::new(if ticked { words.ticked } else { words.title }, marking, &page)
 }
 
 #[cfg(test)]

@@ -363,6 +363,10 @@ impl Caller<'_> {
             }
             "CaseService/GetCase" => v1::GetCaseRequest { id: record }.encode_to_vec(),
             "TaskService/ListTasks" => v1::ListTasksRequest { wait: true, ..Default::default() }.encode_to_vec(),
+            "TaskService/TickTasks" => {
+                let (tick, ids) = ("printouts_destroyed".to_owned(), vec![subject.recall.clone()]);
+                v1::TickTasksRequest { tick, ids, undo: true, ..Default::default() }.encode_to_vec()
+            }
             "CaseService/GetNews" => v1::GetNewsRequest::default().encode_to_vec(),
             "BallotService/AcknowledgeBallot" => {
                 v1::AcknowledgeBallotRequest { ballot: silent.clone(), ..Default::default() }.encode_to_vec()

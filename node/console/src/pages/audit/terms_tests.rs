@@ -9,6 +9,7 @@ use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_A
 use comity_core::reason::Reason;
 use comity_core::recall;
 use comity_core::release::HardRule;
+use comity_core::task::Tick;
 
 use crate::language::Language;
 
@@ -127,6 +128,7 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
     add("because", HardRule::ALL.map(|rule| rule.as_str().to_owned()).into());
     add("view", recall::Answer::ALL.map(|answer| answer.as_str().to_owned()).into());
+    add("view", Tick::ALL.iter().map(ToString::to_string).collect());
     let reasons = reasons();
     assert!(reasons.contains("ROLE_NOT_ALLOWED") && reasons.contains("not_tls"), "{reasons:?}");
     add("reason", reasons.into_iter().collect());

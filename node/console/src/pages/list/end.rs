@@ -4,13 +4,15 @@ use askama::Template;
 use comity_client::answer::{Entry, Measure};
 use comity_core::Role;
 use comity_core::list::{Command, EntryId, MeasureId};
+use comity_core::task::Tick;
 
-use super::entry::{breadcrumbs, entry_of, name};
+use super::entry::{breadcrumbs, entry_of, is_annulled, name};
 use super::measures::imposes;
 use super::to_end::measures_to_end;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::pages::tasks::tick;
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
@@ -37,6 +39,8 @@ struct End {
     words: &'static Words,
     /// Empty while the entry is listed.
     warning: String,
+    /// Leads to saying that the measure is kept, where a state may do that.
+    keep: Option<Cell>,
     /// `None` if there is nothing to end.
     ask: Option<CompleteForm>,
     entry: EntryId,
@@ -49,7 +53,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let entry = entry_of(visit).await?;
     let warning = measures_to_end(visit, &entry).map(|link| link.note).unwrap_or_default();
-    let page = End { words, warning, ask: form(visit, &entry), entry: entry.id.clone() };
+    let keep = (!warning.is_empty() && !is_annulled(&entry))
+        .then(|| tick::button(language, Tick::MeasureKept, Some(&entry.id.to_string())));
+    let page = End { words, warning, keep, ask: form(visit, &entry), entry: entry.id.clone() };
     let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }

@@ -1,12 +1,14 @@
 //! A record that a partner recalled. The node has deleted its copy, and people must destroy others, such as printed ones.
 
 use comity_client::answer::{RecallAnswer, ReceivedRecall};
+use comity_core::task::Tick;
 use comity_core::{RecordId, Role};
 
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage};
+use crate::pages::tasks::tick;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
 use crate::signatures;
@@ -62,6 +64,9 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
     };
     if is_operator && recall.answer == RecallAnswer::Retained {
         page.links.push(Cell::link(words.stop, format!("/records/{}/retain", recall.record)));
+    }
+    if recall.answer != RecallAnswer::Retained {
+        page.links.push(tick::button(language, Tick::PrintoutsDestroyed, Some(&recall.id.to_string())));
     }
     if is_operator && is_automatic(recall.answer) {
         let reason = visit.field("because", words.why).rows(4).into();

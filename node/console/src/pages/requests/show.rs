@@ -2,12 +2,14 @@
 
 use askama::Template;
 use comity_client::answer::{DelistingRequest, DelistingState};
+use comity_core::task::Tick;
 use comity_core::{RecordId, Role};
 
 use super::status::{Names, NotSent, is_to_answer, status_cell};
 use super::words;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::tasks::tick;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
 use crate::signatures;
@@ -49,7 +51,7 @@ struct One {
     about: Vec<Fact>,
     /// What the ministry that registered it should do. Empty if nothing.
     next: &'static str,
-    withdraw: Option<Cell>,
+    button: Option<Cell>,
     answer: Option<Answer>,
 }
 
@@ -83,7 +85,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let withdraw = (visit.person.role == Role::Operator
         && not_sent.is_some_and(|it| it.is_held_back && !it.is_refusal))
     .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
-    let page = One { words, about: facts(visit, &request), next, withdraw, answer };
+    let told = (visit.person.role == Role::Operator && is_own && request.state == DelistingState::Refused)
+        .then(|| tick::button(language, Tick::ApplicantTold, Some(&request.id.to_string())));
+    let page = One { words, about: facts(visit, &request), next, button: withdraw.or(told), answer };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),
         HighestMarking::of([request.banner.as_str()]),

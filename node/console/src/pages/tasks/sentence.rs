@@ -106,6 +106,9 @@ impl Describing<'_> {
                     .note(if *was_rejected { shared.after_ballot } else { &registered })
                     .button(words.reply_to_request)
             }
+            TaskKind::TellApplicant { request, entry } => {
+                self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
+            }
             TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back } => {
                 let text = if *is_refusal { words.refusal_not_sent } else { words.request_not_sent };
                 let sentence = self.say(text, &[&self.numbered(entry), &self.to(*to)], format!("/requests/{request}"));

@@ -32,6 +32,8 @@ texts! { pub(super) struct Words {
 
     delisting: "Reply to the request to delist {}", "Répondre à la demande de radiation de {}";
     reply_to_request: "Reply to the request", "Répondre à la demande";
+    applicant: "Tell the applicant that the request to delist {} was refused",
+        "Informer le demandeur du rejet de la demande de radiation de {}";
     request_not_sent: "The request to delist {} has not reached {}",
         "La demande de radiation de {} n’est pas parvenue {}";
     refusal_not_sent: "Your refusal of the request to delist {} has not reached {}",

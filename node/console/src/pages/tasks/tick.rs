@@ -1,0 +1,89 @@
+//! The form that ticks off what was done outside comity, or takes ticks back.
+
+use comity_client::answer::{Task, Tasks};
+use comity_core::task::Tick;
+
+use crate::fields::address;
+use crate::language::Language;
+use crate::page::Done;
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Form};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    printouts: "I have destroyed them", "Je les ai détruites";
+    applicant: "The applicant has been told", "Le demandeur a été informé";
+    measure: "Our state keeps the measure", "Notre État maintient la mesure";
+    selection: "Your selection", "Votre sélection";
+    all: "All {} on this page", "Les {} tâches de cette page";
+    none: "Tick at least one task.", "Cochez au moins une tâche.";
+    own: "the selected tasks end for you. Your colleagues tick off their own. Your name and the time are recorded.",
+        "les tâches cochées prennent fin pour vous, mais pas pour vos collègues. Votre nom et l’heure sont consignés.";
+    shared: "the selected tasks end for your whole ministry. Your name and the time are recorded.",
+        "les tâches cochées prennent fin pour tout votre ministère. Votre nom et l’heure sont consignés.";
+    undo_sentence: "the selected tasks are open again. Your name and the time are recorded.",
+        "les tâches cochées sont rouvertes. Votre nom et l’heure sont consignés.";
+    undo: "Reopen the tasks", "Rouvrir les tâches";
+    ticked: "Tasks ticked off: {}.", "Tâches marquées comme faites : {}.";
+    undone: "Tasks reopened: {}.", "Tâches rouvertes : {}.";
+    by: "Ticked off by {} on {}", "Marquée comme faite par {} le {}";
+} }
+
+/// The name of the checkboxes.
+pub(super) const IDS: &str = "ids";
+/// The name after `?` that asks for the tasks that were ticked off.
+pub(super) const TICKED: &str = "ticked";
+
+fn label(language: Language, tick: Tick) -> &'static str {
+    let words = Words::of(language);
+    match tick {
+        Tick::PrintoutsDestroyed => words.printouts,
+        Tick::ApplicantTold => words.applicant,
+        Tick::MeasureKept => words.measure,
+    }
+}
+
+/// The button that leads to the form: for the task about an id, or without one for all of its kind.
+pub(in crate::pages) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cell {
+    let values = [("kind", tick.task_word())].into_iter().chain(about.map(|id| ("about", id)));
+    Cell::button(label(language, tick), address("/tasks", values))
+}
+
+/// Who ticked a task off and when, if somebody has.
+pub(super) fn by_whom(visit: &Visit, task: &Task) -> Option<String> {
+    let by = visit.colleague(&task.ticked_by.as_ref()?.to_string());
+    Some(fill(Words::of(visit.language).by, &[&by, &visit.language.time(task.tick_time)]))
+}
+
+/// `tasks` are of one kind. `None` if none of them can be ticked off.
+pub(super) fn form(visit: &Visit, tasks: &[Task]) -> Option<CompleteForm> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let tick = tasks.iter().find_map(Task::tick)?;
+    let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.about.as_str()).collect();
+    let all = Choice::new(ids.join(","), fill(words.all, &[&ids.len().to_string()]));
+    let items = (ids.len() > 1).then(|| visit.choices(IDS, words.selection, vec![all]).many().into());
+    let undo = !visit.asked(TICKED).is_empty();
+    let confirm = match undo {
+        true => Confirm::new(language, words.undo_sentence, words.undo),
+        false => {
+            Confirm::new(language, if tick.is_personal() { words.own } else { words.shared }, label(language, tick))
+        }
+    };
+    // After an error, the page has the same tasks.
+    let form = Form { action: address(&visit.path, visit.query.iter()), ..visit.form() };
+    let form = CompleteForm::new(form, items.into_iter().collect(), confirm);
+    Some(form.hidden("tick", tick.as_str()).hidden("undo", if undo { "yes" } else { "" }))
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    let mut ids: Vec<String> = visit.typed.all(IDS).flat_map(|ids| ids.split(',')).map(str::to_owned).collect();
+    ids.sort();
+    ids.dedup();
+    let tick = visit.typed("tick").parse::<Tick>().ok().filter(|_| !ids.is_empty());
+    let (tick, undo) = (tick.ok_or_else(|| Problem::field(IDS, words.none))?, !visit.typed("undo").is_empty());
+    let count = ids.len().to_string();
+    Tasks::tick(visit.node(), tick, ids, undo).await?;
+    Ok(Done::new("/", fill(if undo { words.undone } else { words.ticked }, &[&count])))
+}
