@@ -143,12 +143,19 @@ fn next_command(task: &Task) -> String {
     match kind {
         TaskKind::UnblockMessages { .. } | TaskKind::RenewPolicy { .. } => "comity policy list".to_owned(),
         _ if task.count > 1 => each,
-        TaskKind::Approve => format!("comity approve show {}", task.about),
-        TaskKind::EndMeasure { entry, .. } | TaskKind::RemoveAnnulledName { entry } => {
+        TaskKind::Approve | TaskKind::ContinueSet => format!("comity approve show {}", task.about),
+        TaskKind::EndMeasure { entry, .. }
+        | TaskKind::MeasureExpires { entry, .. }
+        | TaskKind::ReviewEntry { entry }
+        | TaskKind::RemoveAnnulledName { entry } => {
             format!("comity list show {entry}")
         }
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
-        TaskKind::Vote { ballot, .. } | TaskKind::Acknowledge { ballot, .. } => format!("comity ballot show {ballot}"),
+        TaskKind::Vote { ballot, .. }
+        | TaskKind::SilenceRuns { ballot, .. }
+        | TaskKind::OwnHoldEnds { ballot, .. }
+        | TaskKind::HoldOnProposal { ballot, .. }
+        | TaskKind::Acknowledge { ballot, .. } => format!("comity ballot show {ballot}"),
         TaskKind::AnswerDelisting { request, .. }
         | TaskKind::TellApplicant { request, .. }
         | TaskKind::DelistingNotSent { request, .. } => {

@@ -339,9 +339,9 @@ mod decided_tests;
 #[cfg(test)]
 mod dossier_tests;
 #[cfg(test)]
-mod link_tests;
+pub(crate) mod link_tests;
 #[cfg(test)]
-mod marking_tests;
+pub(crate) mod marking_tests;
 #[cfg(test)]
 mod set_tests;
 #[cfg(test)]

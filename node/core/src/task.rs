@@ -1,5 +1,6 @@
 //! Tasks: what waits for a person. The node derives them from its state, and its clients choose the words.
 
+use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use jiff::civil::Date;
@@ -8,6 +9,7 @@ use crate::code::Code as _;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::party_group::GroupName;
+use crate::subject::Slug;
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 
 crate::code::codes! {
@@ -15,6 +17,9 @@ crate::code::codes! {
     /// stands for several items, the arguments are those of the first.
     #[derive(thiserror::Error)]
     pub enum TaskKind {
+        /// Some of its items may be done. It does not expire, and cannot be refused.
+        #[error("approve an interrupted set again, so that it continues")]
+        ContinueSet = "CONTINUE_SET",
         #[error("approve or refuse a request")]
         Approve = "APPROVE",
         /// This member still has `measures` on an entry that has left the list.
@@ -28,6 +33,12 @@ crate::code::codes! {
         Vote = "VOTE" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
         #[error("acknowledge a ballot of {proposer}")]
         Acknowledge = "ACKNOWLEDGE" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        #[error("the silence period of a ballot of {proposer} runs: object or place a hold, or it can be adopted")]
+        SilenceRuns = "SILENCE_RUNS" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        #[error("this member's hold on a ballot of {proposer} ends: object, or lift the hold")]
+        OwnHoldEnds = "OWN_HOLD_ENDS" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        #[error("this member's ballot is on hold: answer the reasons, or withdraw it")]
+        HoldOnProposal = "HOLD_ON_PROPOSAL" { ballot: BallotId, holders: Vec<MemberId>, motion: Box<Motion> },
         /// If it `was_rejected` in a ballot, the applicant is still owed the reasons.
         #[error("answer a delisting request")]
         AnswerDelisting = "ANSWER_DELISTING" { request: RecordId, entry: EntryId, was_rejected: bool },
@@ -57,8 +68,13 @@ crate::code::codes! {
         AnswerRelease = "ANSWER_RELEASE" { request: RecordId, to: MemberId, purpose: String },
         #[error("answer a question of {asker} on a proposal")]
         AnswerQuestion = "ANSWER_QUESTION" { proposal: RecordId, asker: MemberId, received: Timestamp },
+        #[error("renew this member's measure on an entry, or let it expire")]
+        MeasureExpires = "MEASURE_EXPIRES" { entry: EntryId, measures: Vec<Measure> },
+        #[error("review an entry")]
+        ReviewEntry = "REVIEW_ENTRY" { entry: EntryId },
+        /// `lists` are the official lists that show the gap.
         #[error("{}", what_closes(*kind))]
-        CloseGap = "CLOSE_GAP" { kind: GapKind, entry: Option<EntryId> },
+        CloseGap = "CLOSE_GAP" { kind: GapKind, entry: Option<EntryId>, lists: BTreeSet<Slug> },
         #[error("finish a draft, then share or table it")]
         FinishDraft = "FINISH_DRAFT" { proposal: RecordId, author: SpiffeId },
         #[error("review the policy for {party}: it blocks an approved message")]
@@ -103,16 +119,16 @@ impl TaskKind {
     }
 }
 
-/// Whether gaps of this kind are tasks.
+/// Whether gaps of this kind are tasks. A review is one before it is a gap, and has a kind of its own.
 pub const fn is_task(kind: GapKind) -> bool {
-    matches!(kind, GapKind::MissingEntry)
+    !matches!(kind, GapKind::NoContribution | GapKind::ReviewDue)
 }
 
 const fn what_closes(kind: GapKind) -> &'static str {
     match kind {
         GapKind::MissingEntry => "propose a subject that is on official lists and not on the agreed list",
         GapKind::MissingMeasure => "attach a measure that this member's official list has",
-        GapKind::MissingDetail => "add a detail from this member's official list to an entry",
+        GapKind::MissingDetail => "add a detail from an official list to an entry",
         GapKind::DelistedAtSource => "end a measure or review an entry: an official list has removed its subject",
         GapKind::NoContribution => "propose an entry or attach a measure",
         GapKind::ReviewDue => "review an entry",

@@ -28,7 +28,7 @@ fn to_orlo() -> Value {
 }
 
 /// Approves a tabling, and votes for its ballot.
-pub(super) async fn adopt(node: &TestNode, asked: Asked) {
+pub(crate) async fn adopt(node: &TestNode, asked: Asked) {
     node.approve(asked).await;
     let open = node.agreed_list.consensus().read(|list| list.open_ballots().next().map(|it| it.id.to_string()));
     if let Some(ballot) = open {
@@ -37,7 +37,7 @@ pub(super) async fn adopt(node: &TestNode, asked: Asked) {
 }
 
 /// Returns the newest entry.
-pub(super) async fn table(node: &TestNode, id: RecordId, amends: Option<EntryId>) -> EntryId {
+pub(crate) async fn table(node: &TestNode, id: RecordId, amends: Option<EntryId>) -> EntryId {
     adopt(node, node.ballots.ask_table(&operator(), id, None, amends).await.unwrap()).await;
     node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone())
 }

@@ -41,7 +41,7 @@ async fn draft(node: &TestNode, marking: &str) -> RecordId {
     node.records.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row.id
 }
 
-pub(super) async fn ask_set(node: &TestNode, ids: &[RecordId]) -> String {
+pub(crate) async fn ask_set(node: &TestNode, ids: &[RecordId]) -> String {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
     ask(node, node.ballots.ask_table_all(&operator(), proposals).await.map(|set| set.asked.unwrap())).await
 }

@@ -3,11 +3,12 @@
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::SpiffeId;
 use comity_core::gaps::Gap;
 use comity_core::task::is_task;
+use comity_core::{MemberId, SpiffeId};
 
 use crate::error::{AppError, InternalError};
+use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::{InputVersions, KeptGaps, OfficialLists};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
@@ -56,8 +57,7 @@ impl OfficialLists {
         {
             return Ok(gaps);
         }
-        let is_own = |gap: &Gap| is_task(gap.kind);
-        let found = self.survey_of(false).await.map(|it| Arc::new(it.report.gaps.into_iter().filter(is_own).collect()));
+        let found = self.survey().await.map(|surveyed| Arc::new(of_member(&surveyed, self.members.member())));
         let kept = match &found {
             Ok(gaps) => KeptGaps::Of(versions, Arc::clone(gaps)),
             Err(error) => {
@@ -79,4 +79,14 @@ impl OfficialLists {
     fn kept_gaps(&self) -> MutexGuard<'_, KeptGaps> {
         self.own_gaps.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Anybody may propose a missing entry. A gap that no member's list shows is left to the entry's proposer.
+fn of_member(surveyed: &SurveyResult, member: MemberId) -> Vec<Gap> {
+    let is_own = |gap: &&Gap| match &gap.entry {
+        None => true,
+        Some(entry) if gap.members.is_empty() => surveyed.entry(entry).is_some_and(|it| it.entry.proposer == member),
+        Some(_) => gap.members.contains(&member),
+    };
+    surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind)).filter(is_own).cloned().collect()
 }

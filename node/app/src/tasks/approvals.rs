@@ -1,5 +1,6 @@
 //! An approver's tasks.
 
+use comity_core::action::Action;
 use comity_core::task::{Deadline, TaskKind};
 use comity_store::approvals::ApprovalState;
 
@@ -22,9 +23,13 @@ impl Rooms {
         let ballots = || commands.iter().filter_map(|about| about.ballot);
         // An answer to a ballot is due by the ballot's next deadline, which may come long before the approval expires.
         let due = self.agreed_list.consensus().read(|list| ballots().filter_map(|id| list.ballot(&id)?.due()).min());
-        let item = Item::new(TaskKind::Approve, &approval.id)
-            .notified("approval")
-            .due(due.into_iter().chain([approval.expires]).min().map(Deadline::At))
+        let (kind, key, expires) = match (action, &approval.outcome) {
+            (Action::Set(_), Some(_)) => (TaskKind::ContinueSet, "interrupted", None),
+            _ => (TaskKind::Approve, "approval", Some(approval.expires)),
+        };
+        let item = Item::new(kind, &approval.id)
+            .notified(key)
+            .due(due.into_iter().chain(expires).min().map(Deadline::At))
             .also_about(action.records())
             .also_about(ballots())
             .also_about(commands.iter().filter_map(|about| about.entry.as_ref()).chain(&action.about().entry));

@@ -1,6 +1,6 @@
 //! The tasks of open ballots.
 
-use comity_core::list::{Ballot, ListState, Procedure};
+use comity_core::list::{Ballot, Clock, ListState, Procedure};
 use comity_core::tabled_together::{Tabling, tabled_together};
 use comity_core::task::{Deadline, TaskKind};
 
@@ -43,6 +43,24 @@ fn items_of(ballot: &Ballot, of: &Asking) -> Vec<Item> {
             if has_no_vote && !silence.notice_over && !silence.acknowledged.contains_key(&of.own) {
                 let kind = TaskKind::Acknowledge { ballot: id, proposer, motion: motion() };
                 items.push(Item::new(kind, id).notified("ballot").due(Deadline::At(silence.notice_until)));
+            } else if let (true, Clock::Running { until }) = (has_no_vote && proposer != of.own, silence.clock) {
+                // A member that is absent can still object.
+                let kind = TaskKind::SilenceRuns { ballot: id, proposer, motion: motion() };
+                items.push(Item::new(kind, id).notified("silence").due(Deadline::At(until)));
+            }
+            let mut holders = Vec::new();
+            for (holder, hold) in silence.standing_holds() {
+                if holder == of.own {
+                    let kind = TaskKind::OwnHoldEnds { ballot: id, proposer, motion: motion() };
+                    items.push(Item::new(kind, id).expiring("hold", Deadline::At(hold.until)));
+                } else if proposer == of.own {
+                    holders.push(holder);
+                }
+            }
+            if !holders.is_empty() {
+                let keys = holders.iter().map(|holder| format!("held/{id}/{holder}")).collect();
+                let kind = TaskKind::HoldOnProposal { ballot: id, holders, motion: motion() };
+                items.push(Item { keys, ..Item::new(kind, id) });
             }
         }
     }

@@ -1,13 +1,20 @@
 //! The tasks of entries, of this member's measures, and of gaps.
 
+use std::collections::BTreeSet;
+
+use comity_core::Timestamp;
+use comity_core::calendar::days_after;
 use comity_core::gaps::Gap;
-use comity_core::list::{Entry, EntryStatus, ListState, Measure};
+use comity_core::list::{Entry, EntryStatus, Measure};
 use comity_core::task::{Deadline, TaskKind, Tick};
+use jiff::civil::Date;
 
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
+/// How many days before it is due a review or the end of a measure is a task.
+const SOON_DAYS: u32 = 30;
 /// More entries of one kind are one task.
 const SEPARATE_MAX: usize = 5;
 /// How many measures a task describes.
@@ -15,8 +22,23 @@ const MEASURES_MAX: usize = 5;
 
 impl Rooms {
     pub(super) async fn own_entries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let items = (self.agreed_list.consensus())
-            .read(|list| list.entries_after(None).filter_map(|entry| measures_to_end(list, entry, of)).collect());
+        let soon = days_after(of.now, SOON_DAYS);
+        let items = self.agreed_list.consensus().read(|list| {
+            // Every member reviews the entries of one that no longer takes part.
+            let others: BTreeSet<_> =
+                list.roster().active().map(|it| it.row.member).filter(|it| *it != of.own).collect();
+            let mut items = Vec::new();
+            for entry in list.entries_after(None) {
+                let is_to_review = entry.is_listed() && entry.review_due <= soon && !others.contains(&entry.proposer);
+                let found = [
+                    measures_to_end(entry, of),
+                    expiring_measures(entry, of, soon),
+                    is_to_review.then(|| review(entry)),
+                ];
+                items.extend(found.into_iter().flatten().map(|item| item.named(Name::of_entry(list, &entry.id))));
+            }
+            items
+        });
         self.with_ticks(Tick::MeasureKept, of, items).await
     }
 
@@ -35,8 +57,9 @@ impl Rooms {
 
     /// The gaps of a kind are one task, but each is notified, so that an old one does not silence new ones.
     pub(super) async fn own_gaps(&self, of: &Asking<'_>) -> Result<Option<Vec<Item>>, AppError> {
-        let item = |Gap { kind, entry, subject, id, .. }: Gap| {
-            let item = Item::new(TaskKind::CloseGap { kind, entry: entry.clone() }, id);
+        let item = |Gap { kind, entry, subject, id, records, .. }: Gap| {
+            let lists = records.into_iter().map(|record| record.list).collect();
+            let item = Item::new(TaskKind::CloseGap { kind, entry: entry.clone(), lists }, id);
             item.notified("gap").named(Name::Public(subject)).also_about(entry).grouped("", 1)
         };
         let gaps = self.official_lists.own_gaps(of.person, of.patience).await?;
@@ -45,7 +68,7 @@ impl Rooms {
 }
 
 /// A delisting ends no national measure, so each member that has one gets a task.
-fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item> {
+fn measures_to_end(entry: &Entry, of: &Asking) -> Option<Item> {
     let EntryStatus::Delisted { ground, at } = entry.status else { return None };
     let is_annulled = ground.annuls();
     let measures: Vec<Measure> = own_measures(entry, of).take(MEASURES_MAX).cloned().collect();
@@ -55,7 +78,39 @@ fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item>
     let item = Item::new(TaskKind::EndMeasure { entry: entry.id.clone(), is_annulled, measures }, &entry.id);
     // A measure on somebody who should never have been listed is overdue from the annulment.
     let item = item.notified("end").due(is_annulled.then_some(Deadline::At(at)));
-    Some(item.named(Name::of_entry(list, &entry.id)).grouped(is_annulled, SEPARATE_MAX))
+    Some(item.grouped(is_annulled, SEPARATE_MAX))
+}
+
+/// The measures whose last day is before `soon`, and that no longer one of this member replaces.
+fn expiring_measures(entry: &Entry, of: &Asking, soon: Timestamp) -> Option<Item> {
+    if !entry.is_listed() || entry.measures.iter().all(|attached| attached.measure.until.is_none()) {
+        return None;
+    }
+    let is_replaced = |measure: &Measure, last: Date| {
+        let mut longer = own_measures(entry, of).filter(|other| last_day(other).is_none_or(|other| other > last));
+        longer.any(|other| measure.imposes.iter().all(|kind| other.imposes.contains(kind)))
+    };
+    let mut expiring: Vec<(Date, &Measure)> = own_measures(entry, of)
+        .filter_map(|measure| Some((last_day(measure)?, measure)))
+        .filter(|(last, measure)| Timestamp::end_of_day(*last) <= soon && !is_replaced(measure, *last))
+        .collect();
+    expiring.sort_by_key(|(last, _)| *last);
+    let due = Deadline::Day(expiring.first()?.0);
+    let measures = expiring.into_iter().take(MEASURES_MAX).map(|(_, measure)| measure.clone()).collect();
+    let item = Item::new(TaskKind::MeasureExpires { entry: entry.id.clone(), measures }, &entry.id);
+    Some(item.expiring("measure", due).grouped("", SEPARATE_MAX))
+}
+
+/// A measure until a month or a year lasts to the end of that.
+fn last_day(measure: &Measure) -> Option<Date> {
+    let until = measure.until?;
+    let first = Date::new(until.year(), until.month().unwrap_or(12), until.day().unwrap_or(1)).ok()?;
+    Some(if until.day().is_some() { first } else { first.last_of_month() })
+}
+
+fn review(entry: &Entry) -> Item {
+    let item = Item::new(TaskKind::ReviewEntry { entry: entry.id.clone() }, &entry.id);
+    item.expiring("review", Deadline::At(entry.review_due)).grouped("", SEPARATE_MAX).notified_with_group()
 }
 
 /// This member's measures that are not over, and whose end it has not recorded.

@@ -1,11 +1,18 @@
-use comity_core::list::Choice;
+use comity_core::calendar::days_after;
+use comity_core::list::{Choice, EntryId};
+use comity_core::outcome::Outcome;
+use comity_core::task::Tick;
 use comity_core::testing::{member, proposal_id};
-use comity_core::{RecordId, RecordKind};
+use comity_core::{RecordId, RecordKind, Timestamp};
 use comity_store::judgements::Judgement;
 use serde_json::json;
 
 use super::*;
+use crate::approvals::link_tests::{adopt, table};
+use crate::approvals::marking_tests::ask_set;
 use crate::approvals::view::Decided;
+use crate::official_lists::ImportOptions;
+use crate::records::delistings::{DelistingOutcome, NewDelistingRequest};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 async fn page(node: &TestNode, person: &SpiffeId, filter: TaskFilter) -> TaskPage {
@@ -124,4 +131,156 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
     let recall = recalled(&node, 1, "restricted").await;
     assert!(is_notified(&node, &author).await);
     assert!(keys(&node, &author).await.contains(&format!("record/{recall}")));
+}
+
+/// Lists a new subject, with a measure of this member that ends on a day, if one is given.
+async fn listed(node: &TestNode, name: &str, until: Option<&str>) -> EntryId {
+    let mut text: serde_json::Value = serde_json::from_str(&proposal(name).replace("DOE, Ada", name)).unwrap();
+    text["subject"]["source_records"] = json!([{"list": "fr", "id": name}]);
+    let (author, text) = (operator(), text.to_string());
+    let draft = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
+    let entry = table(node, draft.row.id, None).await;
+    attach(node, &entry, name, until).await;
+    entry
+}
+
+async fn attach(node: &TestNode, entry: &EntryId, id: &str, until: Option<&str>) {
+    let mut measure =
+        json!({"id": id, "programme": "CW", "legal_act": "Act 7", "imposes": ["asset_freeze"], "from": "2020"});
+    if let Some(until) = until {
+        measure["until"] = until.into();
+    }
+    let measure = serde_json::from_value(measure).unwrap();
+    node.approve(node.ballots.ask_attach_measure(&operator(), entry.clone(), measure).await.unwrap()).await;
+}
+
+async fn delist(node: &TestNode, entry: &EntryId, ground: &str) {
+    let motion = json!({"delist": {"entry": entry, "ground": ground}}).to_string();
+    adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "It ends.".into()).await.unwrap()).await;
+}
+
+/// The words of the operator's open items at another time.
+async fn words_at(node: &TestNode, now: Timestamp) -> Vec<String> {
+    let (person, about) = (operator(), BTreeSet::new());
+    let asking = Asking { now, ..node.tasks.asking(&person, &about) };
+    let found = node.tasks.find(asking, &node.tasks.sources_of(Role::Operator)).await;
+    found.items.iter().map(|item| item.kind.word()).collect()
+}
+
+async fn tick(node: &TestNode, person: &SpiffeId, tick: Tick, id: impl ToString) -> Result<(), AppError> {
+    node.tasks.tick(person, tick, [id.to_string()].into(), false).await
+}
+
+#[tokio::test]
+async fn a_review_and_the_end_of_a_measure_are_tasks_30_days_before() {
+    let (node, now) = (TestNode::with_rules(3).await, comity_system::now());
+    let last_day = days_after(now, 60).to_string();
+    let entry = listed(&node, "Orlo", last_day.get(..10)).await;
+    for (days, expected) in [(29, 0), (31, 1), (62, 0)] {
+        assert_eq!(words_at(&node, days_after(now, days)).await, vec!["measure_expires"; expected], "day {days}");
+    }
+    attach(&node, &entry, "renewed", None).await;
+    assert!(words_at(&node, days_after(now, 31)).await.is_empty());
+
+    let due = node.agreed_list.entry(&entry).await.unwrap().entry.review_due.as_micros();
+    for (days, expected) in [(-31, 0), (-29, 1), (900, 1)] {
+        let then = Timestamp::from_micros(due + days * 86_400_000_000).unwrap();
+        assert_eq!(words_at(&node, then).await, vec!["review_entry"; expected], "day {days}");
+    }
+}
+
+#[tokio::test]
+async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_annulment_until_it_ends() {
+    let (node, colleague) = (TestNode::with_rules(3).await, person("operator", "desk-9"));
+    let (dead, mistaken) = (listed(&node, "Orlo", None).await, listed(&node, "Vek", None).await);
+    delist(&node, &dead, "death").await;
+    delist(&node, &mistaken, "mistaken_identity").await;
+    assert_eq!(words_at(&node, days_after(comity_system::now(), 3_650)).await, ["end_measure"; 2]);
+    let names = page(&node, &operator(), TaskFilter::default()).await.tasks.into_iter().map(|task| task.names);
+    assert_eq!(Vec::from_iter(names), [vec![], vec!["Orlo"]], "the annulled one is overdue, and has no name");
+
+    assert!(matches!(tick(&node, &operator(), Tick::MeasureKept, &mistaken).await, Err(AppError::Invalid(_))));
+    assert!(matches!(tick(&node, &approver(), Tick::MeasureKept, &dead).await, Err(AppError::NotFound("task"))));
+    tick(&node, &operator(), Tick::MeasureKept, &dead).await.unwrap();
+    tick(&node, &colleague, Tick::MeasureKept, &dead).await.unwrap();
+    assert_eq!(keys(&node, &colleague).await, [format!("end/{mistaken}")]);
+    let kept = page(&node, &colleague, TaskFilter { ticked: true, ..TaskFilter::default() }).await.tasks.remove(0);
+    assert_eq!((kept.kind.word().as_str(), kept.ticked.unwrap().by), (Tick::MeasureKept.task_word(), operator()));
+    let (id, day) = ("Vek".parse().unwrap(), "2021".parse().unwrap());
+    node.approve(node.ballots.ask_end_measure(&operator(), mistaken, id, day).await.unwrap()).await;
+    assert!(tasks(&node, &colleague).await.is_empty());
+}
+
+#[tokio::test]
+async fn printouts_and_applicants_wait_for_their_tick_and_an_upgrade_brings_back_none_that_had_ended() {
+    let (node, author, now) = (TestNode::with_rules(3).await, operator(), comity_system::now());
+    let (entry, day) = (listed(&node, "Orlo", None).await, "2026-01-12".parse().unwrap());
+    let new = NewDelistingRequest { entry, received: day, due: day, note: String::new(), from: String::new() };
+    let DelistingOutcome::Done(request) = node.records.register_delisting(&author, new).await.unwrap() else {
+        panic!()
+    };
+    assert_eq!(keys(&node, &author).await, [format!("delisting/{request}")]);
+    node.records.refuse_delisting(&author, request, "It stays.".into()).await.unwrap();
+    let recall = recalled(&node, 1, "restricted").await;
+    comity_testkit::wait_until("the answer", async || node.recalls.answer_destroyed().await.unwrap()).await;
+    let both = [Tick::ApplicantTold, Tick::PrintoutsDestroyed].map(Tick::task_word);
+    assert_eq!(words_at(&node, days_after(now, 100)).await, both);
+
+    for (upgraded_after_days, expected) in [(15, 0), (13, 2)] {
+        let since = days_after(now, upgraded_after_days).as_seconds().to_string();
+        node.store.notes().set("ticks_since", since).await.unwrap();
+        assert_eq!(words_at(&node, days_after(now, 100)).await.len(), expected);
+    }
+    tick(&node, &author, Tick::ApplicantTold, request).await.unwrap();
+    tick(&node, &author, Tick::PrintoutsDestroyed, recall).await.unwrap();
+    assert!(tasks(&node, &author).await.is_empty());
+    assert_eq!(tasks(&node, &person("operator", "desk-9")).await, ["destroy_printouts 1"]);
+}
+
+#[tokio::test]
+async fn the_gaps_of_a_kind_are_one_task_and_each_new_one_is_notified() {
+    let (node, author) = (TestNode::with_rules(3).await, operator());
+    let import = async |names: &[&str]| {
+        let documents = names.iter().map(|name| {
+            let record = json!({"list": "fr", "id": name});
+            let subject =
+                json!({"kind": "person", "names": [{"full": name, "kind": "primary"}], "source_records": [record]});
+            json!({"record": record, "subject": subject}).to_string().into_bytes()
+        });
+        let (list, member) = ("fr".parse().unwrap(), Some(member("FR")));
+        let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
+        let mut import = node.official_lists.begin_import(&author, options).await.unwrap();
+        import.put(&Vec::from_iter(documents)).await.unwrap();
+        import.finish(names.len() as u64, None, Default::default()).await.unwrap();
+    };
+    let names = ["Orlo", "Vek", "Tamsin"];
+    for name in names {
+        listed(&node, name, None).await;
+    }
+    import(&names).await;
+    assert!(tasks(&node, &author).await.is_empty());
+    import(&names[1..]).await;
+    // The start page does not wait for the new index, and says so.
+    let first = node.tasks.list(&author, &TaskFilter::default(), None, 200).await.unwrap();
+    assert!(first.incomplete == [Incomplete::Comparing] || first.tasks.len() == 1, "{first:?}");
+    assert_eq!([is_notified(&node, &author).await, is_notified(&node, &author).await], [true, false]);
+    import(&names[2..]).await;
+    assert!(is_notified(&node, &author).await);
+    assert_eq!(tasks(&node, &author).await, ["delisted_at_source 2"]);
+}
+
+#[tokio::test]
+async fn an_interrupted_set_is_a_task_after_its_approval_would_have_expired() {
+    let node = TestNode::new().await;
+    let id = ask_set(&node, &[node.draft().await.id, node.draft().await.id]).await;
+    let (approvals, now, person, about) = (node.store.approvals(), comity_system::now(), approver(), BTreeSet::new());
+    let words_next_year = async || {
+        let asking = Asking { now: days_after(now, 365), ..node.tasks.asking(&person, &about) };
+        Vec::from_iter(node.tasks.find(asking, &[TaskSource::Approvals]).await.items.iter().map(|it| it.kind.word()))
+    };
+    assert!(words_next_year().await.is_empty());
+    approvals.claim_set(&id, &person, BTreeSet::new(), now).await.unwrap();
+    assert!(tasks(&node, &person).await.is_empty() && tasks(&node, &operator()).await.is_empty());
+    approvals.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
+    assert_eq!(words_next_year().await, ["continue_set"]);
 }

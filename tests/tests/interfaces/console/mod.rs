@@ -22,4 +22,5 @@ mod set_requests;
 mod sets;
 mod staff;
 mod states;
+mod tasks;
 mod visitor;

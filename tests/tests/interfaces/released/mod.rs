@@ -3,7 +3,7 @@
 
 mod answers;
 mod backup;
-mod both_versions;
+pub(crate) mod both_versions;
 mod command_lines;
 mod document_versions;
 mod handed_out;

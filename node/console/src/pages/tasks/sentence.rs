@@ -1,9 +1,13 @@
 //! A task in words, and the page on which it is done.
 
+use std::collections::BTreeSet;
+
 use comity_client::answer::{Approval, Task};
 use comity_core::MemberId;
 use comity_core::document::Title;
+use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::subject::Slug;
 use comity_core::task::TaskKind;
 
 use super::words::Words;
@@ -29,6 +33,11 @@ pub(in crate::pages) struct Sentence {
 impl Sentence {
     fn note(self, note: impl Into<String>) -> Self {
         Self { note: note.into(), ..self }
+    }
+
+    /// Adds a sentence to the note.
+    fn and(self, sentence: &str) -> Self {
+        Self { note: format!("{}. {sentence}", self.note), ..self }
     }
 
     fn button(self, button: &'static str) -> Self {
@@ -76,6 +85,10 @@ impl Describing<'_> {
                 .say("{}", &[&self.act], format!("/approvals/{}", task.about))
                 .note(&self.author)
                 .button(words.decide),
+            TaskKind::ContinueSet => {
+                let sentence = self.say(words.interrupted, &[&self.act], format!("/approvals/{}", task.about));
+                sentence.note(words.interrupted_note).button(words.decide)
+            }
             TaskKind::EndMeasure { is_annulled: true, .. } if is_many => self.many(words.end_annulled_many),
             TaskKind::EndMeasure { .. } if is_many => self.many(words.end_delisted_many),
             TaskKind::EndMeasure { entry, is_annulled, measures } => {
@@ -97,6 +110,19 @@ impl Describing<'_> {
             }
             TaskKind::Acknowledge { ballot, proposer, motion } => {
                 self.ballot([words.acknowledge, words.unanswered_many], *ballot, *proposer, motion)
+            }
+            TaskKind::SilenceRuns { ballot, proposer, motion } => {
+                self.ballot([words.silence, words.silence_many], *ballot, *proposer, motion).and(words.silence_note)
+            }
+            TaskKind::OwnHoldEnds { ballot, proposer, motion } => {
+                self.ballot([words.own_hold, words.own_hold_many], *ballot, *proposer, motion).and(words.own_hold_note)
+            }
+            TaskKind::HoldOnProposal { ballot, .. } if is_many => {
+                Sentence { to: format!("/ballots/{ballot}/together"), ..self.many(words.held_many) }
+            }
+            TaskKind::HoldOnProposal { ballot, holders, motion } => {
+                let note = fill(words.held_note, &[&language.of_states(holders.iter().map(MemberId::as_str))]);
+                self.say(words.held, &[&self.motion(motion)], format!("/ballots/{ballot}")).note(note)
             }
             TaskKind::AnswerDelisting { request, entry, was_rejected } => {
                 let shared = requests::Words::of(language);
@@ -132,10 +158,13 @@ impl Describing<'_> {
                 let sentence = self.say(words.question, &[&self.to(*asker), name], to);
                 sentence.note(language.time(Some(received.to_jiff()))).button(words.reply)
             }
-            TaskKind::CloseGap { .. } => {
-                let to = if is_many { "/proposals/gaps".to_owned() } else { format!("/proposals/gaps/{}", task.about) };
-                Sentence { to, ..self.many(words.missing_entry) }
+            TaskKind::MeasureExpires { .. } if is_many => self.many(words.expires_many),
+            TaskKind::MeasureExpires { entry, measures } => {
+                self.say(words.expires, &[name], format!("/list/{entry}/measure")).note(language.measures(measures))
             }
+            TaskKind::ReviewEntry { .. } if is_many => self.many(words.review_many),
+            TaskKind::ReviewEntry { entry } => self.say(words.review, &[name], format!("/list/{entry}/review")),
+            TaskKind::CloseGap { kind, entry, lists } => self.gap(*kind, entry.as_ref(), lists),
             TaskKind::FinishDraft { .. } if is_many => self.many(words.draft_many),
             TaskKind::FinishDraft { proposal, .. } => {
                 self.say(words.draft, &[name], format!("/proposals/{proposal}")).note(&self.author).button(words.edit)
@@ -175,10 +204,35 @@ impl Describing<'_> {
             let note = fill(words.tabled_by_many, &[proposer, &self.names()]);
             return Sentence { to: format!("/ballots/{id}/together"), note, ..self.many(many) };
         }
-        let title = motion::in_words(language, motion, self.task.names.first().map_or("", String::as_str));
-        self.say(one, &[&title], format!("/ballots/{id}"))
+        self.say(one, &[&self.motion(motion)], format!("/ballots/{id}"))
             .note(fill(words.tabled_by, &[proposer]))
             .button(words.respond)
+    }
+
+    fn motion(&self, motion: &Motion) -> String {
+        motion::in_words(self.language, motion, self.task.names.first().map_or("", String::as_str))
+    }
+
+    fn gap(&self, kind: GapKind, entry: Option<&EntryId>, lists: &BTreeSet<Slug>) -> Sentence {
+        let (words, is_many, own_page) =
+            (self.words, self.task.count > 1, format!("/proposals/gaps/{}", self.task.about));
+        let Some(entry) = entry else {
+            let to = if is_many { "/proposals/gaps".to_owned() } else { own_page };
+            return Sentence { to, ..self.many(words.missing_entry) };
+        };
+        let case = format!("/list/{entry}");
+        let (one, many, to) = match kind {
+            GapKind::MissingMeasure => (words.missing_measure, words.missing_measure_many, format!("{case}/measure")),
+            GapKind::MissingEntry | GapKind::MissingDetail => {
+                (words.missing_detail, words.missing_detail_many, own_page)
+            }
+            GapKind::DelistedAtSource => (words.removed, words.removed_many, case),
+            GapKind::MixedEntry => (words.mixed, words.mixed_many, case),
+            GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many, case),
+            GapKind::NoContribution | GapKind::ReviewDue => (words.review, words.review_many, case),
+        };
+        let lists: Vec<String> = lists.iter().map(|list| self.language.term("official_list", list.as_str())).collect();
+        if is_many { self.many(many) } else { self.say(one, &[self.name()], to).note(lists.join(", ")) }
     }
 
     /// The name of the first item, or its id if the name was erased.

@@ -6,6 +6,9 @@ texts! { pub(super) struct Words {
     open: "Open the task", "Ouvrir la tâche";
     and_others: "{} and others", "{} et d’autres";
     decide: "Review the request", "Examiner la demande";
+    interrupted: "Continue the interrupted set: {}", "Reprendre le lot interrompu : {}";
+    interrupted_note: "Some of its items may be done. Approve it again to carry out the others.",
+        "Certains de ses éléments peuvent être exécutés. Approuvez-le de nouveau pour exécuter les autres.";
 
     end_annulled: "End your state’s measure on the annulled entry {}",
         "Lever la mesure de votre État au titre de l’inscription annulée {}";
@@ -26,6 +29,19 @@ texts! { pub(super) struct Words {
         "Votre ministère n’en a pas encore accusé réception : {}";
     unanswered_many: "Your ministry has not answered {} ballots that were tabled together",
         "Votre ministère n’a pas encore répondu à {} scrutins déposés ensemble";
+    silence: "The silence period is running: {}", "Le délai d’opposition court : {}";
+    silence_many: "The silence period is running on {} ballots", "Le délai d’opposition court pour {} scrutins";
+    silence_note: "Unless your ministry objects or places a hold in time, adoption does not need its vote.",
+        "Sans objection ni mise en attente dans le délai, l’adoption ne requiert pas le vote de votre ministère.";
+    own_hold: "Decide before your state’s hold ends: {}",
+        "Décider avant la fin de la mise en attente par votre État : {}";
+    own_hold_many: "Decide before your state’s holds on {} ballots end",
+        "Décider avant la fin de la mise en attente de {} scrutins par votre État";
+    own_hold_note: "After the hold, the silence period resumes.", "Le délai d’opposition reprendra ensuite.";
+    held: "Your state’s motion is on hold: {}", "La proposition de votre État est mise en attente : {}";
+    held_many: "{} motions of your state are on hold", "{} propositions de votre État sont mises en attente";
+    held_note: "At the request {}. Answer the reasons, or withdraw the motion.",
+        "À la demande {}. Répondez aux motifs invoqués, ou retirez la proposition.";
     tabled_by: "Tabled by {}", "Déposé par {}";
     tabled_by_many: "Tabled by {}: {}", "Déposés par {} : {}";
     respond: "Respond to the ballot", "Répondre au scrutin";
@@ -44,6 +60,31 @@ texts! { pub(super) struct Words {
     question: "Answer {} on the proposal “{}”", "Répondre {} au sujet de la proposition « {} »";
     reply: "Read the question and reply", "Lire la question et y répondre";
 
+    expires: "Your state’s measure on {} expires: record its renewal, if there is one",
+        "La mesure de votre État visant {} expire : enregistrez son renouvellement, le cas échéant";
+    expires_many: "Your state’s measures on {} entries expire: record their renewal, if there is one",
+        "Les mesures de votre État sur {} inscriptions expirent : enregistrez leur renouvellement, le cas échéant";
+    review: "Review the entry on {}", "Réexaminer l’inscription de {}";
+    review_many: "Review {} entries", "Réexaminer {} inscriptions";
+    missing_measure: "Record your state’s measure on {}", "Enregistrer la mesure de votre État visant {}";
+    missing_measure_many: "Record your state’s measures on {} entries",
+        "Enregistrer les mesures de votre État au titre de {} inscriptions";
+    missing_detail: "Add a detail from an official list to the entry on {}",
+        "Ajouter à l’inscription de {} un élément d’une liste officielle";
+    missing_detail_many: "Add {} details from official lists to entries",
+        "Ajouter aux inscriptions {} éléments des listes officielles";
+    removed: "An official list has removed {}: end your state’s measure, or review the entry",
+        "Une liste officielle a retiré {} : levez la mesure de votre État, ou réexaminez l’inscription";
+    removed_many: "Removals from official lists ({}): end your state’s measures, or review the entries",
+        "Retraits des listes officielles ({}) : levez les mesures de votre État, ou réexaminez les inscriptions";
+    mixed: "Amend the entry on {}: it mixes two subjects",
+        "Modifier l’inscription de {} : elle confond deux personnes ou entités";
+    mixed_many: "Amend {} entries that mix two subjects",
+        "Modifier {} inscriptions qui confondent deux personnes ou entités";
+    ignored_match: "Check the entry on {}: a match would join it with another entry",
+        "Vérifier l’inscription de {} : un rapprochement la réunirait à une autre";
+    ignored_match_many: "Check {} matches that would join two entries",
+        "Vérifier {} rapprochements qui réuniraient deux inscriptions";
     missing_entry: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";
     draft: "Finish this draft, then share or table it: {}", "Terminer ce projet, puis le partager ou le déposer : {}";
     draft_many: "Finish {} drafts, then share or table them", "Terminer {} projets, puis les partager ou les déposer";
