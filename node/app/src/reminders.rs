@@ -64,18 +64,15 @@ impl Reminders {
         let mut waits = Vec::with_capacity(people.len());
         for person in people {
             let found = self.tasks.to_notify(person, patient_until.saturating_duration_since(Instant::now())).await;
-            waits.push((person, Waiting::of(&found.items), found.incomplete.is_empty()));
+            waits.push((person, Waiting::of(&found), found.unread()));
         }
         let mut told = self.told.lock().await;
         let told = self.read(&mut told).await?;
         let known: BTreeSet<String> = people.iter().map(person_key).collect();
         told.keep_only(&known);
         let mut has_arrivals = false;
-        for (person, waiting, is_complete) in &waits {
-            // What is missing from an incomplete list may not have ended, and must not be notified again.
-            if *is_complete {
-                told.forget_ended(&person_key(person), waiting);
-            }
+        for (person, waiting, unread) in &waits {
+            told.forget_ended(&person_key(person), waiting, unread);
             has_arrivals |= told.add_late_arrivals(&person_key(person), waiting, now);
         }
         if has_arrivals && let Err(error) = self.store.notes().set(NOTE, told.to_json()).await {

@@ -18,7 +18,8 @@ mod ticking;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_core::task::{Incomplete, TaskSource};
+use comity_core::gaps::GapKind;
+use comity_core::task::{Incomplete, TaskSource, Tick};
 use comity_core::{KnownSync, Role, SpiffeId};
 use comity_store::markings::HiddenMarkings;
 use futures::future::{BoxFuture, join_all};
@@ -72,7 +73,21 @@ pub struct TaskPage {
 #[derive(Default)]
 pub(crate) struct Found {
     pub(crate) items: Vec<Item>,
+    /// The source of each item.
+    pub(crate) sources: Vec<TaskSource>,
     pub(crate) incomplete: Vec<Incomplete>,
+}
+
+impl Found {
+    /// The sources whose items are not known.
+    pub(crate) fn unread(&self) -> BTreeSet<TaskSource> {
+        let unread = self.incomplete.iter().filter_map(|reason| match reason {
+            Incomplete::Comparing => Some(TaskSource::Gaps),
+            Incomplete::Failed { part } => Some(*part),
+            Incomplete::NoQuorum | Incomplete::NotServing | Incomplete::CopiesUnconfirmed => None,
+        });
+        unread.collect()
+    }
 }
 
 impl Tasks {
@@ -94,13 +109,14 @@ impl Tasks {
     ) -> Result<TaskPage, AppError> {
         // INVARIANT: a node that does not serve shows only what it shows through other calls, too.
         let (sources, held): (Vec<_>, Vec<_>) = (self.sources_of(person.role()).into_iter())
+            .filter(|source| filter.kind.as_ref().is_none_or(|word| can_have(*source, word)))
             .partition(|source| !filter.is_held || matches!(source, TaskSource::Approvals | TaskSource::Certificates));
         // Without the barrier, a node that is cut off would report that no ballot waits.
-        let needs_quorum = !filter.is_stale_ok && sources.contains(&TaskSource::Ballots);
+        let needs_quorum = !filter.is_stale_ok && sources.iter().copied().any(reads_list);
         let is_stale = needs_quorum && self.agreed_list.read_barrier().await.is_err();
         let patience = if filter.waits { COMPARISON_WAIT } else { Duration::ZERO };
         let asking = Asking { patience, with_ticked: filter.ticked, ..self.asking(person, &filter.about) };
-        let Found { mut items, mut incomplete } = self.find(asking, &sources).await;
+        let Found { mut items, mut incomplete, .. } = self.find(asking, &sources).await;
         incomplete.extend((!held.is_empty()).then_some(Incomplete::NotServing));
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
@@ -120,13 +136,13 @@ impl Tasks {
         let has_list = self.agreed_list.ensure_holds_list().is_ok();
         let is_for_role = |source: &TaskSource| match source {
             S::Approvals => role == Role::Approver,
-            S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator && has_list,
+            S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
             S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
             S::Certificates => role == Role::Admin,
         };
-        S::ALL.iter().copied().filter(is_for_role).collect()
+        S::ALL.iter().copied().filter(|source| is_for_role(source) && (has_list || !reads_list(*source))).collect()
     }
 
     fn asking<'a>(&self, person: &'a SpiffeId, about: &'a BTreeSet<String>) -> Asking<'a> {
@@ -154,7 +170,10 @@ impl Tasks {
         let mut is_comparing = false;
         for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
             match read {
-                Ok(Some(items)) => found.items.extend(items.into_iter().filter(is_wanted)),
+                Ok(Some(items)) => {
+                    found.items.extend(items.into_iter().filter(is_wanted));
+                    found.sources.resize(found.items.len(), *source);
+                }
                 Ok(None) => is_comparing = true,
                 Err(error) => fail(*source, error),
             }
@@ -204,6 +223,19 @@ impl Tasks {
         }
         let Some(hidden) = self.policies.uncounted(person).await? else { return Ok(false) };
         is_any(hidden).await
+    }
+}
+
+const fn reads_list(source: TaskSource) -> bool {
+    use TaskSource as S;
+    matches!(source, S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings)
+}
+
+/// False if a source has no tasks with this word. Ticking off then neither waits for that source nor fails with it.
+fn can_have(source: TaskSource, word: &str) -> bool {
+    match Tick::ALL.iter().find(|tick| tick.task_word() == word) {
+        Some(tick) => source == tick.source(),
+        None => (source == TaskSource::Gaps) == word.parse::<GapKind>().is_ok(),
     }
 }
 

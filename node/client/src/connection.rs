@@ -335,11 +335,12 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
-    /// Requests for assistance.
+    /// What waits for the caller.
     pub fn tasks(&self) -> v1::task_service_client::TaskServiceClient<Calls> {
-        v1::task_service_client::TaskServiceClient::new(self.calls.clone())
+        v1::task_service_client::TaskServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    /// Requests for assistance.
     pub fn inquiries(&self) -> v1::inquiry_service_client::InquiryServiceClient<Calls> {
         v1::inquiry_service_client::InquiryServiceClient::new(self.calls.clone())
             .max_decoding_message_size(ANSWER_MAX_BYTES)

@@ -56,10 +56,15 @@ impl Judgements {
         Self { database, sealer }
     }
 
-    /// The position of the last decision of any kind, or 0.
+    /// The position of the last decision of one of these kinds, or 0.
     #[boxed]
-    pub async fn last_position(&self) -> Result<u64, StoreError> {
-        columns::count(&query(LAST).fetch_one(&mut self.database.read().await?).await?, "position")
+    pub async fn last_position(&self, kinds: &[&'static str]) -> Result<u64, StoreError> {
+        let (mut connection, mut last) = (self.database.read().await?, 0);
+        for kind in kinds {
+            let select = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1").bind(*kind);
+            last = last.max(columns::count(&select.fetch_one(&mut connection).await?, "last")?);
+        }
+        Ok(last)
     }
 
     /// Adds decisions, all of them or none. `expected` is the position that the last decision about each matter must have, 0 if there

@@ -78,9 +78,11 @@ impl v1::task_service_server::TaskService for Tasks {
             }
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;
-        scope.touch_all(ids.iter().map(|id| Touched::resource(id).by(if undo { "reopened" } else { tick.as_str() })));
+        scope.touch_all(ids.iter().map(Touched::resource));
         let store = move |node: Arc<Node>, person: SpiffeId| async move {
-            node.tasks.tick(&person, tick, ids, undo).await.map_err(status::of)?;
+            let changed = node.tasks.tick(&person, tick, ids, undo).await.map_err(status::of)?;
+            let view = if undo { "reopened" } else { tick.as_str() };
+            scope.touch_all(changed.iter().map(|id| Touched::resource(id).by(view)));
             Ok(v1::TickTasksResponse {})
         };
         Ok(Response::new(call.answer_once(store).await?))

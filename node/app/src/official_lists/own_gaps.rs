@@ -9,7 +9,7 @@ use comity_core::{MemberId, SpiffeId};
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
-use crate::official_lists::{InputVersions, KeptGaps, OfficialLists};
+use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, gaps, matches, scopes};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
 const SHORT_WAIT: Duration = Duration::from_millis(250);
@@ -71,7 +71,9 @@ impl OfficialLists {
 
     async fn input_versions(&self) -> Result<InputVersions, AppError> {
         let snapshots = self.snapshots(None, None).await?;
-        let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
+        // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
+        let kinds = [matches::KIND, scopes::KIND, gaps::KIND];
+        let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions { snapshots, publications, judged, day: now.as_seconds() / 86_400 })
     }

@@ -13,8 +13,8 @@ use crate::agreed_list::EntryView;
 use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::{ImportedRecords, Joined};
+use crate::official_lists::{OfficialLists, matches, scopes};
 
 /// Records that are read at a time.
 const STEP_ROWS: usize = 500;
@@ -72,7 +72,8 @@ impl OfficialLists {
     async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
         let mut kept = self.kept.lock().await;
         // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
-        let judged = self.store.judgements().last_position().await.map_err(InternalError::Store)?;
+        let judged = self.store.judgements().last_position(&[matches::KIND, scopes::KIND]).await;
+        let judged = judged.map_err(InternalError::Store)?;
         let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
         let imported = kept.as_ref().map(|old| Arc::clone(&old.imported)).filter(|old| old.snapshots == snapshots);
         // What is out of date is freed first.

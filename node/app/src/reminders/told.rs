@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::task::TaskSource;
 use comity_core::{Timestamp, sha256};
 use serde::{Deserialize, Serialize};
 
@@ -26,6 +27,9 @@ pub(super) struct Times {
     first: Timestamp,
     /// Whether the second reminder was sent.
     again: bool,
+    /// `None` in the note of a released version, until the item is seen again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    source: Option<TaskSource>,
 }
 
 /// The items that a person must be reminded of.
@@ -59,16 +63,19 @@ impl SentReminders {
         let before = known.len();
         for (group, what) in grouped {
             if let Some(&first) = recent.get(&group) {
-                known.entry(what).or_insert(Times { first, again: false });
+                known.entry(what).or_insert(Times { first, again: false, source: None });
             }
         }
         known.len() > before
     }
 
-    /// Forgets a person's items that are no longer pending.
-    pub(super) fn forget_ended(&mut self, person: &str, waiting: &[Waiting]) {
-        let pending: BTreeSet<String> = waiting.iter().map(|it| digest(&it.what)).collect();
-        self.0.entry(person.to_owned()).or_default().retain(|what, _| pending.contains(what));
+    /// Forgets a person's items that are no longer pending. Those of `unread` sources may still be, and stay.
+    pub(super) fn forget_ended(&mut self, person: &str, waiting: &[Waiting], unread: &BTreeSet<TaskSource>) {
+        let pending: BTreeMap<String, TaskSource> = waiting.iter().map(|it| (digest(&it.what), it.source)).collect();
+        self.0.entry(person.to_owned()).or_default().retain(|what, times| {
+            times.source = pending.get(what).copied().or(times.source);
+            pending.contains_key(what) || times.source.map_or(!unread.is_empty(), |source| unread.contains(&source))
+        });
     }
 
     /// The items to remind a person of now.
@@ -87,7 +94,7 @@ impl SentReminders {
             both.is_some_and(|(own, other)| own.as_seconds() - other.as_seconds() <= DEADLINES_APART_MAX_SECONDS)
         };
         let due_items = waiting.into_iter().filter_map(|(what, it)| match known.get(&what) {
-            None => Some((what, Times { first: now, again: false })),
+            None => Some((what, Times { first: now, again: false, source: Some(it.source) })),
             Some(times) if is_due_again(it, times) || (!times.again && is_with_group(it)) => {
                 Some((what, Times { again: true, ..*times }))
             }
@@ -125,12 +132,12 @@ mod tests {
     }
 
     fn pending(what: &str, until: Option<&str>) -> Waiting {
-        Waiting { what: what.to_owned(), until: until.map(at), again_days: 2, group: None }
+        Waiting { what: what.to_owned(), source: TaskSource::Ballots, until: until.map(at), again_days: 2, group: None }
     }
 
     /// How many items are due at `now`. Marks them as sent, and reloads the state from its JSON.
     fn tell(told: &mut SentReminders, waiting: &[Waiting], now: &str) -> usize {
-        told.forget_ended(PERSON, waiting);
+        told.forget_ended(PERSON, waiting, &BTreeSet::new());
         told.add_late_arrivals(PERSON, waiting, at(now));
         let due_items = told.due_items(PERSON, waiting, at(now));
         let count = due_items.len();
@@ -180,6 +187,16 @@ mod tests {
         let mut late = told.clone();
         assert_eq!(tell(&mut told, &short, "2027-03-01T15:00:00Z"), 1);
         assert_eq!(tell(&mut late, &short, "2027-03-01T18:00:00Z"), 0);
+    }
+
+    #[test]
+    fn a_source_that_cannot_be_read_keeps_its_own_items_and_no_others() {
+        let gap = Waiting { source: TaskSource::Gaps, ..pending("gap/1", None) };
+        let (mut told, both) = (SentReminders::default(), [pending("silence/1", None), gap]);
+        assert_eq!(tell(&mut told, &both, "2027-03-01T12:00:00Z"), 2);
+        told.forget_ended(PERSON, &[], &[TaskSource::Gaps].into());
+        let due = told.due_items(PERSON, &both, at("2027-03-02T12:00:00Z"));
+        assert_eq!(Vec::from_iter(due.into_keys()), [digest("silence/1")]);
     }
 
     #[test]

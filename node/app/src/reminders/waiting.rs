@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
-use comity_core::task::Deadline;
+use comity_core::task::{Deadline, TaskSource};
 
-use crate::tasks::item::Item;
+use crate::tasks::Found;
 
 /// One item of pending work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Waiting {
     /// A unique key.
     pub(super) what: String,
+    pub(super) source: TaskSource,
     /// Its deadline, if it has one.
     pub(super) until: Option<Timestamp>,
     /// How long before the deadline the second reminder is sent.
@@ -22,15 +23,15 @@ pub(super) struct Waiting {
 
 impl Waiting {
     /// One for each key of each item.
-    pub(super) fn of(items: &[Item]) -> Vec<Self> {
+    pub(super) fn of(found: &Found) -> Vec<Self> {
         let (mut waiting, mut groups) = (Vec::new(), BTreeMap::new());
-        for item in items {
+        for (item, &source) in found.items.iter().zip(&found.sources) {
             let group = item.group.as_ref().filter(|group| group.is_notified_once).map(|group| {
                 let next = groups.len();
                 *groups.entry((item.kind.word(), &group.key)).or_insert(next)
             });
             let (until, again_days) = (item.due.map(Deadline::instant), item.again_days);
-            waiting.extend(item.keys.iter().map(|key| Self { what: key.clone(), until, again_days, group }));
+            waiting.extend(item.keys.iter().map(|key| Self { what: key.clone(), source, until, again_days, group }));
         }
         waiting
     }

@@ -51,6 +51,7 @@ impl Rooms {
             };
             let inquiry = view.record.id();
             let item = Item::new(TaskKind::AnswerInquiry { inquiry, is_reply_blocked }, inquiry).notified("inquiry");
+            let item = if is_reply_blocked { item.notified("unsent") } else { item };
             Some(item.due(Deadline::Day(view.due)).named(Name::Title(inquiry, view.case)).marked(view.record.marking()))
         });
         Ok(items.collect())
@@ -163,5 +164,7 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
         _ => return None,
     };
     let key = if view.refused.is_some() { "applicant" } else { "delisting" };
-    Some(Item::new(kind, request).notified(key).due(Deadline::Day(view.request.due)))
+    let item = Item::new(kind, request).notified(key).due(Deadline::Day(view.request.due));
+    // The request itself was notified under the first key, and its task has not ended since.
+    Some(if view.undelivered.is_some_and(|it| it.is_refusal) { item.notified("unsent") } else { item })
 }

@@ -86,7 +86,8 @@ pub(super) struct Pending {
 impl Pending {
     pub(super) fn new(approvals: Vec<Undecided>) -> Self {
         let mut pending = Self::default();
-        for Undecided { approval, action, .. } in &approvals {
+        // An interrupted set never expires, and may have struck or failed the item.
+        for Undecided { approval, action, .. } in approvals.iter().filter(|it| it.approval.outcome.is_none()) {
             match action {
                 Action::Policy(_) => pending.policies.extend(action.act().parties),
                 Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),

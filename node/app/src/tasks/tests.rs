@@ -122,12 +122,12 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
 
     let ballot = tabled(&node).await;
     assert!(is_notified(&node, &author).await);
-    // An item that an incomplete list lacks is not forgotten, and so not notified again.
+    assert!(!is_notified(&node, &author).await);
     let vote = node.ballots.ask_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
     let vote = node.approvals.ask(vote).await.unwrap().approval.id;
     assert!(!is_notified(&node, &author).await);
     node.approvals.withdraw(&author, &vote).await.unwrap();
-    assert!(!is_notified(&node, &author).await);
+    assert!(is_notified(&node, &author).await, "a task of another source has ended and come back");
     let recall = recalled(&node, 1, "restricted").await;
     assert!(is_notified(&node, &author).await);
     assert!(keys(&node, &author).await.contains(&format!("record/{recall}")));
@@ -167,7 +167,7 @@ async fn words_at(node: &TestNode, now: Timestamp) -> Vec<String> {
     found.items.iter().map(|item| item.kind.word()).collect()
 }
 
-async fn tick(node: &TestNode, person: &SpiffeId, tick: Tick, id: impl ToString) -> Result<(), AppError> {
+async fn tick(node: &TestNode, person: &SpiffeId, tick: Tick, id: impl ToString) -> Result<Vec<String>, AppError> {
     node.tasks.tick(person, tick, [id.to_string()].into(), false).await
 }
 
@@ -201,8 +201,8 @@ async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_ann
 
     assert!(matches!(tick(&node, &operator(), Tick::MeasureKept, &mistaken).await, Err(AppError::Invalid(_))));
     assert!(matches!(tick(&node, &approver(), Tick::MeasureKept, &dead).await, Err(AppError::NotFound("task"))));
-    tick(&node, &operator(), Tick::MeasureKept, &dead).await.unwrap();
-    tick(&node, &colleague, Tick::MeasureKept, &dead).await.unwrap();
+    assert_eq!(tick(&node, &operator(), Tick::MeasureKept, &dead).await.unwrap(), [dead.to_string()]);
+    assert!(tick(&node, &colleague, Tick::MeasureKept, &dead).await.unwrap().is_empty(), "it changes nothing");
     assert_eq!(keys(&node, &colleague).await, [format!("end/{mistaken}")]);
     let kept = page(&node, &colleague, TaskFilter { ticked: true, ..TaskFilter::default() }).await.tasks.remove(0);
     assert_eq!((kept.kind.word().as_str(), kept.ticked.unwrap().by), (Tick::MeasureKept.task_word(), operator()));

@@ -9,15 +9,22 @@ use comity_store::ticks::Ticked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::tasks::Tasks;
+use crate::tasks::item::Item;
 use crate::tasks::rooms::Asking;
 
 impl Tasks {
-    /// Ticks off the tasks about these ids, all or none, or takes their ticks back. Doing so twice changes nothing.
+    /// Ticks off the tasks about these ids, all or none, or takes their ticks back. Returns the ids that changed.
     ///
     /// # Errors
     /// The person has no such task, or it is one that cannot be ticked off.
     #[boxed]
-    pub async fn tick(&self, person: &SpiffeId, tick: Tick, ids: BTreeSet<String>, undo: bool) -> Result<(), AppError> {
+    pub async fn tick(
+        &self,
+        person: &SpiffeId,
+        tick: Tick,
+        ids: BTreeSet<String>,
+        undo: bool,
+    ) -> Result<Vec<String>, AppError> {
         let asking = Asking { with_ticked: true, ..self.asking(person, &ids) };
         let is_for_role = self.sources_of(person.role()).contains(&tick.source());
         let items = if is_for_role { self.read(tick.source(), &asking).await?.unwrap_or_default() } else { Vec::new() };
@@ -29,11 +36,15 @@ impl Tasks {
                 return Err(Violations::one("ids", FieldProblem::NotAllowed.explained(problem)).into());
             }
         }
-        let (ticks, ids) = (self.store.ticks(), Vec::from_iter(ids.iter().cloned()));
+        let changes =
+            |it: &&Item| ids.contains(&it.about) && it.kind.tick() == Some(tick) && it.ticked.is_some() == undo;
+        let (ticks, ids) =
+            (self.store.ticks(), Vec::from_iter(items.iter().filter(changes).map(|it| it.about.clone())));
         let stored = match undo {
-            true => ticks.remove(tick, ids, person).await,
-            false => ticks.add(tick, ids, Ticked { by: person.clone(), at: asking.now }).await,
+            true => ticks.remove(tick, ids.clone(), person).await,
+            false => ticks.add(tick, ids.clone(), Ticked { by: person.clone(), at: asking.now }).await,
         };
-        Ok(stored.map_err(InternalError::Store)?)
+        stored.map_err(InternalError::Store)?;
+        Ok(ids)
     }
 }

@@ -109,7 +109,7 @@ async fn console_command_and_notification_have_the_same_tasks() {
     setup.runner.until("the copy", &setup.context("DE", Operator), &["proposal", "show", &proposal], |_| true).await;
     setup.approved("FR", Operator, &["recall", "start", &proposal, "--reason", "A mistake.", "--yes"]).await;
     let task = tasks(&setup, &visitor, german, &["destroy_printouts"]).await.remove(0);
-    assert!(!notified(&setup, 5).await.contains("deadline"));
+    assert!(!notified(&setup, 5).await.contains("first date"));
 
     // Each person ticks off their own printouts: one in the console, the other with the printed command.
     let (recall, form) = (task["about"].as_str().unwrap(), "/tasks?kind=destroy_printouts");

@@ -6,7 +6,7 @@ use comity_core::Role;
 use comity_core::list::{Command, EntryId, MeasureId};
 use comity_core::task::Tick;
 
-use super::entry::{breadcrumbs, entry_of, is_annulled, name};
+use super::entry::{breadcrumbs, entry_of, name};
 use super::measures::imposes;
 use super::to_end::measures_to_end;
 use crate::marking::HighestMarking;
@@ -53,8 +53,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let entry = entry_of(visit).await?;
     let warning = measures_to_end(visit, &entry).map(|link| link.note).unwrap_or_default();
-    let keep = (!warning.is_empty() && !is_annulled(&entry))
-        .then(|| tick::button(language, Tick::MeasureKept, Some(&entry.id.to_string())));
+    let keep = tick::offer(visit, Tick::MeasureKept, entry.id.to_string()).await?;
     let page = End { words, warning, keep, ask: form(visit, &entry), entry: entry.id.clone() };
     let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await

@@ -65,9 +65,7 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
     if is_operator && recall.answer == RecallAnswer::Retained {
         page.links.push(Cell::link(words.stop, format!("/records/{}/retain", recall.record)));
     }
-    if recall.answer != RecallAnswer::Retained {
-        page.links.push(tick::button(language, Tick::PrintoutsDestroyed, Some(&recall.id.to_string())));
-    }
+    page.links.extend(tick::offer(visit, Tick::PrintoutsDestroyed, recall.id.to_string()).await?);
     if is_operator && is_automatic(recall.answer) {
         let reason = visit.field("because", words.why).rows(4).into();
         let sentence = fill(words.sentence, &[&language.to_state(originator)]);

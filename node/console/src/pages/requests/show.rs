@@ -85,8 +85,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let withdraw = (visit.person.role == Role::Operator
         && not_sent.is_some_and(|it| it.is_held_back && !it.is_refusal))
     .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
-    let told = (visit.person.role == Role::Operator && is_own && request.state == DelistingState::Refused)
-        .then(|| tick::button(language, Tick::ApplicantTold, Some(&request.id.to_string())));
+    let told = match is_own && request.state == DelistingState::Refused {
+        true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,
+        false => None,
+    };
     let page = One { words, about: facts(visit, &request), next, button: withdraw.or(told), answer };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),

@@ -1,6 +1,6 @@
 //! The form that ticks off what was done outside comity, or takes ticks back.
 
-use comity_client::answer::{Task, Tasks};
+use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::task::Tick;
 
 use crate::fields::address;
@@ -45,9 +45,16 @@ fn label(language: Language, tick: Tick) -> &'static str {
 }
 
 /// The button that leads to the form: for the task about an id, or without one for all of its kind.
-pub(in crate::pages) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cell {
+pub(super) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cell {
     let values = [("kind", tick.task_word())].into_iter().chain(about.map(|id| ("about", id)));
     Cell::button(label(language, tick), address("/tasks", values))
+}
+
+/// The button for the task about an id, while the visitor has that task.
+pub(in crate::pages) async fn offer(visit: &Visit, tick: Tick, about: String) -> Result<Option<Cell>, Problem> {
+    let filter = TaskFilter { kind: tick.task_word().to_owned(), about: vec![about.clone()], ..TaskFilter::default() };
+    let found = Tasks::list(visit.node(), &filter, 1, "").await?.unwrap_or_default();
+    Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(visit.language, tick, Some(&about))))
 }
 
 /// Who ticked a task off and when, if somebody has.
