@@ -211,7 +211,7 @@ impl Tasks {
         })
     }
 
-    /// Whether a restore hides copies that may be questions or requests. Only people who get counts of records learn it.
+    /// Whether a restore hides copies that may be questions or requests. Only those who get counts learn it.
     async fn has_unconfirmed_copies(&self, person: &SpiffeId) -> Result<bool, AppError> {
         let is_any = async |hidden: HiddenMarkings| {
             let partners = self.store.copies().unconfirmed_origins(&hidden).await.map_err(InternalError::Store)?;
