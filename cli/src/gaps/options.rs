@@ -26,7 +26,8 @@ pub(super) struct FilterOptions {
     /// Of this entry; may be repeated
     #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
     entry: Vec<EntryId>,
-    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry or ignored_match; may be repeated
+    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
+    /// ignored_match or duplicate_entry; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
     /// Of subjects with this name or part of a name, in any script and spelling

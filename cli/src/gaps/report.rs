@@ -215,6 +215,10 @@ impl GapView {
                 "comity list merge, if the two entries are one subject, or else  comity match different".to_owned(),
                 false,
             ),
+            (None, Some(GapKind::DuplicateEntry)) => {
+                let older = text_or_empty(records.first().map(|record| &record.id));
+                (format!("comity list merge {entry} --into {older} --statement TEXT, or  {dismiss}"), false)
+            }
             (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
             (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
         };

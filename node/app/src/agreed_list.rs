@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod digests;
+mod duplicates;
 pub(crate) mod export;
 pub(crate) mod names;
 mod network;

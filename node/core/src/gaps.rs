@@ -26,6 +26,7 @@ pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::missing_detail::MissingDetail;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
+pub use self::wrong_matches::duplicate_entry;
 
 /// The open gaps, and those that people have dismissed.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -134,6 +134,7 @@ const fn what_closes(kind: GapKind) -> &'static str {
         GapKind::ReviewDue => "review an entry",
         GapKind::MixedEntry => "amend an entry that mixes two subjects",
         GapKind::IgnoredMatch => "merge two entries, or correct the match that would join them",
+        GapKind::DuplicateEntry => "merge two entries that seem to be about one subject, or dismiss the gap",
     }
 }
 

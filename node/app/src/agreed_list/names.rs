@@ -1,17 +1,18 @@
 //! The names of the list's subjects in memory, so that a search reads no texts.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, EntryStatus, ListState};
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::Profile;
-use comity_core::subject::Subject;
+use comity_core::same_subject::{Decision, Profile};
+use comity_core::subject::{SourceRecord, Subject};
 use comity_names::NameIndex;
 use tokio::sync::Mutex;
 
+use crate::agreed_list::duplicates::duplicates;
 use crate::error::InternalError;
 
 const ENTRIES_PER_STEP: usize = 200;
@@ -26,8 +27,9 @@ pub(crate) struct AgreedNames {
     /// Texts that had not arrived.
     missing: Vec<Hex32>,
     pub(crate) index: NameIndex,
-    /// In the order of the index. An entry that is on the list has a profile.
+    /// In the order of the index. An entry that is on the list has a profile, which includes what was merged into it.
     pub(crate) indexed: Vec<(NamedEntry, Option<Profile>)>,
+    duplicates: OnceLock<Vec<[EntryId; 2]>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -93,10 +95,12 @@ impl AgreedNames {
             let digests: Vec<Hex32> = step.iter().flat_map(NamedEntry::texts).collect();
             let parts = parts(consensus, &digests).await?;
             names.missing.extend(digests.into_iter().filter(|digest| !parts.contains_key(digest)));
-            for (entry, subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
-                let part = parts.get(&entry.text).filter(|_| entry.status == EntryStatus::Listed);
+            for (entry, mut subject) in step.iter().filter_map(|entry| Some((entry, entry.subject_in(&parts)?))) {
                 names.index.add(&subject);
-                names.indexed.push((entry.clone(), part.map(|part| Profile::of_entry(&entry.id, part))));
+                let merged = entry.merged.iter().filter_map(|digest| parts.get(digest));
+                subject.source_records.extend(merged.flat_map(|part| part.subject.source_records.clone()));
+                let profile = (entry.status == EntryStatus::Listed).then(|| Profile::of_subject(&entry.id, &subject));
+                names.indexed.push((entry.clone(), profile));
             }
         }
         Ok(Self { all, ..names })
@@ -110,6 +114,32 @@ impl AgreedNames {
     /// The profile of a subject of the index, if that is on the list.
     pub(crate) fn profile(&self, at: usize) -> Option<&Profile> {
         self.indexed.get(at)?.1.as_ref()
+    }
+
+    /// The profiles of the entries that are on the list.
+    pub(crate) fn profiles(&self) -> impl Iterator<Item = &Profile> {
+        self.indexed.iter().filter_map(|(_, profile)| profile.as_ref())
+    }
+
+    /// The pairs of listed entries that seem to be about one subject. The first call compares all names, and blocks.
+    pub(crate) fn duplicates(&self) -> &[[EntryId; 2]] {
+        self.duplicates.get_or_init(|| duplicates(self.profiles()))
+    }
+
+    /// Makes decisions about merged entries count for the entries that they were merged into.
+    pub(crate) fn for_survivors(&self, mut decisions: Vec<Decision>) -> Vec<Decision> {
+        let merged = self.all.iter().filter_map(|entry| match &entry.status {
+            EntryStatus::Merged { into, .. } => Some((&entry.id, into)),
+            EntryStatus::Listed | EntryStatus::Delisted { .. } => None,
+        });
+        let merged: HashMap<&EntryId, &EntryId> = merged.collect();
+        for record in decisions.iter_mut().flat_map(|decision| [&mut decision.a, &mut decision.b]) {
+            while let Some(into) = record.entry().and_then(|entry| merged.get(&entry)) {
+                *record = SourceRecord::of_entry(into);
+            }
+        }
+        decisions.retain(|decision| decision.a != decision.b);
+        decisions
     }
 }
 

@@ -55,7 +55,7 @@ impl OfficialLists {
         let _guard = self.drafting.lock().await;
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
-        let surveyed = self.survey_of(filter.wants_details()).await?;
+        let surveyed = self.survey_of(filter).await?;
         if let Drafting::Replace(given) = drafting {
             return self.replace_measures(author, (&surveyed, &open), filter, given).await;
         }
@@ -71,7 +71,8 @@ impl OfficialLists {
                 | GapKind::NoContribution
                 | GapKind::ReviewDue
                 | GapKind::MixedEntry
-                | GapKind::IgnoredMatch => {}
+                | GapKind::IgnoredMatch
+                | GapKind::DuplicateEntry => {}
             }
         }
         if let Some(marking) = marking.filter(|_| !texts.is_empty()) {

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::designation::Designation;
-use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, missing_details};
+use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, duplicate_entry, missing_details};
 use comity_core::list::{Entry, EntryId, Motion};
 use comity_core::subject::{Slug, SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
@@ -40,9 +40,9 @@ pub struct GapFilter {
 }
 
 impl GapFilter {
-    /// Whether missing details can match. Finding them reads every entry.
-    pub(super) fn wants_details(&self) -> bool {
-        self.kinds.is_empty() || self.kinds.contains(&GapKind::MissingDetail)
+    /// Whether gaps of this kind can match. Some kinds take long to find.
+    fn wants(&self, kind: GapKind) -> bool {
+        self.kinds.is_empty() || self.kinds.contains(&kind)
     }
 }
 
@@ -87,10 +87,11 @@ pub(crate) struct SurveyResult {
 
 impl OfficialLists {
     pub(crate) async fn survey(&self) -> Result<SurveyResult, AppError> {
-        self.survey_of(true).await
+        self.survey_of(&GapFilter::default()).await
     }
 
-    pub(super) async fn survey_of(&self, with_details: bool) -> Result<SurveyResult, AppError> {
+    /// Kinds that the filter does not want may be left out.
+    pub(super) async fn survey_of(&self, filter: &GapFilter) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
         let judged = self.judged_gaps().await?;
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
@@ -100,11 +101,16 @@ impl OfficialLists {
         let whose: BTreeMap<Slug, MemberId> = whose.collect();
         let (members, now) = self.contributors();
         let (of_lists, own) = (whose.clone(), self.members.member());
+        let with_duplicates = filter.wants(GapKind::DuplicateEntry);
         let survey = move || {
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
             let survey = Survey { groups, scope, entries: &entries, members: &members, whose: &of_lists, now };
-            let (gaps, own_measures) = (survey.gaps(), survey.measures_of(own));
+            let (mut gaps, own_measures) = (survey.gaps(), survey.measures_of(own));
+            let pairs = if with_duplicates { subjects.names.duplicates() } else { &[] };
+            gaps.extend(pairs.iter().filter_map(|[older, newer]| {
+                duplicate_entry(&subjects.entry(older)?.entry, &subjects.entry(newer)?.entry, groups)
+            }));
             let idle = scope.unused_rules(groups).into_iter().map(|rule| rule.concern.to_string());
             let idle: Vec<String> = idle.chain(subjects.lapsed_rules.iter().cloned()).collect();
             (gaps, own_measures, idle, subjects)
@@ -112,7 +118,7 @@ impl OfficialLists {
         let surveyed = tokio::task::spawn_blocking(survey).await;
         let (mut gaps, own_measures, idle_rules, subjects) =
             surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        for view in subjects.entries.iter().filter(|_| with_details) {
+        for view in subjects.entries.iter().filter(|_| filter.wants(GapKind::MissingDetail)) {
             let Some(part) = &view.public_part else { continue };
             let sources = self.sources_of(&subjects, &view.entry.id).await?;
             gaps.extend(missing_details(&view.entry.id, part, &sources, &whose));
@@ -277,8 +283,6 @@ impl SurveyResult {
     }
 
     pub(crate) fn entry(&self, id: &EntryId) -> Option<&EntryView> {
-        // The agreed list is in the order of ids.
-        let entries = &self.subjects.entries;
-        entries.get(entries.binary_search_by(|view| view.entry.id.cmp(id)).ok()?)
+        self.subjects.entry(id)
     }
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use comity_core::edtf::PartialDate;
+use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, Profile};
 use comity_core::scope::{Scope, Standing};
 use comity_core::subject::Slug;
@@ -20,7 +21,6 @@ use crate::official_lists::{OfficialLists, matches, scopes};
 const STEP_ROWS: usize = 500;
 
 /// Every subject that some list has.
-#[derive(Debug)]
 pub(crate) struct Subjects {
     pub(crate) groups: Arc<Groups>,
     /// Without the rules about record ids that were reused.
@@ -29,8 +29,16 @@ pub(crate) struct Subjects {
     pub(crate) lapsed_rules: Vec<String>,
     /// The agreed list.
     pub(crate) entries: Vec<EntryView>,
+    pub(crate) names: Arc<AgreedNames>,
     /// The newest snapshot of each list.
     pub(crate) snapshots: Vec<Snapshot>,
+}
+
+impl Subjects {
+    pub(crate) fn entry(&self, id: &EntryId) -> Option<&EntryView> {
+        // The agreed list is in the order of ids.
+        self.entries.get(self.entries.binary_search_by(|view| view.entry.id.cmp(id)).ok()?)
+    }
 }
 
 impl OfficialLists {
@@ -38,17 +46,21 @@ impl OfficialLists {
     pub(crate) async fn subjects(&self) -> Result<Subjects, AppError> {
         let joined = self.joined().await?;
         let entries = self.agreed_list.entries(None, false, usize::MAX).await?;
-        let groups = if Arc::ptr_eq(&joined.agreed, &self.agreed_list.names().await?) {
+        let names = self.agreed_list.names().await?;
+        let groups = if Arc::ptr_eq(&joined.agreed, &names) {
             Arc::clone(&joined.groups)
         } else {
             // The list has changed meanwhile, and the groups must be those of these entries.
-            let agreed =
-                entries.iter().filter_map(|view| Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)));
-            let agreed = agreed.collect();
-            Arc::new(join(&joined.imported, agreed, joined.decisions.clone()).await?)
+            let known: HashMap<_, _> = names.indexed.iter().map(|(entry, profile)| (entry.text, profile)).collect();
+            let agreed = entries.iter().filter_map(|view| match known.get(&view.entry.public_part) {
+                Some(Some(profile)) => Some(profile.clone()),
+                _ => Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)),
+            });
+            let (agreed, decisions) = (agreed.collect(), names.for_survivors(joined.decisions.clone()));
+            Arc::new(join(&joined.imported, agreed, decisions).await?)
         };
         let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
-        Ok(Subjects { groups, scope, lapsed_rules, entries, snapshots: joined.imported.snapshots.clone() })
+        Ok(Subjects { groups, scope, lapsed_rules, entries, names, snapshots: joined.imported.snapshots.clone() })
     }
 
     /// The subjects if only these decisions are in force.
@@ -57,7 +69,7 @@ impl OfficialLists {
         if joined.decisions == decisions {
             return Ok(Arc::clone(&joined.groups));
         }
-        Ok(Arc::new(join(&joined.imported, profiles_of(&joined.agreed), decisions).await?))
+        Ok(Arc::new(join(&joined.imported, profiles_of(&joined.agreed), joined.agreed.for_survivors(decisions)).await?))
     }
 
     /// Joins the records of all lists to subjects, unless nothing has changed.
@@ -90,7 +102,7 @@ impl OfficialLists {
             Some(version) => self.without_reused_ids(version).await?,
             None => Default::default(),
         };
-        let groups = Arc::new(join(&imported, profiles_of(&agreed), decisions.clone()).await?);
+        let groups = Arc::new(join(&imported, profiles_of(&agreed), agreed.for_survivors(decisions.clone())).await?);
         let joined = tokio::task::spawn_blocking(move || Joined {
             standing: standing(&scope, &groups),
             imported,
@@ -148,7 +160,7 @@ impl OfficialLists {
 }
 
 fn profiles_of(agreed: &AgreedNames) -> Vec<Profile> {
-    agreed.indexed.iter().filter_map(|(_, profile)| profile.clone()).collect()
+    agreed.profiles().cloned().collect()
 }
 
 /// This joins tens of thousands of records, so it must not block the runtime.

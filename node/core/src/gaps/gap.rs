@@ -61,6 +61,8 @@ crate::words! {
         MixedEntry = "mixed_entry",
         /// A person's decision would make one subject of two entries, so it joins nothing.
         IgnoredMatch = "ignored_match",
+        /// Two entries seem to be about one subject.
+        DuplicateEntry = "duplicate_entry",
     }
 }
 

@@ -41,7 +41,7 @@ pub struct Contributor {
 }
 
 impl Survey<'_> {
-    /// All gaps except those of [`GapKind::MissingDetail`].
+    /// All gaps except missing details and duplicate entries.
     pub fn gaps(&self) -> Vec<Gap> {
         let listed = || self.entries.iter().copied().filter(|entry| entry.is_listed());
         let mut gaps = self.missing_entries();
@@ -78,11 +78,12 @@ impl Survey<'_> {
         let standings = self.scope.apply(self.groups);
         let listed: BTreeSet<&EntryId> =
             self.entries.iter().filter(|entry| entry.is_listed()).map(|entry| &entry.id).collect();
-        let mixed =
-            wrong_matches::subjects_in_mixed(self.entries.iter().copied().filter(|it| it.is_listed()), self.groups);
-        let is_mixed = |record| self.groups.position(record).is_some_and(|at| mixed.contains(&at));
-        let is_covered =
-            |group| Group::entry(group).is_some_and(|entry| listed.contains(&entry)) || group.records().any(is_mixed);
+        let contested =
+            wrong_matches::subjects_of_contested(self.entries.iter().copied().filter(|it| it.is_listed()), self.groups);
+        let is_contested = |record| self.groups.position(record).is_some_and(|at| contested.contains(&at));
+        let is_covered = |group| {
+            Group::entry(group).is_some_and(|entry| listed.contains(&entry)) || group.records().any(is_contested)
+        };
         let in_scope = self.groups.all().iter().zip(standings).filter(|(_, standing)| standing.is_in_scope());
         let missing = in_scope.filter(|(group, _)| !is_covered(*group)).filter_map(|(group, _)| {
             let records = records(group, Profile::is_on_its_list);

@@ -1,6 +1,6 @@
-//! The gaps that follow from people's decisions on matches.
+//! The gaps of entries that are not about exactly one subject of their own.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::list::Entry;
@@ -33,8 +33,34 @@ pub(super) fn of(entry: &Entry, groups: &Groups) -> Vec<Gap> {
     mixed.into_iter().chain(ignored).collect()
 }
 
-/// The subjects, by their position, that lose their entry because it mixes them. They need an amendment, and not a further entry each.
-pub(super) fn subjects_in_mixed<'a>(entries: impl Iterator<Item = &'a Entry>, groups: &Groups) -> BTreeSet<usize> {
-    let mixed = entries.map(|entry| SourceRecord::of_entry(&entry.id)).filter(|entry| groups.mixed_in(entry).is_some());
-    mixed.flat_map(|entry| groups.named_by(&entry)).filter_map(|record| groups.position(record)).collect()
+/// The gap of two entries that seem to be about one subject. `None` if a person has told them apart.
+pub fn duplicate_entry(older: &Entry, newer: &Entry, groups: &Groups) -> Option<Gap> {
+    let records = [older, newer].map(|entry| SourceRecord::of_entry(&entry.id));
+    let [first, second] = records.each_ref().map(|record| groups.of(record).map_or("", |group| group.name()));
+    groups.told_apart(records.iter()).is_none().then(|| Gap {
+        kind: GapKind::DuplicateEntry,
+        entry: Some(newer.id.clone()),
+        subject: second.to_owned(),
+        what: format!("it seems to be about the same subject as {} ({first})", older.id),
+        records: vec![SourceRecord::of_entry(&older.id)],
+        members: BTreeSet::from([older.proposer, newer.proposer]),
+        detail: None,
+        known_as: BTreeSet::new(),
+        id: GapId::of(GapKind::DuplicateEntry, &[&older.id.to_string(), &newer.id.to_string()]),
+    })
+}
+
+/// The subjects, by their position, that lose their entry because it mixes them or names a record of another entry.
+/// They need an amendment or a merger, and not a further entry each.
+pub(super) fn subjects_of_contested<'a>(entries: impl Iterator<Item = &'a Entry>, groups: &Groups) -> BTreeSet<usize> {
+    let entries: Vec<SourceRecord> = entries.map(|entry| SourceRecord::of_entry(&entry.id)).collect();
+    let mut named_by: BTreeMap<&SourceRecord, BTreeSet<&SourceRecord>> = BTreeMap::new();
+    for entry in &entries {
+        for record in groups.named_by(entry) {
+            named_by.entry(record).or_default().insert(entry);
+        }
+    }
+    let sharing = named_by.into_values().filter(|entries| entries.len() > 1).flatten();
+    let contested = sharing.chain(entries.iter().filter(|entry| groups.mixed_in(entry).is_some()));
+    contested.flat_map(|entry| groups.named_by(entry)).filter_map(|record| groups.position(record)).collect()
 }

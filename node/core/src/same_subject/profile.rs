@@ -74,6 +74,17 @@ impl Profile {
         Self::new(record, &part.subject, &[])
     }
 
+    /// The profile of an entry whose subject is put together from several texts.
+    pub fn of_subject(entry: &EntryId, subject: &Subject) -> Self {
+        Self::new(SourceRecord::of_entry(entry), subject, &[])
+    }
+
+    /// The same data as another record.
+    #[must_use]
+    pub fn as_record(&self, record: SourceRecord) -> Self {
+        Self(Arc::new(Fields { record, ..Fields::clone(self) }))
+    }
+
     fn new(record: SourceRecord, subject: &Subject, reasons: &[String]) -> Self {
         let primary = subject.primary_name();
         let others = subject.names.iter().map(|name| name.full.as_str()).filter(|name| *name != primary);

@@ -229,6 +229,7 @@ impl Describing<'_> {
             GapKind::DelistedAtSource => (words.removed, words.removed_many, case),
             GapKind::MixedEntry => (words.mixed, words.mixed_many, case),
             GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many, case),
+            GapKind::DuplicateEntry => (words.duplicate, words.duplicate_many, case),
             GapKind::NoContribution | GapKind::ReviewDue => (words.review, words.review_many, case),
         };
         let lists: Vec<String> = lists.iter().map(|list| self.language.term("official_list", list.as_str())).collect();

@@ -83,6 +83,10 @@ texts! { pub(super) struct Words {
         "Modifier {} inscriptions qui confondent deux personnes ou entités";
     ignored_match: "Check the entry on {}: a match would join it with another entry",
         "Vérifier l’inscription de {} : un rapprochement la réunirait à une autre";
+    duplicate: "Check the entry on {}: an earlier entry seems to be about the same subject",
+        "Vérifier l’inscription concernant {} : une inscription antérieure semble avoir le même objet";
+    duplicate_many: "Check {} entries that seem to repeat earlier ones",
+        "Vérifier {} inscriptions qui semblent faire double emploi";
     ignored_match_many: "Check {} matches that would join two entries",
         "Vérifier {} rapprochements qui réuniraient deux inscriptions";
     missing_entry: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";
