@@ -13,7 +13,7 @@ mod shown_items;
 mod status;
 mod strike;
 mod summary;
-mod warnings;
+pub(crate) mod warnings;
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;

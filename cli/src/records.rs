@@ -190,6 +190,7 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
     let record = get_as(&node, kind, id).await?;
     let status = statuses(session.output.format(), &node, std::slice::from_ref(&record)).await?.pop();
     session.output.show(&record, |style| view::page(style, &record, status.as_ref()))?;
+    crate::approve::warnings::caution(session, &record.cautions);
     crate::links::show_ends(session, &node, &record).await
 }
 

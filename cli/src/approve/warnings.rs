@@ -1,14 +1,22 @@
 //! The node's warnings about an action, in words.
 
+use comity_client::Coded;
 use comity_client::answer::Approval;
-use comity_core::approval::ApprovalWarning;
+use comity_core::approval::{ApprovalWarning, Attention};
 use comity_core::counted;
 
 use crate::member_codes;
 use crate::page::one_line;
 use crate::session::Session;
 
+pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<Attention>]) {
+    for caution in cautions {
+        session.output.note(&format!("warning: {}", one_line(&caution.english)));
+    }
+}
+
 pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
+    caution(session, &approval.cautions);
     for warning in &approval.warnings {
         session.output.note(&match warning {
             ApprovalWarning::NamesInLinks { count, first } => format!(

@@ -26,14 +26,20 @@ pub(crate) struct TableOptions {
     /// For one proposal: the entry whose text it replaces [default: the entry that it was drafted to amend]
     #[arg(long, value_name = "ENTRY", conflicts_with_all = ["file", "all_drafts", "except"])]
     amends: Option<EntryId>,
+    /// For one amendment: confirm that you have compared it with the entry, which was amended after it was drafted
+    #[arg(long, conflicts_with_all = ["file", "all_drafts", "except"])]
+    confirm_base: bool,
 }
 
 pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> Result<(), Failure> {
     if let Some(id) = options.chosen.only_one()? {
-        return table_one(session, id, options.amends).await;
+        return table_one(session, id, options.amends, options.confirm_base).await;
     }
     if options.amends.is_some() {
         return Err(Failure::usage("--amends is for one proposal: one entry gets one text"));
+    }
+    if options.confirm_base {
+        return Err(Failure::usage("--confirm-base is for one amendment: compare each with its entry"));
     }
     let (is_filter, (node, mut proposals)) = (options.chosen.all_drafts, options.chosen.resolve(session).await?);
     if is_filter && !proposals.is_empty() {
@@ -56,7 +62,12 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
     reported
 }
 
-async fn table_one(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
+async fn table_one(
+    session: &mut Session<'_>,
+    id: RecordId,
+    amends: Option<EntryId>,
+    confirm_base: bool,
+) -> Result<(), Failure> {
     let node = session.node().await?;
     let record = get(&node, id).await?;
     let amends = amends.or_else(|| record.amends.clone());
@@ -64,7 +75,8 @@ async fn table_one(session: &mut Session<'_>, id: RecordId, amends: Option<Entry
         None => Motion::List { proposal: id },
         Some(entry) => Motion::Amend { entry, proposal: id },
     };
-    let approval = Record::table(&node, id, record.etag, amends.as_ref()).await.map_err(|e| asked(id).refused(e))?;
+    let approval = Record::table(&node, id, record.etag, amends.as_ref(), confirm_base).await;
+    let approval = approval.map_err(|e| asked(id).refused(e))?;
     let text = record.own_proposal().map(|proposal| proposal.public_part());
     let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables_proposal(command, &motion, text));
     approve::deferred(session, &node, approval.clone(), is_asked).await

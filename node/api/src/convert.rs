@@ -15,7 +15,7 @@ pub(crate) mod screening;
 mod sets;
 
 pub(crate) use self::ballots::{ballot, ballot_state, consequences, from_choice, with_consequences};
-pub(crate) use self::codes::{code, raw_code};
+pub(crate) use self::codes::{cautions, code, raw_code};
 pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
     signature, time,

@@ -2,7 +2,7 @@
 
 mod act;
 mod after_annulment;
-mod annulled;
+pub(crate) mod annulled;
 mod change;
 pub(crate) mod details;
 mod node_key;

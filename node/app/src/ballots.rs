@@ -5,6 +5,7 @@
 pub(crate) mod acknowledgements;
 mod carried_out;
 pub(crate) mod cases;
+mod cautions;
 pub(crate) mod commands;
 mod concurrent;
 pub(crate) mod consequences;
@@ -28,6 +29,7 @@ mod signers;
 mod silence;
 pub(crate) mod tabling;
 mod votes;
+mod waiting_measures;
 
 use comity_consensus::{Consensus, MissingSegment};
 use comity_core::list::{Ballot, PublicText, Refusal};
@@ -38,6 +40,7 @@ use comity_store::NationalStore;
 
 use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
+use crate::approvals::annulled::is_ballot_of_annulled;
 use crate::ballots::duplicates::LastComparison;
 use crate::ballots::order::TablingOrder;
 use crate::boxed::boxed;
@@ -87,6 +90,8 @@ pub struct BallotView {
     pub list_time: Timestamp,
     /// The members whose silence does not count, because their nodes were not heard.
     pub unheard: Vec<MemberId>,
+    /// Whether the entry that it listed or is about was annulled.
+    pub is_annulled: bool,
 }
 
 impl Ballots {
@@ -214,7 +219,8 @@ impl Ballots {
         let text = self.agreed_list.public_bytes(ballot.public_part).await?;
         let subject = self.subject_of(&ballot, &text).await?;
         let (list_time, unheard) = self.consensus.read(|list| (list.list_time(), list.unheard_on(&ballot)));
-        Ok(BallotView { ballot, text, tabled: None, subject, list_time, unheard })
+        let is_annulled = self.consensus.read(|list| is_ballot_of_annulled(list, &ballot));
+        Ok(BallotView { ballot, text, tabled: None, subject, list_time, unheard, is_annulled })
     }
 
     /// The subject's name from the ballot's text, or else from its entry. The text of a ballot that was not adopted is

@@ -36,7 +36,10 @@ texts! { struct Words {
     withdrawn: "the motion is withdrawn", "la proposition est retirée";
 
     delisted: "entry {} is delisted", "l’inscription {} est radiée";
-    entry_erased: "its name and statement of case are permanently erased in every state", "le nom et l’exposé des motifs sont définitivement effacés dans tous les États";
+    entry_erased: "its text is permanently erased from the list in every state, but the name stays in the states’ \
+        own records and backups, and in what was published or quotes it",
+        "son texte est définitivement effacé de la liste dans tous les États, mais le nom subsiste dans leurs propres \
+        documents et sauvegardes, et dans ce qui a été publié ou le cite";
     measures_remain: "the national measures {} stay in force until they are ended separately", "les mesures nationales {} restent en vigueur tant qu’elles ne sont pas levées";
     text_published: "the name and the statement of case are made public", "le nom et l’exposé des motifs sont rendus publics";
     statement_published: "the reasons given for the motion are made public permanently", "les motifs de la proposition sont rendus publics à titre définitif";

@@ -50,6 +50,8 @@ pub(crate) struct Heading {
     pub(crate) breadcrumbs: Vec<(String, String)>,
     pub(crate) caption: String,
     pub(crate) status: Option<Cell>,
+    /// What the reader should know before they act on the page.
+    pub(crate) cautions: Vec<Cell>,
 }
 
 /// A file that the browser saves.
@@ -97,6 +99,12 @@ impl PageContent {
     #[must_use]
     pub(crate) fn status(mut self, status: Cell) -> Self {
         self.heading.status = Some(status);
+        self
+    }
+
+    #[must_use]
+    pub(crate) fn cautions(mut self, cautions: impl IntoIterator<Item = Cell>) -> Self {
+        self.heading.cautions.extend(cautions);
         self
     }
 

@@ -1,6 +1,6 @@
 //! All pages, in one file for each subject. To add a page, add a row to the `PAGES` of its subject. Nothing changes here.
 
-mod approvals;
+pub(crate) mod approvals;
 mod asked;
 mod audit;
 mod ballots;

@@ -21,6 +21,14 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::AlreadyVoted => ["Your state has already voted. Open the ballot again to change its vote.", "Votre État a déjà voté. Rouvrez le scrutin pour modifier son vote."],
         Reason::NothingToReplace => ["The vote that you wanted to change is no longer current. Open the ballot again.", "Le vote que vous vouliez modifier ne compte plus. Rouvrez le scrutin."],
         Reason::AlreadyTabled => ["This has already been tabled.", "Ce texte a déjà été déposé."],
+        Reason::AmendedSince => [
+            "The entry was amended after this was drafted. Compare the texts, and table it again with a confirmation.",
+            "L’inscription a été modifiée depuis ce projet. Comparez les textes, puis confirmez le dépôt.",
+        ],
+        Reason::OtherBallotOpen => [
+            "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",
+            "Un autre scrutin est en cours sur le même objet. Déposez ce texte après sa clôture ou son retrait.",
+        ],
         Reason::TextReused => ["An identical text has already been tabled.", "Un texte identique a déjà été déposé."],
         Reason::TooManyOpenBallots => ["Your state has the maximum number of open ballots. Wait until some are decided, or withdraw one.", "Votre État a atteint le nombre maximal de scrutins ouverts. Attendez la clôture de l’un d’eux, ou retirez-en un."],
         Reason::NoSuchBallot => ["There is no such ballot.", "Ce scrutin n’existe pas."],

@@ -7,6 +7,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 
 use crate::page::Done;
+use crate::pages::approvals::attention::cautions;
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -34,7 +35,12 @@ pub(crate) async fn deferred(
         return Ok(Done::new(to, fill(sentence, &[&what, approval.id.as_str()])).marked(&approval.banner));
     }
     let Some(waiting) = approval.to_sign(visit.node())? else {
-        let message = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval)].concat().join(" ");
+        let cautions = cautions(visit.language, &approval.cautions).into_iter().map(|it| match it.note.as_str() {
+            "" => format!("{}.", it.text),
+            note => format!("{} ({note}).", it.text),
+        });
+        let sentences = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval), cautions.collect()];
+        let message = sentences.concat().join(" ");
         return Ok(Done::new(to, message).marked(&approval.banner));
     };
     if !is_asked(&waiting.command) {

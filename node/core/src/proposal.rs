@@ -1,6 +1,7 @@
 //! Proposals: a member's reasons for designating a subject.
 
 mod involvement;
+mod lost;
 
 use std::collections::BTreeSet;
 

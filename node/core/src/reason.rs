@@ -112,6 +112,10 @@ crate::words! {
         TooManyRequests = "TOO_MANY_REQUESTS",
         /// A measure is to be ended because another replaces it, and that one is not attached.
         NotReplaced = "NOT_REPLACED",
+        /// The entry has another text than the one from which an amendment was drafted.
+        AmendedSince = "AMENDED_SINCE",
+        /// Only one ballot at a time can be about an entry, a member or a rule.
+        OtherBallotOpen = "OTHER_BALLOT_OPEN",
         TooManyStreams = "TOO_MANY_STREAMS",
         TooManyWaiting = "TOO_MANY_WAITING",
         TooManyWatchers = "TOO_MANY_WATCHERS",

@@ -187,7 +187,7 @@ pub struct ApprovalObstacles {
     pub codes: ::prost::alloc::vec::Vec<Code>,
 }
 /// What author and approver should know. It does not prevent the approval.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ApprovalWarnings {
     /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
     #[prost(bool, tag = "1")]
@@ -213,6 +213,20 @@ pub struct ApprovalWarnings {
     /// GetApproval.
     #[prost(string, repeated, tag = "8")]
     pub gone: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a single request. The items of a set have these as their `attention`.
+    #[prost(message, repeated, tag = "9")]
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
+}
+/// What a person should know before they table, approve or vote.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Caution {
+    /// DELISTED_BEFORE (entry, ground), REMOVES (entry, removed), AMENDED_SINCE (entry, added, removed), NAMES_SUBJECT,
+    /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
+    #[prost(message, optional, tag = "1")]
+    pub code: ::core::option::Option<Code>,
+    /// The same in English.
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
 }
 /// An entry or an open ballot that seems to be about the subject of a proposal.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1038,6 +1052,9 @@ pub struct Record {
     /// Own records: the marking, JSON. Also in lists.
     #[prost(bytes = "vec", tag = "22")]
     pub marking: ::prost::alloc::vec::Vec<u8>,
+    /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
+    #[prost(message, repeated, tag = "24")]
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTitlesRequest {
@@ -1342,6 +1359,10 @@ pub struct TableProposalRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// The caller has compared the amendment with the entry's present text. Without this, an amendment that was drafted
+    /// from an earlier text is refused with AMENDED_SINCE.
+    #[prost(bool, tag = "5")]
+    pub confirm_base: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WithdrawRecordRequest {
@@ -4088,6 +4109,12 @@ pub struct Ballot {
     /// The answers that the rules accept from this member now. Sent with `if_unanswered`; lists have only votes and ACKNOWLEDGE.
     #[prost(message, repeated, tag = "30")]
     pub answers: ::prost::alloc::vec::Vec<PossibleAnswer>,
+    /// What a voter should know of an open listing or amendment. Only from GetBallot.
+    #[prost(message, repeated, tag = "31")]
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
+    /// Its entry was annulled since.
+    #[prost(bool, tag = "32")]
+    pub annulled: bool,
 }
 /// What the rules would do with an answer now.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9827,7 +9854,8 @@ pub struct GapFilter {
     /// For example G-8K3M9QXT.
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry or ignored_match.
+    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
+    /// ignored_match, duplicate_entry or delisted_before.
     #[prost(string, repeated, tag = "2")]
     pub kinds: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -20604,6 +20632,7 @@ pub struct ItemAttention {
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
     /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
+    /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,

@@ -1,5 +1,6 @@
 //! Codes with arguments.
 
+use comity_core::approval::Attention;
 use comity_core::code::{Code, RawCode};
 use comity_proto::v1;
 
@@ -9,4 +10,8 @@ pub(crate) fn code(message: &impl Code) -> v1::Code {
 
 pub(crate) fn raw_code(RawCode { code, arguments }: RawCode) -> v1::Code {
     v1::Code { code, arguments }
+}
+
+pub(crate) fn cautions(found: impl IntoIterator<Item = Attention>) -> Vec<v1::Caution> {
+    found.into_iter().map(|it| v1::Caution { code: Some(code(&it)), message: it.to_string() }).collect()
 }

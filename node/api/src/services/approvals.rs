@@ -91,7 +91,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         // The documents of a set come with its items, and are recorded then.
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
         scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
-        let attention = self.node.approvals.attention_count(&found).await.map_err(status::of)?;
+        let attention = self.node.approvals.attention_count(&caller.peer.id, &found).await.map_err(status::of)?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
         let tabled =

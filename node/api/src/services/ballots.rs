@@ -119,10 +119,13 @@ impl v1::ballot_service_server::BallotService for Ballots {
     }
 
     async fn get_ballot(&self, request: Request<v1::GetBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
-        let (_, scope) = context(&request)?;
+        let (caller, scope) = context(&request)?;
         let found = self.node.ballots.ballot_view(&request.into_inner().id).await;
         let found = found.map_err(|error| status::renamed(error, "ballot", "id"))?;
-        Ok(self.with_answers(found, &scope))
+        let cautions = self.node.ballots.cautions_of_ballot(&caller.peer.id, &found).await.map_err(status::of)?;
+        Ok(self
+            .with_answers(found, &scope)
+            .map(|ballot| v1::Ballot { cautions: convert::cautions(cautions), ..ballot }))
     }
 
     async fn cast_vote(&self, request: Request<v1::CastVoteRequest>) -> Result<Response<v1::Approval>, Status> {

@@ -164,12 +164,13 @@ impl v1::record_service_server::RecordService for Records {
             },
         ));
         let view = found.map_err(status::of)?;
-        let amends = match (&view, id.kind()) {
-            (RecordView::Own(_), RecordKind::Proposal) => self.node.records.amended(id).await.map_err(status::of)?,
-            _ => None,
-        };
-        let amends = amends.map(|entry| entry.to_string()).unwrap_or_default();
-        Ok(Response::new(v1::Record { amends, ..convert::record(view, true) }))
+        let (mut amends, mut outdated) = (None, None);
+        if let (RecordView::Own(_), RecordKind::Proposal) = (&view, id.kind()) {
+            amends = self.node.records.amended(id).await.map_err(status::of)?;
+            outdated = self.node.records.amended_since(id).await.map_err(status::of)?;
+        }
+        let (amends, cautions) = (amends.map(|it| it.to_string()).unwrap_or_default(), convert::cautions(outdated));
+        Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view, true) }))
     }
 
     async fn list_records(
@@ -273,10 +274,13 @@ impl v1::record_service_server::RecordService for Records {
         let id = record_id("id", &request.id, &scope)?;
         let expected = parse_optional("etag", &request.etag)?;
         let amends = parse_optional("amends", &request.amends)?;
-        let asked = call
-            .ask_once(self.node.ballots.ask_table(&caller.peer.id, id, expected, amends))
-            .await
-            .map_err(status::of)?;
+        let ask = async {
+            if request.confirm_base {
+                self.node.ballots.confirm_base(&caller.peer.id, id, expected, amends.clone()).await?;
+            }
+            self.node.ballots.ask_table(&caller.peer.id, id, expected, amends).await
+        };
+        let asked = call.ask_once(ask).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }

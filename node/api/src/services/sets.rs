@@ -36,7 +36,8 @@ impl Sets {
         if let Some(view) = view {
             scope.touch(Touched::resource(&view.approval.id));
             scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
-            let attention = self.node.approvals.attention_count(&view).await.map_err(status::of)?;
+            let attention =
+                self.node.approvals.attention_count(&view.approval.author, &view).await.map_err(status::of)?;
             let now = comity_system::now();
             approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
         }

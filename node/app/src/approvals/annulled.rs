@@ -41,7 +41,7 @@ pub(super) fn summary_without_name(list: &ListState, action: &Action, summary: &
     Some(new).filter(|new| new != summary)
 }
 
-fn is_ballot_of_annulled(list: &ListState, ballot: &Ballot) -> bool {
+pub(crate) fn is_ballot_of_annulled(list: &ListState, ballot: &Ballot) -> bool {
     ballot.motion.entry().is_some_and(|entry| list.is_annulled(entry))
         || ballot.proposal().is_some_and(|proposal| is_proposal_of_annulled(list, proposal))
 }

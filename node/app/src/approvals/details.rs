@@ -184,6 +184,9 @@ impl Approvals {
             {
                 vec![it.entry.to_string()]
             }
+            Action::Command(CommandAction::Table { proposal, amends: Some(entry), .. }) => {
+                Vec::from_iter(self.ballots.outdated_base(*proposal, entry).await?.map(|_| entry.to_string()))
+            }
             Action::Record(RecordAction::Reply(planned)) => {
                 match self.records.record(person, planned.reply.about).await {
                     Ok(request) if request.version() == planned.reply.about_version => Vec::new(),

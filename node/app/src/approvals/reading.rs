@@ -22,24 +22,31 @@ impl Approvals {
     pub(super) async fn view_after_change(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
         let action = read_action(&approval)?;
         let basis = self.records.basis_of(&approval, &action).await?;
-        self.view(approval, action, basis, whole).await
+        let author = approval.author.clone();
+        self.view(approval, action, basis, whole.then_some(&author)).await
     }
 
+    /// Without a reader, it is as a list shows it.
     async fn view(
         &self,
         mut approval: Approval,
         action: Action,
         basis: Basis,
-        whole: bool,
+        reader: Option<&SpiffeId>,
     ) -> Result<ApprovalView, AppError> {
         // The stored one is replaced a moment after an annulment.
         let without_name =
             self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
         approval.summary = without_name.unwrap_or(approval.summary);
-        let signing = self.signing(&approval, &action, whole).await?;
+        let signing = self.signing(&approval, &action, reader.is_some()).await?;
         let act = self.act(Shown::new(&approval, &action, &basis)).await?;
-        let is_to_decide = whole && basis.closed.is_none();
-        let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
+        let mut warnings = ApprovalWarnings::default();
+        if let Some(reader) = reader.filter(|_| basis.closed.is_none()) {
+            warnings = self.warnings(&action).await?;
+            if let Action::Command(command) = &action {
+                warnings.cautions = self.ballots.cautions(reader, command).await?;
+            }
+        }
         let set = self.set_view(&approval, &action).await?;
         Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })
     }
@@ -80,7 +87,7 @@ impl Approvals {
                     continue;
                 }
                 let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
-                let view = self.view(approval, action, basis, false).await?;
+                let view = self.view(approval, action, basis, None).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
                 if views.len() >= size || items >= PAGE_MAX_ITEMS {
@@ -113,7 +120,7 @@ impl Approvals {
 
     /// One of [`Self::undecided`], as a list shows it.
     pub(crate) async fn view_in_list(&self, undecided: Undecided) -> Result<ApprovalView, AppError> {
-        self.view(undecided.approval, undecided.action, undecided.basis, false).await
+        self.view(undecided.approval, undecided.action, undecided.basis, None).await
     }
 
     /// One approval.
@@ -126,7 +133,7 @@ impl Approvals {
         let approval = found.ok_or(AppError::NotFound("approval"))?;
         let action = read_action(&approval)?;
         let basis = self.records.visible_basis(person, &approval, &action).await?;
-        self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, true).await
+        self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, Some(person)).await
     }
 
     /// What the rules would do now with the answer or motion of a pending approval.

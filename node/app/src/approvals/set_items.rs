@@ -121,8 +121,11 @@ impl Approvals {
         let states = self.item_states(id).await?;
         let mut items =
             self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
-        let mut attention =
-            if is_pending { self.ballots.attention(&view.approval.author, &items).await? } else { BTreeMap::new() };
+        let mut attention = if is_pending {
+            self.ballots.attention((person, &view.approval.author), &items).await?
+        } else {
+            BTreeMap::new()
+        };
         let mut sets = VisibleSets::new();
         for found in attention.values_mut().flatten() {
             if let Attention::StruckBefore { approval } = found

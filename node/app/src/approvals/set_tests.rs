@@ -176,7 +176,7 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
     let action = ask_table(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
     let Action::Set(set) = &action else { panic!("{action:?}") };
     let items = node.ballots.set_items(set, &BTreeMap::new(), &[1], |_| true).await.unwrap();
-    let attention = node.ballots.attention(&policy_officer(), &items).await.unwrap();
+    let attention = node.ballots.attention((&operator(), &policy_officer()), &items).await.unwrap();
     assert_eq!(attention[&1], [Attention::OtherAuthor { author: operator().to_string() }]);
 }
 

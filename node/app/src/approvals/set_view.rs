@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::SpiffeId;
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{ItemState, SetCounts};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -36,9 +37,10 @@ impl Approvals {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn attention_count(&self, view: &ApprovalView) -> Result<usize, AppError> {
+    pub async fn attention_count(&self, person: &SpiffeId, view: &ApprovalView) -> Result<usize, AppError> {
         let (ApprovalState::Pending, Action::Set(set)) = (view.approval.state, &view.action) else { return Ok(0) };
-        Ok(self.ballots.attention(&view.approval.author, &self.all_items(&view.approval.id, set).await?).await?.len())
+        let items = self.all_items(&view.approval.id, set).await?;
+        Ok(self.ballots.attention((person, &view.approval.author), &items).await?.len())
     }
 
     pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::MemberId;
 use comity_core::access::Touched;
 use comity_core::action::{Act, Action};
-use comity_core::approval::SetCounts;
+use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{EntryId, Motion};
 use comity_store::approvals::Approval;
@@ -97,6 +97,8 @@ pub struct ApprovalWarnings {
     pub names_in_links: BTreeSet<String>,
     /// For an annulment, the entries that name its subject.
     pub still_named_in: Vec<EntryId>,
+    /// For a single command, as far as the reader may know them.
+    pub cautions: Vec<Attention>,
 }
 
 /// How an approver decided.

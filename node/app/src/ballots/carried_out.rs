@@ -4,12 +4,13 @@ use comity_core::access::{TABLED, Touched};
 use comity_core::action::CommandAction;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{BallotId, Measure, MeasureStanding, Refusal};
+use comity_core::list::{BallotId, Measure, MeasureStanding, Motion, Refusal};
 use comity_core::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::{RecordId, VersionId, sha256};
 use futures::future::try_join_all;
 
 use crate::ballots::Ballots;
+use crate::ballots::tabling::tabled_by;
 use crate::error::{AppError, InternalError};
 use crate::records::ensure_not_taken_back;
 
@@ -22,8 +23,8 @@ impl Ballots {
     ) -> Result<Outcome, AppError> {
         let prepared = self.prepare(action).await?;
         let ballot = Hex32(sha256(&prepared.command.to_payload()));
+        self.ensure_can_be_tabled(action, ballot).await?;
         if let CommandAction::Table { proposal, version, .. } = action {
-            self.ensure_can_be_tabled(*proposal, ballot).await?;
             self.record_tabled(&[(*proposal, *version, ballot)]).await?;
         }
         let leaf = self.submit(prepared, people).await?;
@@ -40,17 +41,25 @@ impl Ballots {
     }
 
     /// INVARIANT: a proposal that was withdrawn, recalled or tabled while its approval waited is not sent to the members.
-    async fn ensure_can_be_tabled(&self, proposal: RecordId, ballot: BallotId) -> Result<(), AppError> {
+    async fn ensure_can_be_tabled(&self, action: &CommandAction, ballot: BallotId) -> Result<(), AppError> {
         // An earlier attempt of this approval may have reached the log.
         if self.consensus.read(|list| list.ballot(&ballot).is_some()) {
             return Ok(());
         }
-        let row = self.store.records().get(proposal).await.map_err(InternalError::Store)?;
-        ensure_not_taken_back(&row.ok_or(AppError::NotFound("record"))?)?;
-        match self.records.ballot_of(proposal) {
-            Some(other) if other != ballot => Err(Refusal::AlreadyTabled(other).into()),
-            _ => Ok(()),
+        if let CommandAction::Table { proposal, amends, .. } = action {
+            let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
+            ensure_not_taken_back(&row.ok_or(AppError::NotFound("record"))?)?;
+            if let Some(other) = self.records.ballot_of(*proposal).filter(|other| *other != ballot) {
+                return Err(Refusal::AlreadyTabled(other).into());
+            }
+            if let Some(entry) = amends {
+                self.ensure_present_base(*proposal, entry).await?;
+            }
         }
+        let is_other = |motion: &Motion| {
+            self.consensus.read(|list| list.ballot_in_the_way(motion).is_some_and(|it| it.id != ballot))
+        };
+        tabled_by(action).filter(is_other).map_or(Ok(()), |motion| self.ensure_way_is_free(&motion))
     }
 
     /// Records that every member gets the public parts of these proposals. INVARIANT: this is recorded before the texts are sent.

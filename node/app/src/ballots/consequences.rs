@@ -6,6 +6,7 @@ use comity_core::list::{Ballot, BallotAnswer, Choice, Consequence, Hypothesis, L
 use comity_core::reason::Reason;
 
 use crate::ballots::Ballots;
+use crate::ballots::tabling::tabled_by;
 use crate::boxed::boxed;
 
 /// What can become of an open ballot. Empty for a closed one.
@@ -82,6 +83,10 @@ impl Ballots {
                 Vec::new()
             } else if is_overtaken(list, member, action) {
                 vec![Consequence::Refused { reason: Reason::AlreadyVoted }]
+            } else if tabled_by(action)
+                .is_some_and(|own| list.ballot_in_the_way(&own).is_some_and(|it| it.motion != own))
+            {
+                vec![Consequence::Refused { reason: Reason::OtherBallotOpen }]
             } else {
                 list.consequences(member, &hypothesis)
             }

@@ -1,7 +1,9 @@
 //! Tabling motions that have no proposal, and withdrawing ballots.
 
 use comity_core::action::CommandAction;
+use comity_core::approval::Attention;
 use comity_core::list::{Motion, Refusal, Statement};
+use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::action::Asked;
@@ -25,6 +27,7 @@ impl Ballots {
         }
         Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
         self.consensus.read(|list| list.enactable(&motion))?;
+        self.ensure_way_is_free(&motion)?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()
         {
@@ -44,6 +47,25 @@ impl Ballots {
         let summary = format!("table a motion: {motion}{warning}");
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         Ok(Asked::new(author, CommandAction::Motion { motion, statement, command_id, salt }, summary, None))
+    }
+
+    /// The open ballot that keeps a motion from being tabled.
+    pub(super) fn other_ballot(&self, motion: &Motion) -> Option<Attention> {
+        self.consensus.read(|list| {
+            let (ballot, proposer, motion) =
+                list.ballot_in_the_way(motion).map(|it| (it.id, it.proposer, Box::new(it.motion.clone())))?;
+            Some(Attention::OtherBallotOpen { ballot, proposer, motion })
+        })
+    }
+
+    pub(super) fn ensure_way_is_free(&self, motion: &Motion) -> Result<(), AppError> {
+        match self.other_ballot(motion) {
+            None => Ok(()),
+            Some(Attention::OtherBallotOpen { ballot, motion: other, .. }) if *other == *motion => {
+                Err(Refusal::AlreadyTabled(ballot).into())
+            }
+            Some(other) => Err(AppError::Precondition { reason: Reason::OtherBallotOpen, problem: other.to_string() }),
+        }
     }
 
     /// Asks that this member take back what it tabled.

@@ -29,12 +29,14 @@ impl Ballots {
     /// The items that need attention, by their number. `items` are all items of a set.
     pub(crate) async fn attention(
         &self,
-        requester: &SpiffeId,
+        (reader, requester): (&SpiffeId, &SpiffeId),
         items: &[SetItem],
     ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
         let duplicates = self.duplicates_among(items).await?;
         let usual = UsualMarking::of(items.iter().filter_map(|item| Some(&item.proposal.as_ref()?.marking)));
-        let mut found = BTreeMap::new();
+        let submitted = items.iter().filter(|item| item.prepared().is_some());
+        let submitted = Vec::from_iter(submitted.map(|item| (&item.action, item.part.as_ref())));
+        let (mut found, mut cautions) = (BTreeMap::new(), self.cautions_of_all(reader, &submitted).await?.into_iter());
         for item in items {
             let attention: Vec<Attention> = match &item.next {
                 Next::Fail(error) => vec![self.why_it_fails(item, error)],
@@ -44,7 +46,7 @@ impl Ballots {
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
                     let (by_mistake, notes) = (taken_along(item, requester, &usual), self.notes_on(item).await?);
                     let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
-                    found.chain(no_own_reasons(item)).collect()
+                    cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],
                 Next::Accepted { .. } | Next::Nothing => Vec::new(),

@@ -223,7 +223,7 @@ pub(super) fn entry_of<'a>(list: &'a ListState, item: &CommandAction) -> Option<
 }
 
 /// The texts of an item's ballot and entry, in this order.
-fn text_digests(list: &ListState, item: &CommandAction) -> Vec<Hex32> {
+pub(super) fn text_digests(list: &ListState, item: &CommandAction) -> Vec<Hex32> {
     let ballot = item.about().ballot.and_then(|id| list.ballot(&id)).map(|ballot| ballot.public_part);
     ballot.into_iter().chain(entry_of(list, item).map(|entry| entry.public_part)).collect()
 }

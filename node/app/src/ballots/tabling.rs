@@ -1,6 +1,7 @@
 //! Requests to table a proposal.
 
 use comity_core::action::CommandAction;
+use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::list::{EntryId, Motion, Refusal};
 use comity_core::proposal::Proposal;
@@ -14,6 +15,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
 use crate::records::ensure_not_taken_back;
+use crate::records::notes::Base;
 
 /// In a summary, this comes before the names of other entries and ballots.
 pub(crate) const LISTED_ALREADY: &str = ". The subject seems to be listed or tabled already: see ";
@@ -24,7 +26,7 @@ impl Ballots {
     ///
     /// # Errors
     /// It is not a proposal, makes no chemical-weapons case, is tabled or withdrawn, or has changed; or the entry is
-    /// not on the list.
+    /// not on the list, has an open ballot, or was amended after the draft was made.
     #[boxed]
     pub async fn ask_table(
         &self,
@@ -54,6 +56,39 @@ impl Ballots {
         Ok(Asked::new(author, action, summary, Some(row.version)))
     }
 
+    /// Records that a person has compared an amendment with the present text of its entry.
+    ///
+    /// # Errors
+    /// The person may not see the proposal, or it has changed.
+    #[boxed]
+    pub async fn confirm_base(
+        &self,
+        author: &SpiffeId,
+        id: RecordId,
+        expected: Option<VersionId>,
+        amends: Option<EntryId>,
+    ) -> Result<(), AppError> {
+        self.records.current(author, id, expected).await?;
+        let Some(entry) = self.entry_to_amend(id, amends).await? else { return Ok(()) };
+        self.records.note_base(author, id, &entry).await
+    }
+
+    /// What an entry has gained and lost since a proposal to amend it was drafted.
+    pub(crate) async fn outdated_base(&self, id: RecordId, amends: &EntryId) -> Result<Option<Attention>, AppError> {
+        let is_of_entry = |it: &Attention| matches!(it, Attention::AmendedSince { entry, .. } if entry == amends);
+        Ok(self.records.amended_since(id).await?.filter(is_of_entry))
+    }
+
+    /// INVARIANT: an amendment does not undo another one unless a person has seen that.
+    pub(super) async fn ensure_present_base(&self, id: RecordId, entry: &EntryId) -> Result<(), AppError> {
+        let Some(changes) = self.outdated_base(id, entry).await? else { return Ok(()) };
+        let problem = format!(
+            "{changes}. Tabling it can undo that: edit it to agree with the entry, then \
+             comity proposal table {id} --amends {entry} --confirm-base"
+        );
+        Err(AppError::Precondition { reason: Reason::AmendedSince, problem })
+    }
+
     /// The entry that the request names, or else the one that the proposal was drafted to amend.
     pub(super) async fn entry_to_amend(
         &self,
@@ -73,6 +108,13 @@ impl Ballots {
         amends: Option<EntryId>,
     ) -> Result<StoredRecord, AppError> {
         self.check_tabling(&row, amends.clone())?;
+        if let Some(entry) = &amends {
+            self.ensure_present_base(row.id, entry).await?;
+            // Without a known base, the approval is checked against the text of the request.
+            if self.records.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry) {
+                self.records.note_base(author, row.id, entry).await?;
+            }
+        }
         let subject = &proposal_of(&row)?.subject;
         if subject.links.is_empty() {
             return Ok(row);
@@ -98,7 +140,8 @@ impl Ballots {
         }
         proposal.public_part().check_case()?;
         let motion = motion_of(row.id, amends);
-        Ok(self.consensus.read(|list| list.enactable(&motion))?)
+        self.consensus.read(|list| list.enactable(&motion))?;
+        self.ensure_way_is_free(&motion)
     }
 }
 
@@ -118,5 +161,14 @@ pub(crate) fn proposal_of(row: &StoredRecord) -> Result<&Proposal, AppError> {
             Cause::RecordKind.explained(format!("{} is a {}: expected a proposal", row.id, other.kind())),
         )
         .into()),
+    }
+}
+
+/// The motion that a command tables.
+pub(super) fn tabled_by(action: &CommandAction) -> Option<Motion> {
+    match action {
+        CommandAction::Table { proposal, amends, .. } => Some(motion_of(*proposal, amends.clone())),
+        CommandAction::Motion { motion, .. } => Some(motion.clone()),
+        _ => None,
     }
 }

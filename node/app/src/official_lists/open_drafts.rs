@@ -2,12 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, CommandAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::action::CommandAction;
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::list::{BallotState, EntryId};
 use comity_core::{RecordId, SpiffeId};
-use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +15,7 @@ use crate::official_lists::judgements::parse_judgement;
 
 /// The kind of the stored judgement. Its key is the gap's id.
 pub(super) const KIND: &str = "draft";
-/// Approvals or proposals that are read at a time.
+/// Proposals that are read at a time.
 const STEP_ROWS: usize = 200;
 
 /// The stored form of a draft for a gap.
@@ -66,16 +64,11 @@ impl OfficialLists {
         }
         // Measures are about entries, which all may see. The approvals themselves are read, so those count, too, that somebody
         // requested without a gap.
-        for state in [ApprovalState::Pending, ApprovalState::Running] {
-            for approval in self.measure_approvals(state).await? {
-                for item in self.items_waiting_in(&approval).await? {
-                    if let CommandAction::AttachMeasure { entry, .. } = &item {
-                        let gap = GapId::of_measure(entry, self.members.member());
-                        open.by_gap.insert(gap.to_string(), approval.id.clone());
-                    } else if let CommandAction::EndMeasure { entry, .. } = item {
-                        open.ending.insert(entry);
-                    }
-                }
+        for (approval, item) in self.ballots.waiting_measures().await? {
+            if let CommandAction::AttachMeasure { entry, .. } = &item {
+                open.by_gap.insert(GapId::of_measure(entry, self.members.member()).to_string(), approval);
+            } else if let CommandAction::EndMeasure { entry, .. } = item {
+                open.ending.insert(entry);
             }
         }
         Ok(open)
@@ -101,35 +94,5 @@ impl OfficialLists {
             undecided.extend(rows.map(|row| row.id));
         }
         Ok(undecided)
-    }
-
-    /// The approvals of measures that are in a state and have not expired.
-    async fn measure_approvals(&self, state: ApprovalState) -> Result<Vec<Approval>, AppError> {
-        let (mut found, mut below, now) = (Vec::new(), None, comity_system::now());
-        let is_valid = |approval: &Approval| state != ApprovalState::Pending || approval.expires > now;
-        loop {
-            let page = self.store.approvals().list(Some(state), below, STEP_ROWS).await;
-            let page = page.map_err(InternalError::Store)?;
-            // All approvals have the same lifetime, so those before an expired one have expired, too.
-            below = page.last().filter(|last| page.len() == STEP_ROWS && is_valid(last)).map(|last| last.position);
-            found.extend(page.into_iter().filter(|it| it.kind == ApprovalKind::Measure && is_valid(it)));
-            if below.is_none() {
-                return Ok(found);
-            }
-        }
-    }
-
-    /// What an approval can still do. Items that were struck or have failed are left out.
-    async fn items_waiting_in(&self, approval: &Approval) -> Result<Vec<CommandAction>, AppError> {
-        let action = approval.action().map_err(InternalError::Store)?;
-        let states = if matches!(action, Action::Set(_)) {
-            self.store.approvals().item_states(&approval.id).await.map_err(InternalError::Store)?
-        } else {
-            BTreeMap::new()
-        };
-        let waiting = |(number, item): (usize, &CommandAction)| {
-            states.get(&number).is_none_or(|state| state.is_open()).then(|| item.clone())
-        };
-        Ok((1..).zip(action.commands()).filter_map(waiting).collect())
     }
 }

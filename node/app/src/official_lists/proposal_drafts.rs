@@ -17,7 +17,7 @@ use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::judgements::judgement;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
-use crate::records::notes::{Amends, JoinedByName};
+use crate::records::notes::{Amends, Base, JoinedByName};
 
 impl OfficialLists {
     /// Drafts at most `max` proposals for missing entries and details, and adds the result to `done`.
@@ -35,6 +35,7 @@ impl OfficialLists {
         violations.within("document").into_result()?;
         let (left_out, network) = (details_left_out(surveyed, gaps), self.agreed_list.network().await?);
         let (mut records, mut notes, mut amendments, mut joined) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut bases = Vec::new();
         for (gap, ids) in by_proposal(gaps) {
             if records.len() >= max {
                 done.more += ids.len();
@@ -55,6 +56,8 @@ impl OfficialLists {
             let stored = canonical::to_vec(&StoredDraft { draft: record.id.to_string(), amends: gap.entry.clone() });
             notes.extend(ids.iter().map(|id| judgement(KIND, id.to_string(), stored.clone(), author)));
             amendments.extend(gap.entry.clone().map(|entry| (record.id, Amends { entry })));
+            let amended = gap.entry.as_ref().and_then(|entry| surveyed.entry(entry)).map(|view| &view.entry);
+            bases.extend(amended.map(|it| (record.id, Base { entry: it.id.clone(), text: it.public_part })));
             joined.extend(joined_by_name(surveyed, &proposal).map(|note| (record.id, note)));
             let subject = if gap.entry.is_some() { proposal.subject.primary_name() } else { &gap.subject }.to_owned();
             let (entry, what) = (gap.entry.clone(), Drafted::Proposal(record.id));
@@ -63,6 +66,7 @@ impl OfficialLists {
         }
         // INVARIANT: the drafts are stored last. A note without its draft does not count, so after a crash each gap has one draft or none.
         self.store.judgements().add(notes, None).await?;
+        self.records.add_notes(author, bases).await?;
         self.records.add_notes(author, amendments).await?;
         self.records.add_notes(author, joined).await?;
         Ok(self.store.records().create_all(records).await?)

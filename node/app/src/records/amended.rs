@@ -1,12 +1,14 @@
-//! Remembers which entry a draft is meant to amend.
+//! Remembers which entry a draft is meant to amend, and from which of its texts it began.
 
+use comity_core::approval::Attention;
 use comity_core::list::EntryId;
+use comity_core::proposal::PublicPart;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::records::Records;
-use crate::records::notes::Amends;
+use crate::records::notes::{Amends, Base};
 use crate::records::view::OwnRecord;
 
 impl Records {
@@ -41,7 +43,35 @@ impl Records {
         if self.amended(proposal).await?.as_ref() == Some(entry) {
             return Ok(());
         }
+        self.note_base(author, proposal, entry).await?;
         self.add_notes(author, vec![(proposal, Amends { entry: entry.clone() })]).await
+    }
+
+    /// Makes an entry's present text the base of a proposal.
+    pub(crate) async fn note_base(&self, author: &SpiffeId, id: RecordId, entry: &EntryId) -> Result<(), AppError> {
+        let text = self.consensus.read(|list| Some(list.entry(entry)?.public_part));
+        self.add_notes(author, Vec::from_iter(text.map(|text| (id, Base { entry: entry.clone(), text })))).await
+    }
+
+    /// How a listed entry has changed since the base of a proposal that has no ballot. `None` if it has not, or if the
+    /// base is not known. The caller must check first that the person may know of the proposal.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn amended_since(&self, proposal: RecordId) -> Result<Option<Attention>, AppError> {
+        let Some(Base { entry, text }) = self.note(proposal).await? else { return Ok(None) };
+        let present = self.consensus.read(|list| {
+            Some(list.entry(&entry).filter(|it| it.is_listed() && list.ballot_of(proposal).is_none())?.public_part)
+        });
+        let Some(present) = present.filter(|present| *present != text) else { return Ok(None) };
+        let texts = self.consensus.public_texts(&[text, present]).await.map_err(InternalError::List)?;
+        let (added, removed) = match [text, present].map(|it| PublicPart::from_json(&texts.get(&it)?.bytes).ok()) {
+            [Some(base), Some(present)] if base == present => return Ok(None),
+            [Some(base), Some(present)] => (present.lost_in(&base), base.lost_in(&present)),
+            _ => (vec!["?".to_owned()], vec!["?".to_owned()]),
+        };
+        Ok(Some(Attention::AmendedSince { entry, added, removed }))
     }
 
     /// The entry that a proposal was drafted to amend. The caller must check first that the person may know of the

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 use comity_core::{RecordId, SpiffeId, VersionId, canonical};
@@ -27,6 +28,18 @@ pub(crate) struct Amends {
 
 impl Note for Amends {
     const KIND: &'static str = "amends";
+}
+
+/// The text of an entry from which an amendment was drafted, or with which a person has compared it.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Base {
+    pub(crate) entry: EntryId,
+    pub(crate) text: Hex32,
+}
+
+impl Note for Base {
+    const KIND: &'static str = "amendment_base";
 }
 
 /// An approver struck this version of a draft from a set.

@@ -4,6 +4,7 @@ mod calls;
 mod counts;
 
 use comity_core::action::{Act, ActKind};
+use comity_core::approval::Attention;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
@@ -98,6 +99,9 @@ pub struct Approval {
     /// What author and approver should know. Not in lists.
     #[serde(skip)]
     pub warnings: Vec<ApprovalWarning>,
+    /// What its command would undo, repeat or publish. Not in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cautions: Vec<Coded<Attention>>,
     /// What the rules would do now with its answer or motion. Only while it is pending, and only after [`Self::get`].
     #[serde(skip_serializing_if = "Consequences::is_empty")]
     pub consequences: Consequences,
@@ -240,6 +244,7 @@ impl TryFrom<v1::Approval> for Approval {
             etag: approval.etag,
             pages: approval.pages,
             listed_already: approval.listed_already.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
+            cautions: read_cautions(approval.warnings.iter().flat_map(|it| it.cautions.clone())),
             warnings: read_warnings(&approval.warnings.unwrap_or_default())?,
             consequences: Consequences::read(approval.consequences),
             to_sign: approval.to_sign,
@@ -280,6 +285,10 @@ fn with_title(act: Act, details: Option<&Details>) -> Act {
         Some(record.own_document()?.title_code()).filter(|title| !matches!(title, Title::Text { .. }))
     };
     Act { title: act.title.or_else(from_details), ..act }
+}
+
+pub(super) fn read_cautions(wire: impl IntoIterator<Item = v1::Caution>) -> Vec<Coded<Attention>> {
+    wire.into_iter().map(|it| Coded::read(it.code, it.message)).collect()
 }
 
 fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>, CallError> {

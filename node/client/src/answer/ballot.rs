@@ -7,6 +7,7 @@ mod outcome;
 #[cfg(test)]
 mod tests;
 
+use comity_core::approval::Attention;
 use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId};
 use comity_core::tabled_together::Tabling;
 use comity_core::{MemberId, RecordId, canonical};
@@ -90,6 +91,12 @@ pub struct Ballot {
     /// The answers that the rules accept from this member now. They come with `if_unanswered`.
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "serialize_answers")]
     pub answers: Vec<(BallotAnswer, Consequences)>,
+    /// What a voter should know. Not in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cautions: Vec<Coded<Attention>>,
+    /// Whether its entry was annulled since.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub annulled: bool,
     #[serde(skip)]
     tabled: Option<v1::Tabled>,
 }
@@ -261,6 +268,8 @@ impl Ballot {
             public_part: embedded(&wire.public_part),
             if_unanswered: Consequences::read(wire.if_unanswered),
             answers: Consequences::of_answers(wire.answers),
+            cautions: crate::answer::approval::read_cautions(wire.cautions),
+            annulled: wire.annulled,
             tabled: wire.tabled,
         };
         ballot.next = ballot.next_in_english();

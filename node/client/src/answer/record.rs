@@ -5,6 +5,7 @@ pub(super) mod drafts;
 pub(super) mod filtered;
 
 use comity_core::approval::ApprovalId;
+use comity_core::approval::Attention;
 use comity_core::document::{Document, IntendedUse, Purpose, ReadBody, SourcesBody, Stance, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::proposal::Proposal;
@@ -84,6 +85,9 @@ pub struct Record {
     /// The entry that a proposal was drafted to amend. Not in lists.
     #[serde(skip)]
     pub amends: Option<EntryId>,
+    /// How the entry has changed since the amendment was drafted. Not in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cautions: Vec<Coded<Attention>>,
     /// Whether an approver struck this version of a proposal from a set.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_struck: bool,
@@ -243,6 +247,7 @@ impl Record {
             views: record.views.into_iter().map(view).collect(),
             bytes: record.document,
             amends: parse_optional("amends", &record.amends)?,
+            cautions: super::approval::read_cautions(record.cautions),
             is_struck: record.is_struck || !record.struck_from.is_empty(),
             struck_from: parse_optional("struck_from", &record.struck_from)?,
             own_marking: canonical::from_slice(&record.marking).ok(),

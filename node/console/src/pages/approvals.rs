@@ -1,7 +1,7 @@
 //! Requests that need the approval of a second person.
 
 mod about;
-pub(super) mod attention;
+pub(crate) mod attention;
 mod consequence;
 mod content;
 mod decide;

@@ -1,7 +1,8 @@
-//! Why an approver should look at an item of a set first.
+//! Why a person should look closely at a request, a ballot or an item of a set.
 
 use crate::edtf::PartialDate;
-use crate::list::{BallotId, BallotOutcome, Choice, EntryId};
+use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Motion};
+use crate::member::MemberId;
 use crate::reason::Reason;
 
 crate::code::codes! {
@@ -38,6 +39,25 @@ crate::code::codes! {
         /// The act and the date are those of the measure that a second set will end.
         #[error("it replaces the measure under {legal_act}, from {from}")]
         Replaces = "REPLACES" { legal_act: String, from: PartialDate },
+        /// `removed` are the first parts of the entry's present text that the new one lacks.
+        #[error("the amendment removes from {entry}: {}", .removed.join("; "))]
+        Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
+        /// The lists say what the entry has gained and lost since the text from which an amendment was drafted.
+        #[error("{entry} was amended after this was drafted (added: {}; removed: {})", or_none(.added), or_none(.removed))]
+        AmendedSince = "AMENDED_SINCE" { entry: EntryId, added: Vec<String>, removed: Vec<String> },
+        #[error(
+            "ballot {0:.10} of {proposer} is open on the same matter ({motion}), and only one can be. Table this when \
+             that is decided, or when {proposer} has withdrawn it; see comity ballot show {0:.10}",
+            .ballot.to_string()
+        )]
+        OtherBallotOpen = "OTHER_BALLOT_OPEN" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        /// It is about a statement, a reason, or the legal act of a measure.
+        #[error("its wording has the subject's name, which would stay in the members' log even after an annulment")]
+        NamesSubject = "NAMES_SUBJECT",
+        #[error("this member has the same measure on the entry already, as {measure}")]
+        MeasureAttached = "MEASURE_ATTACHED" { measure: String },
+        #[error("the same measure is also requested in {approval}")]
+        MeasureRequested = "MEASURE_REQUESTED" { approval: String },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -66,4 +86,8 @@ impl Attention {
     pub const fn prevents(&self) -> bool {
         matches!(self, Self::Changed | Self::BallotClosed { .. } | Self::VotedSince { .. } | Self::CannotBeDone { .. })
     }
+}
+
+fn or_none(parts: &[String]) -> String {
+    if parts.is_empty() { "nothing".to_owned() } else { parts.join(", ") }
 }

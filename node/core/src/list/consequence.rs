@@ -62,7 +62,8 @@ crate::code::codes! {
 
         #[error("{entry} is delisted")]
         Delisted = "DELISTED" { entry: EntryId },
-        #[error("every text about {entry} is permanently erased")]
+        #[error("the texts of {entry} are permanently erased from every node; the name stays in the \
+            members' own records and backups, and in what was published or quotes it")]
         EntryErased = "ENTRY_ERASED" { entry: EntryId },
         /// A delisting ends no national measure.
         #[error("national measures stay in force: {}", .members.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", "))]

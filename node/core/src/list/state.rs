@@ -268,6 +268,11 @@ impl ListState {
         listing.or_else(amendment).and_then(|id| self.ballots.get(id))
     }
 
+    /// The open ballot that keeps a motion from being tabled, because it is about the same matter.
+    pub fn ballot_in_the_way(&self, motion: &Motion) -> Option<&Ballot> {
+        self.ballots.get(self.matters.get(&Matter::of(motion))?)
+    }
+
     /// The next instant, in list time, at which time alone changes a ballot.
     pub fn next_deadline(&self) -> Option<Timestamp> {
         self.deadlines.first().map(|(at, _, _)| *at)

@@ -26,17 +26,15 @@ impl Mention {
     pub fn in_text<'a>(&self, part: &'a PublicPart) -> BTreeSet<&'a str> {
         let own = forms(&part.subject);
         let names: Vec<&Vec<String>> = self.names.difference(&own).collect();
-        let has_name = |passage: &&str| {
-            let words = words(passage);
-            let is_name = |run: &[String], name: &[String]| {
-                run.iter().all(|it| name.contains(it)) && name.iter().all(|it| run.contains(it))
-            };
-            names.iter().any(|name| words.windows(name.len()).any(|run| is_name(run, name)))
-        };
         let has_record =
             |link: &&Link| link.has_name() && link.record.as_ref().is_some_and(|it| self.records.contains(it));
         let links = part.subject.links.iter().filter(has_record).map(|link| link.name.as_str());
-        Self::passages(part).filter(has_name).chain(links).collect()
+        Self::passages(part).filter(|passage| has_name(passage, &names)).chain(links).collect()
+    }
+
+    /// Whether a text has a name of the subject.
+    pub fn is_named(subject: &Subject, text: &str) -> bool {
+        has_name(text, &Vec::from_iter(&forms(subject)))
     }
 
     /// The names of a text's links, and each paragraph of its prose.
@@ -50,6 +48,14 @@ impl Mention {
         // A paragraph can be wrapped in the middle of a name.
         prose.flat_map(|text| text.split("\n\n")).chain(links.iter().map(|link| link.name.as_str()))
     }
+}
+
+fn has_name(passage: &str, names: &[&Vec<String>]) -> bool {
+    let words = words(passage);
+    let is_name = |run: &[String], name: &[String]| {
+        run.iter().all(|it| name.contains(it)) && name.iter().all(|it| run.contains(it))
+    };
+    names.iter().any(|name| words.windows(name.len()).any(|run| is_name(run, name)))
 }
 
 /// A person is also named without middle names, and an organisation without its legal form or by the abbreviation in its brackets.

@@ -140,14 +140,17 @@ impl Record {
         }
     }
 
-    /// Requests approval to table a proposal, as a new entry or as an amendment.
+    /// Requests approval to table a proposal, as a new entry or as an amendment. `confirm_base` says that a person
+    /// has compared the amendment with the present text of its entry.
     pub async fn table(
         node: &Node,
         id: RecordId,
         etag: VersionId,
         amends: Option<&EntryId>,
+        confirm_base: bool,
     ) -> Result<Approval, CallError> {
         let request = v1::TableProposalRequest {
+            confirm_base,
             id: id.to_string(),
             etag: etag.to_string(),
             amends: text_or_empty(amends),

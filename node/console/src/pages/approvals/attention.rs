@@ -1,17 +1,19 @@
 //! An item of a set in words: its name, why it needs attention, and its result.
 
 use comity_client::Coded;
-use comity_client::answer::{ItemState, SetItem};
+use comity_client::answer::{Ballot, CaseOutline, ItemState, SetItem};
 use comity_core::RecordId;
 use comity_core::approval::Attention;
-use comity_core::list::{BallotId, EntryId};
+use comity_core::list::{BallotId, CaseId, EntryId};
 use comity_core::outcome::Outcome;
 
 use super::outcome;
-use crate::ballot_outcome;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
+use crate::problem::Problem;
 use crate::texts::{fill, texts};
+use crate::visit::Visit;
+use crate::{ballot_outcome, motion};
 
 texts! { struct Words {
     name: "Item {}: {}", "Élément {} : {}";
@@ -26,6 +28,18 @@ texts! { struct Words {
     typed_date: "Has a date that was typed, not taken from the list", "Porte une date saisie, et non tirée de la liste";
     replaces: "Replaces a measure", "Remplace une mesure";
     instead: "{}, where the list gives {}", "{}, alors que la liste indique {}";
+    removes: "Removes something from the entry", "Supprime des éléments de l’inscription";
+    amended: "The entry was amended after this was drafted", "L’inscription a été modifiée depuis ce projet";
+    since: "Added since: {}. Removed since: {}.", "Ajouts : {}. Suppressions : {}.";
+    nothing: "nothing", "néant";
+    other_ballot: "Another ballot on the same matter is open, so this cannot be tabled now",
+        "Un autre scrutin est en cours sur le même objet, ce qui empêche le dépôt";
+    make_way: "{}, tabled by {}. Answer that ballot so that it is decided soon, or ask for its withdrawal.",
+        "{}, à l’initiative de : {}. Répondez à ce scrutin pour en hâter la clôture, ou demandez-en le retrait.";
+    names_subject: "Its wording has the subject’s name, which would stay on record even after an annulment",
+        "Son libellé contient le nom, qui resterait consigné même après une annulation";
+    attached: "Your state already has the same measure", "Votre État a déjà pris la même mesure";
+    requested: "The same measure has been requested twice", "La même mesure a été demandée deux fois";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -79,6 +93,12 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::JoinedByName { .. }) => words.by_name,
         Some(Attention::TypedDate { .. }) => words.typed_date,
         Some(Attention::Replaces { .. }) => words.replaces,
+        Some(Attention::Removes { .. }) => words.removes,
+        Some(Attention::AmendedSince { .. }) => words.amended,
+        Some(Attention::OtherBallotOpen { .. }) => words.other_ballot,
+        Some(Attention::NamesSubject) => words.names_subject,
+        Some(Attention::MeasureAttached { .. }) => words.attached,
+        Some(Attention::MeasureRequested { .. }) => words.requested,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -103,7 +123,22 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::SecretWords { words }) => words.into(),
         Some(Attention::HigherMarking { marking }) => Cell::marking(marking),
-        Some(Attention::StruckBefore { approval }) => Cell::link(approval, format!("/approvals/{approval}")),
+        Some(Attention::Removes { removed, .. }) => removed.join(" – ").into(),
+        Some(Attention::AmendedSince { entry, added, removed }) => {
+            let words = Words::of(language);
+            let [added, removed] =
+                [added, removed].map(|it| if it.is_empty() { words.nothing.to_owned() } else { it.join(" – ") });
+            Cell::link(fill(words.since, &[&added, &removed]), format!("/list/{entry}"))
+        }
+        Some(Attention::OtherBallotOpen { ballot, proposer, motion }) => {
+            let what = motion::in_words(language, motion, "");
+            let arguments = [what.as_str(), language.member(proposer.as_str())];
+            Cell::link(fill(Words::of(language).make_way, &arguments), format!("/ballots/{ballot}"))
+        }
+        Some(Attention::MeasureAttached { measure }) => measure.into(),
+        Some(Attention::StruckBefore { approval } | Attention::MeasureRequested { approval }) => {
+            Cell::link(approval, format!("/approvals/{approval}"))
+        }
         Some(Attention::JoinedByName { a, b }) => format!("{a}, {b}").into(),
         Some(Attention::Replaces { legal_act, from }) => format!("{legal_act}, {}", language.date(*from)).into(),
         Some(Attention::TypedDate { from, listed: None }) => language.date(*from).into(),
@@ -117,6 +152,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(
             Attention::OtherAuthor { .. }
             | Attention::Struck
+            | Attention::NamesSubject
             | Attention::NoOwnReasons
             | Attention::VoteAdopts
             | Attention::VoteRejects
@@ -128,6 +164,26 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         None => language.in_english(&attention.english).into(),
     })
+}
+
+/// Each [`kind`] with its [`detail`] as a note, and with the link of that.
+pub(crate) fn cautions(language: Language, found: &[Coded<Attention>]) -> Vec<Cell> {
+    let cell = |caution| {
+        let detail = detail(language, caution).unwrap_or_default();
+        Cell::link(kind(language, caution), detail.to).note(detail.text)
+    };
+    found.iter().map(cell).collect()
+}
+
+/// The open ballot on an entry, as a caution for whoever wants to table another one.
+pub(in crate::pages) async fn ballot_in_the_way(visit: &Visit, entry: &EntryId) -> Result<Option<Cell>, Problem> {
+    let case = CaseOutline::get(visit.node(), &CaseId::Entry(entry.clone())).await?.unwrap_or_default();
+    let Some(open) = case.ballots.iter().find(|it| it.is_open() && it.entry.as_ref() == Some(entry)) else {
+        return Ok(None);
+    };
+    let motion = Box::new(Ballot::get(visit.node(), open.id).await?.tabled(visit.node())?.motion().clone());
+    let code = Some(Attention::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
+    Ok(cautions(visit.language, &[Coded { code, english: String::new() }]).pop())
 }
 
 /// Its status, with what it did or why it was not done. `has_ended` is about the set.

@@ -93,5 +93,5 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         decision: Decision::new(visit, &approval, &title, offer),
     };
     name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
-    PageContent::new(title, marking, &page)
+    Ok(PageContent::new(title, marking, &page)?.cautions(super::attention::cautions(language, &approval.cautions)))
 }

@@ -13,6 +13,7 @@ use crate::case::Case;
 use crate::language::Language;
 use crate::links::name_links;
 use crate::page::PageContent;
+use crate::pages::approvals::attention::cautions;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -135,6 +136,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     PageContent::new(motion::in_words(language, tabled.motion(), subject), marking, &page)?
         .caption(words.caption)
+        .cautions(cautions(language, &ballot.cautions))
         .status(position::status(language, &ballot))
         .with_undecided(visit, ballot.id)
         .await

@@ -7,6 +7,7 @@ use comity_core::list::{EntryId, Ground, Motion, Statement};
 use super::entry::{breadcrumbs, entry_of, name};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention::ballot_in_the_way;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::signatures;
@@ -31,6 +32,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
+    let title = fill(words.title, &[&name(&entry)]);
+    if let Some(ballot) = ballot_in_the_way(visit, &entry.id).await? {
+        return Ok(PageContent { title, ..PageContent::default() }
+            .breadcrumbs(breadcrumbs(language, &entry))
+            .cautions([ballot]));
+    }
     let grounds = Ground::ALL.map(|ground| {
         let choice = Choice::new(ground.as_str(), language.term("ground", ground.as_str()));
         choice.note(if ground.annuls() { words.erased } else { "" })
@@ -41,7 +48,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
     let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
-    let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
+    let page = PageContent::new(title, HighestMarking::default(), &page)?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 

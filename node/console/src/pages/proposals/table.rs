@@ -12,6 +12,7 @@ use crate::case::Case;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention::{ballot_in_the_way, cautions};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::signatures;
@@ -39,11 +40,16 @@ texts! { struct Words {
     open: "This proposal has already been tabled, and its ballot is open.", "Cette proposition a déjà été déposée, et le scrutin est en cours.";
     adopted: "This proposal has already been adopted. To change the entry, propose an amendment from its case page.", "Cette proposition a déjà été adoptée. Pour changer l’inscription, proposez une modification depuis son dossier.";
     gone: "This proposal has been withdrawn or recalled, and cannot be tabled.", "Cette proposition a été retirée ou rappelée, et ne peut pas être déposée.";
+    base: "The entry has changed since this draft", "L’inscription a changé depuis ce projet";
+    compared: "I have compared the draft with the entry’s present text, and I intend the changes shown above",
+        "J’ai comparé le projet au texte actuel de l’inscription, et je confirme les changements ci-dessus";
     back: "Return to the case", "Revenir au dossier";
 } }
 
 /// The value for a new entry.
 const NEW: &str = "new";
+/// The name of the checkbox that confirms an entry's present text.
+const CONFIRM_BASE: &str = "confirm_base";
 /// How many entries are offered.
 const ENTRIES_MAX: usize = 10;
 /// How many names are used for searching them, and how many numbers.
@@ -102,6 +108,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     });
     // A draft of an amendment is never a new entry.
     let aims = record.amends.is_none().then_some(new).into_iter().chain(amend).collect();
+    let mut items = vec![visit.choices("amends", words.aim, aims).into()];
+    if !record.cautions.is_empty() {
+        items.push(visit.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
+    }
+    let offered = entries.iter().filter(|_| closed.is_empty());
+    let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(visit, &entry.id))).await?;
     let incomplete = part.check_case().err();
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
     let page = Tabling {
@@ -115,15 +127,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         search: visit.search(words.search, words.search_hint),
         incomplete: incomplete.map(|wrong| language.violation(wrong)).collect(),
         edit: Cell::button(words.complete_it, format!("{address}/edit?page=case")),
-        ask: CompleteForm::new(
-            visit.form(),
-            vec![visit.choices("amends", words.aim, aims).into()],
-            Confirm::new(language, words.sentence, words.send),
-        )
-        .hidden("etag", record.etag.to_string()),
+        ask: CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send))
+            .hidden("etag", record.etag.to_string()),
     };
     PageContent::new(fill(words.title, &[name]), HighestMarking::of([record.banner.as_str()]), &page)?
         .breadcrumbs(vec![(words.proposals.to_owned(), "/proposals".to_owned()), (name.to_owned(), address)])
+        .cautions(cautions(language, &record.cautions).into_iter().chain(ballots.into_iter().flatten()))
         .with_undecided(visit, &record.id)
         .await
 }
@@ -157,7 +166,8 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         NEW => record.amends.clone(),
         entry => Some(entry.parse().map_err(|_| Problem::Missing)?),
     };
-    let approval = Record::table(visit.node(), record.id, form_etag(visit)?, amends.as_ref()).await?;
+    let is_confirmed = !visit.typed(CONFIRM_BASE).is_empty();
+    let approval = Record::table(visit.node(), record.id, form_etag(visit)?, amends.as_ref(), is_confirmed).await?;
     let motion = match amends {
         None => Motion::List { proposal: record.id },
         Some(entry) => Motion::Amend { entry, proposal: record.id },

@@ -1,0 +1,137 @@
+//! What people should know of a command before it enters the log, whether it is requested alone or in a set.
+
+use std::collections::BTreeMap;
+
+use comity_core::SpiffeId;
+use comity_core::action::CommandAction;
+use comity_core::approval::Attention;
+use comity_core::list::{Choice, EntryId, Measure, Motion};
+use comity_core::proposal::PublicPart;
+use comity_core::same_subject::Mention;
+
+use crate::ballots::set_items::text_digests;
+use crate::ballots::tabling::{proposal_of, tabled_by};
+use crate::ballots::{BallotView, Ballots};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+
+/// A command, with the text of its proposal, ballot or entry.
+pub(super) type WithText<'a> = (&'a CommandAction, Option<&'a PublicPart>);
+
+impl Ballots {
+    /// The cautions of a command that is requested alone.
+    pub(crate) async fn cautions(&self, reader: &SpiffeId, action: &CommandAction) -> Result<Vec<Attention>, AppError> {
+        // An earlier attempt has taken effect.
+        if self.consensus.read(|list| list.accepted_at(action.command_id()?)).is_some() {
+            return Ok(Vec::new());
+        }
+        let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
+        let part = if let CommandAction::Table { proposal, amends, .. } = action {
+            if let Some(entry) = amends {
+                found.extend(self.outdated_base(*proposal, entry).await?);
+            }
+            let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
+            row.and_then(|row| Some(proposal_of(&row).ok()?.public_part()))
+        } else {
+            let digests = self.consensus.read(|list| text_digests(list, action));
+            let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
+            digests.iter().find_map(|digest| PublicPart::from_json(&texts.get(digest)?.bytes).ok())
+        };
+        found.extend(self.cautions_of_all(reader, &[(action, part.as_ref())]).await?.into_iter().flatten());
+        Ok(found)
+    }
+
+    /// What a voter should know of an open ballot.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn cautions_of_ballot(&self, reader: &SpiffeId, view: &BallotView) -> Result<Vec<Attention>, AppError> {
+        let part = PublicPart::from_json(&view.text).ok().filter(|_| view.ballot.is_open());
+        let supported = part.as_ref().map(|part| (view.ballot.motion.clone(), part));
+        Ok(self.undone_by(reader, &[supported]).await?.concat())
+    }
+
+    /// The cautions of each command, in the same order.
+    pub(super) async fn cautions_of_all(
+        &self,
+        reader: &SpiffeId,
+        commands: &[WithText<'_>],
+    ) -> Result<Vec<Vec<Attention>>, AppError> {
+        let supported = Vec::from_iter(commands.iter().map(|(action, part)| self.supported_by(action).zip(*part)));
+        let mut found = self.undone_by(reader, &supported).await?;
+        let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
+        if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
+            for (approval, item) in self.waiting_measures().await? {
+                if let CommandAction::AttachMeasure { entry, measure, command_id } = item {
+                    requested.entry(entry).or_default().push((approval, measure, command_id));
+                }
+            }
+        }
+        for ((action, part), found) in commands.iter().zip(&mut found) {
+            let is_named = part.zip(wording(action)).is_some_and(|(part, text)| Mention::is_named(&part.subject, text));
+            found.extend(is_named.then_some(Attention::NamesSubject));
+            let CommandAction::AttachMeasure { entry, measure, command_id } = action else { continue };
+            let mut others = requested.get(entry).into_iter().flatten().filter(|(.., other)| other != command_id);
+            let other = others.find(|(_, other, _)| is_same(measure, other));
+            found.extend(other.map(|(approval, ..)| Attention::MeasureRequested { approval: approval.clone() }));
+            // A correction may differ from the measure that it replaces only in a detail.
+            if let Some(attached) = self.same_attached(entry, measure)
+                && self.replaced_by(action).await?.is_none()
+            {
+                found.push(attached);
+            }
+        }
+        Ok(found)
+    }
+
+    /// The motion that a command tables or votes for.
+    fn supported_by(&self, action: &CommandAction) -> Option<Motion> {
+        let CommandAction::Vote { ballot, choice: Choice::Yes, .. } = action else { return tabled_by(action) };
+        self.consensus.read(|list| Some(list.ballot(ballot).filter(|it| it.is_open())?.motion.clone()))
+    }
+
+    /// The earlier decisions that each motion would undo with its text.
+    async fn undone_by(
+        &self,
+        _reader: &SpiffeId,
+        motions: &[Option<(Motion, &PublicPart)>],
+    ) -> Result<Vec<Vec<Attention>>, AppError> {
+        let mut found = vec![Vec::new(); motions.len()];
+        for (motion, found) in motions.iter().zip(&mut found) {
+            let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
+            let Some(text) = self.consensus.read(|list| Some(list.entry(entry)?.public_part)) else { continue };
+            let present = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
+            let removed = present.map(|present| present.lost_in(part)).unwrap_or_default();
+            found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
+        }
+        Ok(found)
+    }
+
+    fn same_attached(&self, entry: &EntryId, measure: &Measure) -> Option<Attention> {
+        self.consensus.read(|list| {
+            let mut own = list.entry(entry)?.unended().filter(|it| it.member == self.members.member());
+            let same = own.find(|it| is_same(&it.measure, measure))?;
+            Some(Attention::MeasureAttached { measure: same.measure.id.to_string() })
+        })
+    }
+}
+
+/// The free text of a command, which nothing erases.
+fn wording(action: &CommandAction) -> Option<&str> {
+    match action {
+        CommandAction::Motion { statement, .. } => Some(statement),
+        CommandAction::Vote { reason, .. } => reason.as_deref(),
+        CommandAction::Hold { reason, .. } | CommandAction::Object { reason, .. } => Some(reason),
+        CommandAction::AttachMeasure { measure, .. } => Some(&measure.legal_act),
+        _ => None,
+    }
+}
+
+/// One act can list a subject under two references, and a renewal has another last day.
+fn is_same(a: &Measure, b: &Measure) -> bool {
+    let act = |measure: &Measure| measure.legal_act.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let covers = |a: &Measure, b: &Measure| b.imposes.iter().all(|kind| a.imposes.contains(kind));
+    let references_agree = a.reference.as_ref().zip(b.reference.as_ref()).is_none_or(|(a, b)| a == b);
+    act(a) == act(b) && a.until == b.until && covers(a, b) && covers(b, a) && references_agree
+}
