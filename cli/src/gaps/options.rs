@@ -27,7 +27,7 @@ pub(super) struct FilterOptions {
     #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
     entry: Vec<EntryId>,
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
-    /// ignored_match or duplicate_entry; may be repeated
+    /// ignored_match, duplicate_entry or delisted_before; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
     /// Of subjects with this name or part of a name, in any script and spelling

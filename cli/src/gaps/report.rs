@@ -219,6 +219,9 @@ impl GapView {
                 let older = text_or_empty(records.first().map(|record| &record.id));
                 (format!("comity list merge {entry} --into {older} --statement TEXT, or  {dismiss}"), false)
             }
+            (None, Some(GapKind::DelistedBefore)) => {
+                (format!("{dismiss}, or if there are new grounds  comity gaps draft --gap {id} --tier official"), false)
+            }
             (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
             (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
         };

@@ -257,3 +257,5 @@ pub(crate) fn subject_name(text: &[u8]) -> String {
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+pub(crate) mod undoing_tests;

@@ -27,9 +27,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_consensus::Consensus;
+use comity_core::RecordId;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::Gap;
+use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
@@ -103,7 +105,8 @@ enum KeptGaps {
     #[default]
     None,
     Failed,
-    Of(InputVersions, Arc<Vec<Gap>>),
+    /// The gaps differ by the proposals of annulled entries that a person may know of.
+    Of(InputVersions, BTreeMap<Vec<(RecordId, EntryId)>, Arc<Vec<Gap>>>),
 }
 
 /// The parameters of an import.

@@ -12,6 +12,7 @@ pub(crate) mod dossier_export;
 pub(crate) mod dossier_selection;
 mod draft_pages;
 pub(crate) mod draft_writes;
+pub(crate) mod former_entries;
 pub(crate) mod inquiries;
 mod inquiry_replies;
 mod links;

@@ -4,6 +4,7 @@
 //! needs the designations of one subject at a time. [`Report::new`] combines the results. [`draft`] and [`amend`] make texts that close
 //! the gaps.
 
+mod delisted_before;
 mod detail;
 mod draft;
 mod gap;

@@ -26,7 +26,7 @@ mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
-pub use case::{CaseId, InvalidCaseId, origins};
+pub use case::{CaseId, Delisting, InvalidCaseId, annulled_origins, origins};
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,

@@ -135,6 +135,7 @@ const fn what_closes(kind: GapKind) -> &'static str {
         GapKind::MixedEntry => "amend an entry that mixes two subjects",
         GapKind::IgnoredMatch => "merge two entries, or correct the match that would join them",
         GapKind::DuplicateEntry => "merge two entries that seem to be about one subject, or dismiss the gap",
+        GapKind::DelistedBefore => "check a subject that the members have delisted and official lists still have",
     }
 }
 

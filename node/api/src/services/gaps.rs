@@ -91,10 +91,10 @@ impl v1::gap_service_server::GapService for Gaps {
         &self,
         request: Request<v1::ListDismissedGapsRequest>,
     ) -> Result<Response<v1::ListDismissedGapsResponse>, Status> {
-        let (_, scope) = context(&request)?;
+        let (caller, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("dismissed"));
         let v1::ListDismissedGapsRequest { page_size, page_token } = request.into_inner();
-        let mut dismissed = self.node.official_lists.dismissed_gaps().await.map_err(status::of)?;
+        let mut dismissed = self.node.official_lists.dismissed_gaps(&caller.peer.id).await.map_err(status::of)?;
         dismissed.reverse();
         let key = |judged: &GapJudged| (Reverse(judged.at), judged.gap.id.clone());
         let (dismissed, next_page_token) = page(dismissed, (page_size, &page_token), key)?;

@@ -29,6 +29,8 @@ pub(crate) struct AgreedNames {
     pub(crate) index: NameIndex,
     /// In the order of the index. An entry that is on the list has a profile, which includes what was merged into it.
     pub(crate) indexed: Vec<(NamedEntry, Option<Profile>)>,
+    /// The profiles of the delisted entries that were not annulled.
+    pub(crate) delisted: Vec<Profile>,
     duplicates: OnceLock<Vec<[EntryId; 2]>>,
 }
 
@@ -100,6 +102,8 @@ impl AgreedNames {
                 let merged = entry.merged.iter().filter_map(|digest| parts.get(digest));
                 subject.source_records.extend(merged.flat_map(|part| part.subject.source_records.clone()));
                 let profile = (entry.status == EntryStatus::Listed).then(|| Profile::of_subject(&entry.id, &subject));
+                let is_delisted = matches!(entry.status, EntryStatus::Delisted { .. });
+                names.delisted.extend(is_delisted.then(|| Profile::of_subject(&entry.id, &subject)));
                 names.indexed.push((entry.clone(), profile));
             }
         }

@@ -5,15 +5,17 @@ use std::collections::BTreeMap;
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
-use comity_core::list::{Choice, EntryId, Measure, Motion};
+use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion};
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::Mention;
+use comity_core::same_subject::{Mention, Profile};
 
+use crate::ballots::listed_already::record;
 use crate::ballots::set_items::text_digests;
 use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::former_entries::FormerEntry;
 
 /// A command, with the text of its proposal, ballot or entry.
 pub(super) type WithText<'a> = (&'a CommandAction, Option<&'a PublicPart>);
@@ -94,11 +96,24 @@ impl Ballots {
     /// The earlier decisions that each motion would undo with its text.
     async fn undone_by(
         &self,
-        _reader: &SpiffeId,
+        reader: &SpiffeId,
         motions: &[Option<(Motion, &PublicPart)>],
     ) -> Result<Vec<Vec<Attention>>, AppError> {
+        let mut listed = Vec::new();
+        for (at, motion) in motions.iter().enumerate() {
+            if let Some((Motion::List { .. }, part)) = motion {
+                // Two records of one list count as different subjects, so each is a list of its own.
+                listed.push(vec![Profile::of_part(record(&format!("item-{at}"), at.to_string())?, part)]);
+            }
+        }
+        let mut former = self.records.former_entries(reader, listed, Vec::new()).await?.into_iter();
         let mut found = vec![Vec::new(); motions.len()];
         for (motion, found) in motions.iter().zip(&mut found) {
+            if let Some((Motion::List { .. }, _)) = motion
+                && let Some(FormerEntry { delisting: Delisting { entry, ground, .. }, .. }) = former.next().flatten()
+            {
+                found.push(Attention::DelistedBefore { entry, ground });
+            }
             let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
             let Some(text) = self.consensus.read(|list| Some(list.entry(entry)?.public_part)) else { continue };
             let present = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);

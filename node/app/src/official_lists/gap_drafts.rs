@@ -1,6 +1,6 @@
 //! Drafts what closes gaps: proposals, amendments, and this member's measures.
 
-use comity_core::gaps::{GapKind, GivenParts};
+use comity_core::gaps::{Gap, GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{SpiffeId, Violations};
 
@@ -31,7 +31,8 @@ pub enum Drafting {
 }
 
 impl OfficialLists {
-    /// Makes drafts that close gaps. Gaps that already have an open draft are skipped.
+    /// Makes drafts that close gaps. Gaps that already have an open draft are skipped, and so are delisted
+    /// subjects unless the filter names the ids of their gaps.
     ///
     /// # Errors
     /// A given part is invalid, the marking is above this node's accreditation or the author's clearance, or the lists cannot be read.
@@ -55,7 +56,7 @@ impl OfficialLists {
         let _guard = self.drafting.lock().await;
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
-        let surveyed = self.survey_of(filter).await?;
+        let surveyed = self.survey_of(author, filter).await?;
         if let Drafting::Replace(given) = drafting {
             return self.replace_measures(author, (&surveyed, &open), filter, given).await;
         }
@@ -64,7 +65,11 @@ impl OfficialLists {
         for gap in wanted.iter().copied() {
             match gap.kind {
                 _ if open.of(gap).is_some() => done.drafted_before += 1,
-                GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap),
+                GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
+                // It gets a new entry, and the former one stays as it is.
+                GapKind::DelistedBefore if filter.ids.contains(&gap.id) => {
+                    texts.push(Gap { entry: None, ..gap.clone() })
+                }
                 GapKind::MissingMeasure if gap.members.contains(&self.members.member()) => measures.push(gap),
                 GapKind::MissingMeasure
                 | GapKind::DelistedAtSource
@@ -72,11 +77,12 @@ impl OfficialLists {
                 | GapKind::ReviewDue
                 | GapKind::MixedEntry
                 | GapKind::IgnoredMatch
-                | GapKind::DuplicateEntry => {}
+                | GapKind::DuplicateEntry
+                | GapKind::DelistedBefore => {}
             }
         }
         if let Some(marking) = marking.filter(|_| !texts.is_empty()) {
-            self.draft_proposals(author, &surveyed, &texts, marking, proposals_max, &mut done).await?;
+            self.draft_proposals(author, &surveyed, &Vec::from_iter(&texts), marking, proposals_max, &mut done).await?;
         }
         self.draft_measures(author, &surveyed, &measures, &filter.programmes, given, &mut done).await?;
         // New entries, then measures, then amendments, as in the report.

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::designation::Designation;
 use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, duplicate_entry, missing_details};
 use comity_core::list::{Entry, EntryId, Motion};
+use comity_core::same_subject::Group;
 use comity_core::subject::{Slug, SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
 use comity_names::NameSearch;
@@ -86,12 +87,12 @@ pub(crate) struct SurveyResult {
 }
 
 impl OfficialLists {
-    pub(crate) async fn survey(&self) -> Result<SurveyResult, AppError> {
-        self.survey_of(&GapFilter::default()).await
+    pub(crate) async fn survey(&self, person: &SpiffeId) -> Result<SurveyResult, AppError> {
+        self.survey_of(person, &GapFilter::default()).await
     }
 
     /// Kinds that the filter does not want may be left out.
-    pub(super) async fn survey_of(&self, filter: &GapFilter) -> Result<SurveyResult, AppError> {
+    pub(super) async fn survey_of(&self, person: &SpiffeId, filter: &GapFilter) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
         let judged = self.judged_gaps().await?;
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
@@ -123,8 +124,25 @@ impl OfficialLists {
             let sources = self.sources_of(&subjects, &view.entry.id).await?;
             gaps.extend(missing_details(&view.entry.id, part, &sources, &whose));
         }
+        if filter.wants(GapKind::MissingEntry) || filter.wants(GapKind::DelistedBefore) {
+            self.mark_delisted(person, &subjects, &mut gaps).await?;
+        }
         let dismissed = self.still_dismissed(&gaps, &dismissed).await?;
         Ok(SurveyResult { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules, own_measures })
+    }
+
+    /// Turns the missing entries of delisted subjects into gaps of their former entries.
+    async fn mark_delisted(&self, person: &SpiffeId, subjects: &Subjects, gaps: &mut [Gap]) -> Result<(), AppError> {
+        let profiles_of = |gap: &Gap| {
+            gap.records.iter().find_map(|record| subjects.groups.of(record)).map(Group::profiles).unwrap_or_default()
+        };
+        let missing: Vec<&mut Gap> = gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingEntry).collect();
+        let profiles = missing.iter().map(|gap| profiles_of(gap).to_vec()).collect();
+        let former = self.records.former_entries(person, profiles, subjects.decisions.clone()).await?;
+        for (gap, former) in missing.into_iter().zip(former).filter_map(|(gap, former)| Some((gap, former?))) {
+            gap.delist(&former.delisting, &former.records, profiles_of(gap));
+        }
+        Ok(())
     }
 
     /// The dismissed gaps, without those about a record whose id was given to another subject after the dismissal.
@@ -211,7 +229,7 @@ impl OfficialLists {
         let mut violations = Violations::default();
         check_because(&because, &mut violations);
         violations.into_result()?;
-        let Report { gaps, dismissed } = self.survey().await?.report;
+        let Report { gaps, dismissed } = self.survey(author).await?.report;
         let among = if reopen { dismissed } else { gaps };
         let gap = among.into_iter().find(|gap| gap.id == id).ok_or(AppError::NotFound("gap"))?;
         let judged = JudgedGap {
@@ -234,8 +252,8 @@ impl OfficialLists {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn dismissed_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
-        let valid = self.survey().await?.dismissed;
+    pub async fn dismissed_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
+        let valid = self.survey(person).await?.dismissed;
         let mut judged = self.judged_gaps().await?;
         judged.retain(|judged| judged.gap.id.parse().is_ok_and(|id: GapId| valid.contains(&id)));
         Ok(judged)

@@ -4,8 +4,9 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::gaps::Gap;
+use comity_core::list::EntryId;
 use comity_core::task::is_task;
-use comity_core::{MemberId, SpiffeId};
+use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
@@ -18,7 +19,7 @@ impl OfficialLists {
     /// The open gaps without a draft that the person may know of. `None` if the comparison takes longer than
     /// `patience`: it goes on, and a later call has the result.
     pub(crate) async fn own_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Vec<Gap>>, AppError> {
-        let Some(gaps) = self.current_gaps(patience).await? else { return Ok(None) };
+        let Some(gaps) = self.current_gaps(person, patience).await? else { return Ok(None) };
         if gaps.is_empty() {
             return Ok(Some(Vec::new()));
         }
@@ -26,21 +27,22 @@ impl OfficialLists {
         Ok(Some(gaps.iter().filter(|gap| drafted.of(gap).is_none()).cloned().collect()))
     }
 
-    async fn current_gaps(&self, patience: Duration) -> Result<Option<Arc<Vec<Gap>>>, AppError> {
+    async fn current_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Arc<Vec<Gap>>>, AppError> {
         let versions = self.input_versions().await?;
         if versions.snapshots.is_empty() {
             return Ok(Some(Arc::default()));
         }
-        let has_failed = match self.kept_gaps().clone() {
-            KeptGaps::Of(of, gaps) if of == versions => return Ok(Some(gaps)),
-            kept => matches!(kept, KeptGaps::Failed),
-        };
+        let known = self.records.annulled_proposals(person).await?;
+        if let Some(gaps) = self.kept_for(&versions, &known) {
+            return Ok(Some(gaps));
+        }
+        let has_failed = matches!(*self.kept_gaps(), KeptGaps::Failed);
         let has_index = self
             .kept
             .try_lock()
             .is_ok_and(|kept| kept.as_ref().is_some_and(|joined| joined.imported.snapshots == versions.snapshots));
-        let lists = self.clone();
-        let comparison = tokio::spawn(async move { lists.compare().await });
+        let (lists, person) = (self.clone(), person.clone());
+        let comparison = tokio::spawn(async move { lists.compare(&person).await });
         match tokio::time::timeout(if has_index { patience.max(SHORT_WAIT) } else { patience }, comparison).await {
             Ok(ended) => ended.map_err(|error| InternalError::Stopped(error.to_string()))?.map(Some),
             Err(_) if has_failed => Err(InternalError::Stopped("the last comparison of lists failed".into()).into()),
@@ -48,25 +50,29 @@ impl OfficialLists {
         }
     }
 
-    async fn compare(&self) -> Result<Arc<Vec<Gap>>, AppError> {
+    async fn compare(&self, person: &SpiffeId) -> Result<Arc<Vec<Gap>>, AppError> {
         let _comparing = self.comparing.lock().await;
         // INVARIANT: the versions are read before the lists, so a change in between is seen by the next call.
         let versions = self.input_versions().await?;
-        if let KeptGaps::Of(of, gaps) = self.kept_gaps().clone()
-            && of == versions
-        {
+        let known = self.records.annulled_proposals(person).await?;
+        if let Some(gaps) = self.kept_for(&versions, &known) {
             return Ok(gaps);
         }
-        let found = self.survey().await.map(|surveyed| Arc::new(of_member(&surveyed, self.members.member())));
-        let kept = match &found {
-            Ok(gaps) => KeptGaps::Of(versions, Arc::clone(gaps)),
-            Err(error) => {
+        let found = self.survey(person).await.map(|surveyed| Arc::new(of_member(&surveyed, self.members.member())));
+        match (&found, &mut *self.kept_gaps()) {
+            (Ok(gaps), KeptGaps::Of(of, kept)) if *of == versions => drop(kept.insert(known, Arc::clone(gaps))),
+            (Ok(gaps), kept) => *kept = KeptGaps::Of(versions, [(known, Arc::clone(gaps))].into()),
+            (Err(error), kept) => {
                 tracing::error!(%error, "cannot compare the official lists with the agreed list");
-                KeptGaps::Failed
+                *kept = KeptGaps::Failed;
             }
-        };
-        *self.kept_gaps() = kept;
+        }
         found
+    }
+
+    fn kept_for(&self, versions: &InputVersions, known: &[(RecordId, EntryId)]) -> Option<Arc<Vec<Gap>>> {
+        let KeptGaps::Of(of, kept) = &*self.kept_gaps() else { return None };
+        kept.get(known).filter(|_| of == versions).cloned()
     }
 
     async fn input_versions(&self) -> Result<InputVersions, AppError> {

@@ -30,6 +30,8 @@ pub(crate) struct Subjects {
     /// The agreed list.
     pub(crate) entries: Vec<EntryView>,
     pub(crate) names: Arc<AgreedNames>,
+    /// What people have decided on matches.
+    pub(crate) decisions: Vec<Decision>,
     /// The newest snapshot of each list.
     pub(crate) snapshots: Vec<Snapshot>,
 }
@@ -47,6 +49,7 @@ impl OfficialLists {
         let joined = self.joined().await?;
         let entries = self.agreed_list.entries(None, false, usize::MAX).await?;
         let names = self.agreed_list.names().await?;
+        let decisions = names.for_survivors(joined.decisions.clone());
         let groups = if Arc::ptr_eq(&joined.agreed, &names) {
             Arc::clone(&joined.groups)
         } else {
@@ -56,11 +59,19 @@ impl OfficialLists {
                 Some(Some(profile)) => Some(profile.clone()),
                 _ => Some(Profile::of_entry(&view.entry.id, view.public_part.as_ref()?)),
             });
-            let (agreed, decisions) = (agreed.collect(), names.for_survivors(joined.decisions.clone()));
-            Arc::new(join(&joined.imported, agreed, decisions).await?)
+            let agreed = agreed.collect();
+            Arc::new(join(&joined.imported, agreed, decisions.clone()).await?)
         };
         let (scope, lapsed_rules) = (joined.scope.clone(), joined.lapsed_rules.clone());
-        Ok(Subjects { groups, scope, lapsed_rules, entries, names, snapshots: joined.imported.snapshots.clone() })
+        Ok(Subjects {
+            groups,
+            scope,
+            lapsed_rules,
+            entries,
+            names,
+            decisions,
+            snapshots: joined.imported.snapshots.clone(),
+        })
     }
 
     /// The subjects if only these decisions are in force.

@@ -8,9 +8,10 @@ use comity_store::judgements::Judgement;
 use serde_json::json;
 
 use super::*;
-use crate::approvals::link_tests::{adopt, table};
+use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask_set;
 use crate::approvals::view::Decided;
+use crate::ballots::undoing_tests::delist;
 use crate::official_lists::ImportOptions;
 use crate::records::delistings::{DelistingOutcome, NewDelistingRequest};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
@@ -152,11 +153,6 @@ async fn attach(node: &TestNode, entry: &EntryId, id: &str, until: Option<&str>)
     }
     let measure = serde_json::from_value(measure).unwrap();
     node.approve(node.ballots.ask_attach_measure(&operator(), entry.clone(), measure).await.unwrap()).await;
-}
-
-async fn delist(node: &TestNode, entry: &EntryId, ground: &str) {
-    let motion = json!({"delist": {"entry": entry, "ground": ground}}).to_string();
-    adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "It ends.".into()).await.unwrap()).await;
 }
 
 /// The words of the operator's open items at another time.

@@ -1,7 +1,7 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
 use crate::edtf::PartialDate;
-use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Motion};
+use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::member::MemberId;
 use crate::reason::Reason;
 
@@ -39,11 +39,17 @@ crate::code::codes! {
         /// The act and the date are those of the measure that a second set will end.
         #[error("it replaces the measure under {legal_act}, from {from}")]
         Replaces = "REPLACES" { legal_act: String, from: PartialDate },
+        #[error("the subject seems to be that of {entry}, which the members have delisted ({ground})")]
+        DelistedBefore = "DELISTED_BEFORE" { entry: EntryId, ground: Ground },
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes from {entry}: {}", .removed.join("; "))]
         Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
         /// The lists say what the entry has gained and lost since the text from which an amendment was drafted.
-        #[error("{entry} was amended after this was drafted (added: {}; removed: {})", or_none(.added), or_none(.removed))]
+        #[error(
+            "{entry} was amended after this was drafted (added: {}; removed: {})",
+            or_none(.added),
+            or_none(.removed)
+        )]
         AmendedSince = "AMENDED_SINCE" { entry: EntryId, added: Vec<String>, removed: Vec<String> },
         #[error(
             "ballot {0:.10} of {proposer} is open on the same matter ({motion}), and only one can be. Table this when \

@@ -13,7 +13,7 @@ use crate::subject::SourceRecord;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Gap {
     pub kind: GapKind,
-    /// The entry that lacks something. `None` if there is no entry, or if the gap is about a member.
+    /// The entry that lacks something. `None` if there never was one, or if the gap is about a member.
     pub entry: Option<EntryId>,
     /// The name of the subject, or the code of the member.
     pub subject: String,
@@ -63,6 +63,8 @@ crate::words! {
         IgnoredMatch = "ignored_match",
         /// Two entries seem to be about one subject.
         DuplicateEntry = "duplicate_entry",
+        /// A sanctioned subject is in scope, and the members have delisted its entry.
+        DelistedBefore = "delisted_before",
     }
 }
 

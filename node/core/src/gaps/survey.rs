@@ -41,7 +41,7 @@ pub struct Contributor {
 }
 
 impl Survey<'_> {
-    /// All gaps except missing details and duplicate entries.
+    /// All gaps except missing details and duplicate entries. A delisted subject is a missing entry here.
     pub fn gaps(&self) -> Vec<Gap> {
         let listed = || self.entries.iter().copied().filter(|entry| entry.is_listed());
         let mut gaps = self.missing_entries();

@@ -1,15 +1,17 @@
 //! Finds the entry and the ballots that belong to one subject.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
+use crate::document::LinkTarget;
 use crate::list::ballot::{Ballot, BallotState};
-use crate::list::command::{BallotId, Motion};
+use crate::list::command::{BallotId, Ground, Motion};
 use crate::list::entry::EntryStatus;
 use crate::list::entry_id::EntryId;
 use crate::list::state::ListState;
 use crate::record::{RecordId, RecordKind};
+use crate::timestamp::Timestamp;
 
 /// An id that leads to a case.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -87,6 +89,42 @@ pub fn origins(list: &ListState, entry: &EntryId) -> (BTreeSet<EntryId>, BTreeSe
     let ballots = list.ballots().filter(|ballot| entry_of_ballot(ballot).is_some_and(|id| entries.contains(id)));
     let proposals = ballots.filter_map(Ballot::proposal).collect();
     (entries, proposals)
+}
+
+/// The members' decision to take an entry off the list.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Delisting {
+    pub entry: EntryId,
+    pub ground: Ground,
+    pub at: Timestamp,
+}
+
+impl Delisting {
+    /// That of an entry, or of the entry that it was merged into.
+    pub fn of(list: &ListState, entry: &EntryId) -> Option<Self> {
+        let mut entry = list.entry(entry)?;
+        loop {
+            match &entry.status {
+                EntryStatus::Listed => return None,
+                EntryStatus::Merged { into, .. } => entry = list.entry(into)?,
+                &EntryStatus::Delisted { ground, at } => return Some(Self { entry: entry.id.clone(), ground, at }),
+            }
+        }
+    }
+}
+
+/// The [`origins`] of all annulled entries, each with its annulment.
+pub fn annulled_origins(list: &ListState) -> BTreeMap<LinkTarget, Delisting> {
+    let former = list.entries_after(None).filter(|entry| !entry.is_listed());
+    let former = former.filter_map(|entry| Some((&entry.id, Delisting::of(list, &entry.id)?)));
+    let entries: BTreeMap<&EntryId, Delisting> = former.filter(|(_, it)| it.ground.annuls()).collect();
+    if entries.is_empty() {
+        return BTreeMap::new();
+    }
+    let proposals = list.ballots().filter_map(|ballot| {
+        Some((LinkTarget::Record(ballot.proposal()?), entries.get(entry_of_ballot(ballot)?)?.clone()))
+    });
+    proposals.chain(entries.iter().map(|(id, it)| (LinkTarget::Entry((*id).clone()), it.clone()))).collect()
 }
 
 fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {

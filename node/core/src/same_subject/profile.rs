@@ -162,6 +162,11 @@ impl Profile {
         &self.legal_basis
     }
 
+    /// The other records that it says are about the same subject.
+    pub fn references(&self) -> &[SourceRecord] {
+        &self.references
+    }
+
     /// The records of subjects that it has links to.
     pub fn links(&self) -> &[SourceRecord] {
         &self.links

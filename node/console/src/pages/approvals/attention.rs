@@ -28,6 +28,7 @@ texts! { struct Words {
     typed_date: "Has a date that was typed, not taken from the list", "Porte une date saisie, et non tirée de la liste";
     replaces: "Replaces a measure", "Remplace une mesure";
     instead: "{}, where the list gives {}", "{}, alors que la liste indique {}";
+    delisted: "The states seem to have delisted this subject", "Semble avoir déjà fait l’objet d’une radiation";
     removes: "Removes something from the entry", "Supprime des éléments de l’inscription";
     amended: "The entry was amended after this was drafted", "L’inscription a été modifiée depuis ce projet";
     since: "Added since: {}. Removed since: {}.", "Ajouts : {}. Suppressions : {}.";
@@ -93,6 +94,7 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::JoinedByName { .. }) => words.by_name,
         Some(Attention::TypedDate { .. }) => words.typed_date,
         Some(Attention::Replaces { .. }) => words.replaces,
+        Some(Attention::DelistedBefore { .. }) => words.delisted,
         Some(Attention::Removes { .. }) => words.removes,
         Some(Attention::AmendedSince { .. }) => words.amended,
         Some(Attention::OtherBallotOpen { .. }) => words.other_ballot,
@@ -123,6 +125,9 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::SecretWords { words }) => words.into(),
         Some(Attention::HigherMarking { marking }) => Cell::marking(marking),
+        Some(Attention::DelistedBefore { entry, ground }) => {
+            Cell::link(format!("{entry} ({})", language.term("ground", ground.as_str())), format!("/list/{entry}"))
+        }
         Some(Attention::Removes { removed, .. }) => removed.join(" – ").into(),
         Some(Attention::AmendedSince { entry, added, removed }) => {
             let words = Words::of(language);

@@ -28,6 +28,9 @@ texts! { struct Words {
     who: "Name", "Nom";
     entry: "Entry", "Inscription";
     what: "What is missing", "Élément manquant";
+    delisted_before: "Delisted before", "Radiation antérieure";
+    new_grounds: "The states seem to have delisted this subject. Propose it again only on new grounds.",
+        "Les États semblent avoir décidé sa radiation. Ne faites de nouvelle proposition que pour des motifs nouveaux.";
     status: "Status", "Statut";
     open: "To review", "À examiner";
     drafted: "Proposal drafted", "Proposition rédigée";
@@ -55,7 +58,7 @@ texts! { struct Words {
 } }
 
 /// The kinds of gaps for which a proposal helps.
-const KINDS: [GapKind; 2] = [GapKind::MissingEntry, GapKind::MissingDetail];
+const KINDS: [GapKind; 3] = [GapKind::MissingEntry, GapKind::MissingDetail, GapKind::DelistedBefore];
 
 #[derive(Template)]
 #[template(path = "proposals/gaps.html")]
@@ -85,6 +88,9 @@ async fn read(visit: &Visit, filter: &GapFilter) -> Result<Vec<Gap>, Problem> {
 
 fn missing(language: Language, gap: &Gap) -> Cell {
     let words = Words::of(language);
+    if gap.kind == Some(GapKind::DelistedBefore) {
+        return Cell::tag(words.delisted_before, Tone::Alarm).note(words.new_grounds);
+    }
     if gap.kind != Some(GapKind::MissingEntry) {
         return Cell::from(words.missing_detail).note(detail(language, gap));
     }

@@ -230,6 +230,7 @@ impl Describing<'_> {
             GapKind::MixedEntry => (words.mixed, words.mixed_many, case),
             GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many, case),
             GapKind::DuplicateEntry => (words.duplicate, words.duplicate_many, case),
+            GapKind::DelistedBefore => (words.delisted_before, words.delisted_before_many, own_page),
             GapKind::NoContribution | GapKind::ReviewDue => (words.review, words.review_many, case),
         };
         let lists: Vec<String> = lists.iter().map(|list| self.language.term("official_list", list.as_str())).collect();

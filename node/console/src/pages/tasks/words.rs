@@ -87,6 +87,10 @@ texts! { pub(super) struct Words {
         "Vérifier l’inscription concernant {} : une inscription antérieure semble avoir le même objet";
     duplicate_many: "Check {} entries that seem to repeat earlier ones",
         "Vérifier {} inscriptions qui semblent faire double emploi";
+    delisted_before: "Check {}, who was delisted and is on an official list",
+        "Vérifier le cas de {}, qui figure sur une liste officielle malgré sa radiation";
+    delisted_before_many: "Check {} subjects that were delisted and are on official lists",
+        "Vérifier {} personnes ou entités radiées qui figurent sur des listes officielles";
     ignored_match_many: "Check {} matches that would join two entries",
         "Vérifier {} rapprochements qui réuniraient deux inscriptions";
     missing_entry: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";

@@ -1,0 +1,242 @@
+//! Routine work does not undo what the members have decided.
+
+use comity_core::approval::Attention;
+use comity_core::gaps::{Gap, GapKind};
+use comity_core::list::{Choice, EntryId, Ground, Measure};
+use comity_core::reason::Reason;
+use comity_core::testing::member;
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
+use serde_json::{Value, json};
+
+use crate::action::Asked;
+use crate::approvals::link_tests::{adopt, table};
+use crate::approvals::view::Decided;
+use crate::ballots::set_requests::ProposalToTable;
+use crate::error::AppError;
+use crate::official_lists::ImportOptions;
+use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::gaps::GapFilter;
+use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
+
+/// The first name is the primary one.
+fn subject(names: &[&str], record: Option<&str>) -> Value {
+    let name = |(at, full)| json!({"full": full, "kind": if at == 0 { "primary" } else { "alias" }});
+    let names = Vec::from_iter(names.iter().enumerate().map(name));
+    let records = Vec::from_iter(record.map(|id| json!({"list": "fr", "id": id})));
+    json!({"kind": "person", "names": names, "source_records": records, "birth_dates": ["1961-03-14"]})
+}
+
+fn document(names: &[&str], record: Option<&str>) -> Vec<u8> {
+    let mut document: Value = serde_json::from_str(&proposal("A title")).unwrap();
+    document["subject"] = subject(names, record);
+    document.to_string().into_bytes()
+}
+
+async fn draft(node: &TestNode, names: &[&str], record: Option<&str>) -> RecordId {
+    node.records.create_record(&operator(), RecordKind::Proposal, &document(names, record), None).await.unwrap().row.id
+}
+
+async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryId {
+    table(node, draft(node, names, record).await, None).await
+}
+
+async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<Asked, AppError> {
+    node.ballots.ask_motion(&operator(), motion.to_string().as_bytes(), statement.into()).await
+}
+
+pub(crate) async fn delist(node: &TestNode, entry: &EntryId, ground: &str) {
+    adopt(node, motion(node, json!({"delist": {"entry": entry, "ground": ground}}), "It ends.").await.unwrap()).await;
+}
+
+/// Imports this member's list, and puts it in scope. Each record has an id, a name and a day of listing.
+async fn import(node: &TestNode, people: &[(&str, &str, &str)]) {
+    let document = |&(id, name, day): &(&str, &str, &str)| {
+        let record = json!({"list": "fr", "id": id});
+        json!({"record": record, "subject": subject(&[name], Some(id)), "listed_on": day}).to_string().into_bytes()
+    };
+    let (list, member) = ("fr".parse().unwrap(), Some(member("FR")));
+    let options = ImportOptions { list, member, programmes: Vec::new(), anyway: false };
+    let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
+    import.put(&Vec::from_iter(people.iter().map(document))).await.unwrap();
+    import.finish(people.len() as u64, None, Default::default()).await.unwrap();
+    if node.official_lists.scope().await.unwrap().is_none() {
+        let rules = people.iter().map(|(id, ..)| json!({"record": format!("fr:{id}"), "because": "ours"}));
+        let scope = json!({"include": Vec::from_iter(rules)}).to_string();
+        node.official_lists.apply_scope(&operator(), scope.as_bytes(), 0).await.unwrap();
+    }
+}
+
+/// The gaps about whole subjects.
+async fn gaps(node: &TestNode, reader: &SpiffeId) -> Vec<Gap> {
+    let kinds = [GapKind::MissingEntry, GapKind::DelistedBefore, GapKind::DuplicateEntry].into();
+    let report = node.official_lists.gaps(reader, &GapFilter { kinds, ..GapFilter::default() }).await.unwrap();
+    report.gaps.into_iter().map(|(gap, _)| gap).collect()
+}
+
+async fn kinds(node: &TestNode, reader: &SpiffeId) -> Vec<&'static str> {
+    gaps(node, reader).await.iter().map(|gap| gap.kind.as_str()).collect()
+}
+
+/// Stores a request, and returns its id with what the approver is told.
+async fn request(node: &TestNode, asked: Result<Asked, AppError>) -> (String, Vec<Attention>) {
+    let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
+    let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
+    (id, cautions)
+}
+
+/// The id of the only open ballot, with what its voters are told.
+async fn open_ballot(node: &TestNode) -> (String, Vec<Attention>) {
+    let id = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
+    let view = node.ballots.ballot_view(&id).await.unwrap();
+    (id, node.ballots.cautions_of_ballot(&operator(), &view).await.unwrap())
+}
+
+fn measure(id: &str, legal_act: &str) -> Measure {
+    let measure = json!({
+        "id": id, "programme": "CW", "legal_act": legal_act, "reference": "7", "imposes": ["asset_freeze"],
+        "from": "2020",
+    });
+    serde_json::from_value(measure).unwrap()
+}
+
+#[tokio::test]
+async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_and_voters() {
+    let (node, author) = (TestNode::with_rules(3).await, operator());
+    import(&node, &[("7", "VERIK, Tolan", "2020-02-03")]).await;
+    // The entry names no record: only the name and the birthday agree.
+    let entry = listed(&node, &["Tolan VERIK"], None).await;
+    delist(&node, &entry, "death").await;
+    let gap = gaps(&node, &author).await.remove(0);
+    assert_eq!((gap.kind, gap.entry.as_ref()), (GapKind::DelistedBefore, Some(&entry)));
+
+    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let by_kind = GapFilter { kinds: [gap.kind].into(), ..GapFilter::default() };
+    for filter in [GapFilter::default(), by_kind] {
+        assert!(node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap().drafts.is_empty());
+    }
+    let by_id = GapFilter { ids: [gap.id].into(), ..GapFilter::default() };
+    let drafted = node.official_lists.draft_gaps(&author, &by_id, &drafting).await.unwrap().drafts;
+    assert!(matches!(drafted.as_slice(), [draft] if draft.entry.is_none()));
+
+    node.official_lists.judge_gap(&author, gap.id, "He is dead.".into(), false).await.unwrap();
+    assert_eq!(gaps(&node, &author).await, []);
+    import(&node, &[("7", "VERIK, Tolan", "2099-01-15")]).await;
+    assert!(gaps(&node, &author).await[0].what.ends_with("(death); designated since: fr:7 on 2099-01-15"));
+
+    let (again, former) = (draft(&node, &["VERIK, Tolan"], Some("7")).await, Ground::Death);
+    let flagged = [Attention::DelistedBefore { entry, ground: former }];
+    let set = vec![ProposalToTable { id: again, expected: None, amends: None }];
+    let set = node.approvals.ask(node.ballots.ask_table_all(&author, set).await.unwrap().asked.unwrap()).await.unwrap();
+    assert_eq!(node.approvals.attention_count(&approver(), &set).await.unwrap(), 1);
+    let (approval, cautions) = request(&node, node.ballots.ask_table(&author, again, None, None).await).await;
+    assert_eq!(cautions, flagged);
+    node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
+    let (ballot, cautions) = open_ballot(&node).await;
+    assert_eq!(cautions, flagged);
+    assert_eq!(
+        request(&node, node.ballots.ask_vote(&author, &ballot, Choice::Yes, None, false).await).await.1,
+        flagged
+    );
+}
+
+#[tokio::test]
+async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_and_by_a_measure_for_all() {
+    let (node, low) = (TestNode::with_rules(3).await, person("operator", "low"));
+    let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
+    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    import(&node, &[("7", "VERIK, Tolan", "2020-02-03"), ("8", "RASHKO, Abu", "2020-02-03")]).await;
+    let with_measure = listed(&node, &["VERIK, Tolan"], Some("7")).await;
+    let attach = node.ballots.ask_attach_measure(&operator(), with_measure.clone(), measure("M-1", "Act 7")).await;
+    node.approve(attach.unwrap()).await;
+    for entry in [with_measure, listed(&node, &["RASHKO, Abu"], Some("8")).await] {
+        delist(&node, &entry, "mistaken_identity").await;
+    }
+    assert_eq!(kinds(&node, &operator()).await, ["delisted_before"; 2]);
+    assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
+    for reader in [operator(), low] {
+        let tasks = node.official_lists.own_gaps(&reader, crate::tasks::COMPARISON_WAIT).await.unwrap();
+        assert_eq!(tasks.unwrap(), gaps(&node, &reader).await);
+    }
+}
+
+#[tokio::test]
+async fn two_entries_of_one_subject_are_a_gap_and_a_merger_leaves_none() {
+    let node = TestNode::with_rules(3).await;
+    import(&node, &[("7", "VERIK, Tolan", "2020-02-03"), ("8", "RASHKO, Abu", "2020-02-03")]).await;
+    let stays = listed(&node, &["VERIK, Tolan"], Some("7")).await;
+    let others = [listed(&node, &["Tolan VERIK"], Some("7")).await, listed(&node, &["RASHKO, Abu"], Some("8")).await];
+    assert_eq!(kinds(&node, &operator()).await, ["duplicate_entry"]);
+    for entry in others {
+        adopt(&node, motion(&node, json!({"merge": {"entry": entry, "into": stays}}), "One man.").await.unwrap()).await;
+    }
+    assert_eq!(gaps(&node, &operator()).await, []);
+}
+
+#[tokio::test]
+async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_removes_is_named() {
+    let (node, author) = (TestNode::with_rules(3).await, operator());
+    let entry = listed(&node, &["VERIK"], None).await;
+    let text = document(&["VERIK", "HALVESTI"], None);
+    let old = node.records.create_amendment(&author, &text, None, &entry).await.unwrap().row.id;
+    let ask = async || node.ballots.ask_table(&author, old, None, None).await;
+    let (waiting, cautions) = request(&node, ask().await).await;
+    assert_eq!(cautions, []);
+    table(&node, draft(&node, &["VERIK", "DORANEK"], None).await, Some(entry.clone())).await;
+
+    let refused = ask().await.unwrap_err();
+    assert!(refused.reason() == Reason::AmendedSince && refused.to_string().contains("added: DORANEK"), "{refused}");
+    let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
+    assert!(matches!(shown[0], Attention::AmendedSince { .. }), "{shown:?}");
+    let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await;
+    assert_eq!(late.unwrap_err().reason(), Reason::AmendedSince);
+
+    node.ballots.confirm_base(&author, old, None, None).await.unwrap();
+    let removes = [Attention::Removes { entry, removed: vec!["DORANEK".into()] }];
+    let (approval, cautions) = request(&node, ask().await).await;
+    assert_eq!(cautions, removes);
+    node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
+    assert_eq!(open_ballot(&node).await.1, removes);
+}
+
+#[tokio::test]
+async fn a_motion_names_the_ballot_in_its_way_at_the_request_and_at_the_approval() {
+    let node = TestNode::with_rules(3).await;
+    let entry = listed(&node, &["VERIK"], None).await;
+    let annul = async || motion(&node, json!({"delist": {"entry": entry, "ground": "court_annulment"}}), "No.").await;
+    let (waiting, _) = request(&node, annul().await).await;
+    let amendment = draft(&node, &["VERIK", "DORANEK"], None).await;
+    node.approve(node.ballots.ask_table(&operator(), amendment, None, Some(entry.clone())).await.unwrap()).await;
+    let (ballot, _) = open_ballot(&node).await;
+
+    let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
+    assert!(matches!(&shown[..], [Attention::OtherBallotOpen { ballot: id, .. }] if id.to_string() == ballot));
+    let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
+    for refused in [annul().await.unwrap_err(), late] {
+        assert_eq!(refused.reason(), Reason::OtherBallotOpen);
+        assert!(refused.to_string().contains(ballot.get(..10).unwrap()), "{refused}");
+    }
+}
+
+#[tokio::test]
+async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
+    let (node, author) = (TestNode::with_rules(3).await, operator());
+    let entry = listed(&node, &["VERIK, Tolan"], None).await;
+    let attach = async |id, act| {
+        request(&node, node.ballots.ask_attach_measure(&author, entry.clone(), measure(id, act)).await).await
+    };
+    assert_eq!(attach("M-1", "Order on Tolan Verik").await.1, [Attention::NamesSubject]);
+    let (first, cautions) = attach("M-2", "Act 7").await;
+    assert_eq!(cautions, []);
+    let (second, cautions) = attach("M-3", "ACT 7.").await;
+    assert_eq!(cautions, [Attention::MeasureRequested { approval: first.clone() }]);
+    node.approvals.decide(&approver(), &first, Decided::Yes(None)).await.unwrap();
+    let cautions = node.approvals.approval(&approver(), &second).await.unwrap().warnings.cautions;
+    assert_eq!(cautions, [Attention::MeasureAttached { measure: "M-2".into() }]);
+
+    let delisting = json!({"delist": {"entry": entry, "ground": "death"}});
+    assert_eq!(request(&node, motion(&node, delisting, "Tolan Verik died.").await).await.1, [Attention::NamesSubject]);
+    node.approve(node.ballots.ask_table(&author, node.draft().await.id, None, None).await.unwrap()).await;
+    let (ballot, reason) = (open_ballot(&node).await.0, Some("Ada Doe is innocent.".into()));
+    let vote = node.ballots.ask_vote(&author, &ballot, Choice::No, reason, false).await;
+    assert_eq!(request(&node, vote).await.1, [Attention::NamesSubject]);
+}
