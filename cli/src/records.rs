@@ -30,8 +30,8 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::Until;
 use crate::wire;
-use view::RecordsView;
 pub(crate) use view::title;
+use view::{RecordView, RecordsView};
 
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]
@@ -188,17 +188,15 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
     ensure_kind(kind, id)?;
     let node = session.node().await?;
     let record = get_as(&node, kind, id).await?;
-    let status = statuses(session.output.format(), &node, std::slice::from_ref(&record)).await?.pop();
-    session.output.show(&record, |style| view::page(style, &record, status.as_ref()))?;
+    let status = statuses(&node, std::slice::from_ref(&record)).await?.pop();
+    session
+        .output
+        .show(&RecordView::of(&record, status.as_ref()), |style| view::page(style, &record, status.as_ref()))?;
     crate::approve::warnings::caution(session, &record.cautions);
     crate::links::show_ends(session, &node, &record).await
 }
 
-/// The status of each record. Empty for JSON and YAML, which have only the record's own state.
-async fn statuses(format: Format, node: &Node, records: &[Record]) -> Result<Vec<ProposalStatus>, Failure> {
-    if format != Format::Table {
-        return Ok(Vec::new());
-    }
+async fn statuses(node: &Node, records: &[Record]) -> Result<Vec<ProposalStatus>, Failure> {
     ProposalStatus::of_all(node, records).await.map_err(|e| Asked::about("ballots", "comity node status").refused(e))
 }
 
@@ -220,10 +218,12 @@ async fn list(
         ..RecordFilter::of_kind(kind)
     };
     let (records, more) = Record::list(node, &filter, limit).await.map_err(|e| asked.refused(e))?;
-    let statuses = statuses(session.output.format(), node, &records).await?;
-    let view = RecordsView { records };
+    let statuses = statuses(node, &records).await?;
+    let view = RecordsView {
+        records: records.iter().zip(&statuses).map(|(it, status)| RecordView::of(it, Some(status))).collect(),
+    };
     session.output.show(&view, |style| {
-        let rows = view.records.iter().zip(&statuses).map(|(record, status)| {
+        let rows = records.iter().zip(&statuses).map(|(record, status)| {
             vec![
                 title(&record.title),
                 record.id.to_string(),

@@ -150,6 +150,7 @@ fn next_command(task: &Task) -> String {
         | TaskKind::RemoveAnnulledName { entry } => {
             format!("comity list show {entry}")
         }
+        TaskKind::RecallAnnulled { record, .. } => format!("comity {} show {record}", record.kind()),
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }
         | TaskKind::SilenceRuns { ballot, .. }

@@ -16,6 +16,7 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
     page.heading(&format!("Ballot {}", ballot.id));
     page.field("next", next::in_words(ballot));
     page.field("status", ballot.outcome.as_ref().map_or_else(|| ballot.state.to_string(), outcome::in_words));
+    page.fields("since", (ballot.annulled && ballot.proposal.is_some()).then_some("its entry was annulled"));
     page.field("motion", &ballot.motion);
     // The tabled text is gone, so nothing below names the subject.
     if ballot.public_part.is_none() {

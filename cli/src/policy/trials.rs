@@ -98,6 +98,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
         | Obstacle::Addressed { .. }
         | Obstacle::NotReleasable { .. }
         | Obstacle::Withdrawn { .. }
+        | Obstacle::Annulled { .. }
         | Obstacle::PolicyError { .. }
         | Obstacle::Forbidden { .. }
         | Obstacle::NotPermitted { .. }

@@ -11,8 +11,23 @@ use crate::page::{Page, Style, clean};
 use crate::{documents, when};
 
 #[derive(Debug, Clone, Serialize)]
-pub(super) struct RecordsView {
-    pub(super) records: Vec<Record>,
+pub(super) struct RecordsView<T = Record> {
+    pub(super) records: Vec<T>,
+}
+
+/// A record as programs get it. Its `state` does not change with an annulment.
+#[derive(Debug, Clone, Serialize)]
+pub(super) struct RecordView<'a> {
+    #[serde(flatten)]
+    record: &'a Record,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    annulled: bool,
+}
+
+impl<'a> RecordView<'a> {
+    pub(super) fn of(record: &'a Record, status: Option<&ProposalStatus>) -> Self {
+        Self { record, annulled: matches!(status, Some(ProposalStatus::Annulled { .. })) }
+    }
 }
 
 pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>) -> String {
@@ -53,6 +68,7 @@ fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
         false => "",
         true if record.is_withdrawn_or_recalled() => ": no longer sees anything: it was withdrawn or recalled",
         true if has_expired => ": no longer sees anything: the share has expired",
+        true if share.is_annulled => ": sees nothing: it was shared before its entry was annulled",
         true if share.is_held_back => ": sees nothing until its node is upgraded",
         true => ": sees nothing: no policy allows it",
     };
@@ -69,6 +85,7 @@ pub(super) fn status_text(state: RecordState, status: &ProposalStatus) -> String
         ProposalStatus::Tabled { amends: Some(entry), .. } => format!("tabled to amend {entry}"),
         ProposalStatus::Adopted { entry, is_amendment: false, .. } => format!("adopted as {entry}"),
         ProposalStatus::Adopted { entry, is_amendment: true, .. } => format!("adopted, amends {entry}"),
+        ProposalStatus::Annulled { entry, .. } => format!("annulled with {entry}"),
         ProposalStatus::Rejected { reason, .. } => crate::ballot::outcome::in_words(reason),
         ProposalStatus::BallotWithdrawn { .. } => "ballot withdrawn".to_owned(),
         ProposalStatus::NotAdopted => "not adopted".to_owned(),

@@ -130,7 +130,14 @@ impl Node {
         let access_log = AccessLog::new(store.access_log().clone(), members.clone(), readers.clone(), log_settings);
         let confirmation = Confirmation::new(members.clone(), consensus.clone(), access_log.clone());
         let in_force = (parts.policies, parts.people);
-        let policies = Policies::new(members.clone(), store.clone(), in_force, parts.equivalences, parts.policy_dir);
+        let policies = Policies::new(
+            members.clone(),
+            store.clone(),
+            consensus.clone(),
+            in_force,
+            parts.equivalences,
+            parts.policy_dir,
+        );
         let cosigner = KnownSync::new(parts.cosigner);
         let agreed_list = AgreedList::new(members.clone(), consensus.clone(), cosigner, readers);
         let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());

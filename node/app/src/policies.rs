@@ -1,5 +1,6 @@
 //! Policies for partners and clearances of this member's people: checked, applied by two people, in force.
 
+pub(crate) mod annulled;
 pub(crate) mod blocked;
 mod clearances;
 pub(crate) mod files;
@@ -13,6 +14,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use arc_swap::ArcSwap;
+use comity_consensus::Consensus;
 use comity_core::action::{PolicyAction, SharedPolicy};
 use comity_core::clearance::People;
 use comity_core::counted;
@@ -41,6 +43,7 @@ room! {
 pub struct Fields {
     members: Members,
     store: NationalStore,
+    consensus: Consensus,
     pub(crate) in_force: ArcSwap<PolicySet>,
     /// How far this member's people are cleared; `None` if nobody decided on it yet.
     pub(crate) people: ArcSwap<Option<People>>,
@@ -69,6 +72,7 @@ impl Policies {
     pub(crate) fn new(
         members: Members,
         store: NationalStore,
+        consensus: Consensus,
         (in_force, people): (PolicySet, Option<People>),
         equivalences: Equivalences,
         policy_dir: PathBuf,
@@ -76,6 +80,7 @@ impl Policies {
         Self(KnownSync::new(Fields {
             members,
             store,
+            consensus,
             in_force: ArcSwap::from_pointee(in_force),
             people: ArcSwap::from_pointee(people),
             equivalences,

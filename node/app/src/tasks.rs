@@ -195,7 +195,7 @@ impl Tasks {
                 TaskSource::Approvals => self.approvals_to_decide(of),
                 TaskSource::Ballots => self.open_ballots(of),
                 TaskSource::Entries => self.own_entries(of).await?,
-                TaskSource::Annulments => self.annulled_names().await?,
+                TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),
                 TaskSource::Gaps => return self.own_gaps(of).await,
                 TaskSource::Delistings => self.delisting_requests(of).await?,
                 TaskSource::Inquiries => self.inquiries(of).await?,

@@ -34,6 +34,8 @@ crate::code::codes! {
         DocumentVersion = "DOCUMENT_VERSION" { party: MemberId, needed: DocumentVersion, supported: DocumentVersion },
         #[error("{record} was withdrawn or recalled: nobody gets it")]
         Withdrawn = "WITHDRAWN" { record: RecordId },
+        #[error("{record} is about an annulled entry: earlier shares give nobody more than they have")]
+        Annulled = "ANNULLED" { record: RecordId },
         #[error("there is no policy for {party}: write one and put it into force")]
         NoPolicy = "NO_POLICY" { party: MemberId },
         #[error("`{policy}` cannot be evaluated, which denies {}: correct it", join(actions, "and"))]

@@ -25,6 +25,14 @@ crate::code::codes! {
         /// This member still has `measures` on an entry that has left the list.
         #[error("end this member's measure on {} entry", if *is_annulled { "an annulled" } else { "a delisted" })]
         EndMeasure = "END_MEASURE" { entry: EntryId, is_annulled: bool, measures: Vec<Measure> },
+        /// `recipients` have no list, and learn of the annulment only by the recall.
+        #[error("recall a record about an annulled entry from {}", holders(recipients, members))]
+        RecallAnnulled = "RECALL_ANNULLED" {
+            record: RecordId,
+            entry: EntryId,
+            recipients: Vec<MemberId>,
+            members: Vec<MemberId>,
+        },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
@@ -122,6 +130,11 @@ impl TaskKind {
 /// Whether gaps of this kind are tasks. A review is one before it is a gap, and has a kind of its own.
 pub const fn is_task(kind: GapKind) -> bool {
     !matches!(kind, GapKind::NoContribution | GapKind::ReviewDue)
+}
+
+fn holders(recipients: &[MemberId], members: &[MemberId]) -> String {
+    let recipients = recipients.iter().map(|it| format!("{it} (which has no list, and has not been told)"));
+    Vec::from_iter(recipients.chain(members.iter().map(ToString::to_string))).join(", ")
 }
 
 const fn what_closes(kind: GapKind) -> &'static str {

@@ -7,7 +7,7 @@ pub(crate) mod types;
 use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::document::{Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 pub use types::{
@@ -23,7 +23,7 @@ use crate::markings::{self, MarkedVersion};
 use crate::outbox::{queue, withheld};
 use crate::page::Page;
 use crate::seal::Sealer;
-use crate::sql::query;
+use crate::sql::{query, select_in};
 use crate::taken_back;
 
 /// The most records that [`Records::list`] returns. Each can have half a megabyte.
@@ -213,6 +213,15 @@ impl Records {
         let rows =
             query(select).bind(RecordKind::Proposal.as_str()).fetch_all(&mut self.database.read().await?).await?;
         rows.iter().map(|row| columns::parsed(row, "id")).collect()
+    }
+
+    /// The ids of the own records whose present versions link to one of these.
+    #[boxed]
+    pub async fn linking_to(&self, targets: &[LinkTarget]) -> Result<BTreeSet<RecordId>, StoreError> {
+        let keys: Vec<String> = targets.iter().map(ToString::to_string).collect();
+        let select = "SELECT record FROM record_link WHERE target IN ";
+        let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
+        rows.iter().map(|row| columns::parsed(row, "record")).collect()
     }
 
     /// Own records that answer a record, newest first. At most [`LIST_MAX_ROWS`].

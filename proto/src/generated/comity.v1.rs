@@ -1106,6 +1106,9 @@ pub struct Share {
     /// The party sees nothing only because its node cannot read the record. It gets the record after an upgrade.
     #[prost(bool, tag = "6")]
     pub held_back: bool,
+    /// The party sees nothing, because the share is older than the annulment of the record's entry.
+    #[prost(bool, tag = "7")]
+    pub annulled: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ViewDocument {

@@ -85,7 +85,8 @@ pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
             share.onward.map(|onward| (onward.grant.to_string(), onward.purpose)).unwrap_or_default();
         let (until, sees_nothing) = (share.until.and_then(time), blind.contains_key(&party));
         let held_back = blind.get(&party) == Some(&NoAccess::HeldBack);
-        v1::Share { party: party.to_string(), until, grant, purpose, sees_nothing, held_back }
+        let annulled = blind.get(&party) == Some(&NoAccess::Annulled);
+        v1::Share { party: party.to_string(), until, grant, purpose, sees_nothing, held_back, annulled }
     };
     v1::Record {
         id: row.id.to_string(),

@@ -43,9 +43,10 @@ impl Approvals {
         let mut warnings = ApprovalWarnings::default();
         if let Some(reader) = reader.filter(|_| basis.closed.is_none()) {
             warnings = self.warnings(&action).await?;
-            if let Action::Command(command) = &action {
-                warnings.cautions = self.ballots.cautions(reader, command).await?;
-            }
+            warnings.cautions = match &action {
+                Action::Command(command) => self.ballots.cautions(reader, command).await?,
+                other => self.cautions_of_share(other).await?,
+            };
         }
         let set = self.set_view(&approval, &action).await?;
         Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })

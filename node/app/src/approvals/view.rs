@@ -97,7 +97,7 @@ pub struct ApprovalWarnings {
     pub names_in_links: BTreeSet<String>,
     /// For an annulment, the entries that name its subject.
     pub still_named_in: Vec<EntryId>,
-    /// For a single command, as far as the reader may know them.
+    /// For a single command or a share, as far as the reader may know them.
     pub cautions: Vec<Attention>,
 }
 

@@ -6,7 +6,6 @@ use comity_core::document::LinkTarget;
 use comity_core::release::{Action as View, Party};
 use comity_core::view::Terms;
 use comity_core::{MemberId, RecordId};
-use comity_policy::Level;
 use comity_store::outbox::Candidate;
 use comity_store::records::StoredShare;
 
@@ -17,9 +16,7 @@ use crate::exchange::decision::Decision;
 impl Exchange {
     /// What a party may have of records now.
     pub(super) async fn decide_all(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Decision>, AppError> {
-        let now = comity_system::now();
-        let levels: Vec<Level> =
-            candidates.iter().map(|candidate| self.policies.level(party, candidate, now)).collect();
+        let levels = self.policies.levels(party, candidates).await?;
         let targets: BTreeSet<RecordId> = candidates
             .iter()
             .flat_map(|candidate| &candidate.links)
@@ -29,8 +26,8 @@ impl Exchange {
         if !targets.is_empty() {
             let targets: Vec<RecordId> = targets.into_iter().collect();
             let found = self.store.outbox().candidates(party.member, &targets).await.map_err(InternalError::Store)?;
-            discovers
-                .extend(found.iter().filter(|t| self.policies.level(party, t, now).action.is_some()).map(|t| t.record));
+            let levels = self.policies.levels(party, &found).await?;
+            discovers.extend(found.iter().zip(levels).filter(|(_, it)| it.action.is_some()).map(|(it, _)| it.record));
             let withheld = self.withheld(party.member, discovers.clone()).await?;
             discovers.retain(|record| !withheld.contains(record));
         }

@@ -1,12 +1,18 @@
 use comity_core::access::Outcome;
+use comity_core::approval::Attention;
 use comity_core::document::DocumentVersion;
+use comity_core::list::Ground;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
 use comity_core::testing::member;
 use comity_core::view::{Change, PageItem, ViewName};
 use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::access_log::AccessFilter;
+use serde_json::json;
 
+use crate::approvals::link_tests::table;
+use crate::ballots::undoing_tests::delist;
+use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, operator, policy, policy_officer};
 
 async fn allow(node: &TestNode, party: &str, actions: &[&str]) {
@@ -44,6 +50,50 @@ async fn a_page_has_only_shared_records_and_only_the_views_that_the_policy_allow
     let id = shared(&node).await;
     assert_eq!(first_page(&node, "DE").await, [(1, id, vec![ViewName::Discover, ViewName::Read])]);
     assert_eq!(first_page(&node, "CA").await, [(1, id, vec![ViewName::Discover])]);
+}
+
+#[tokio::test]
+async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_asked_to_recall() {
+    let (node, author, parties) = (TestNode::with_rules(3).await, operator(), vec![member("DE"), member("CA")]);
+    let share = async |id, parties| node.records.ask_share(&author, vec![(id, None)], parties, None).await.unwrap();
+    allow(&node, "DE", &["discover"]).await;
+    let proposal = shared(&node).await;
+    let marking = json!({"tier": "confidential", "releasable_to": parties});
+    let tape = json!({
+        "title": "Tape", "marking": marking, "material": "audio", "sha256": "07".repeat(32), "links": [proposal],
+    });
+    let evidence = node.records.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
+    let evidence = evidence.unwrap().row.id;
+    node.approve(share(evidence, parties).await).await;
+    let entry = table(&node, proposal, None).await;
+    let had = first_page(&node, "DE").await;
+    assert_eq!((had.len(), first_page(&node, "CA").await.len()), (2, 0));
+    delist(&node, &entry, "mistaken_identity").await;
+
+    let wider = policy("CA", &["discover", "read"]);
+    assert_eq!(
+        node.policies.simulate_policy(&policy_officer(), member("CA"), &wider).await.unwrap().unwrap().gained,
+        0
+    );
+    for party in ["DE", "CA"] {
+        allow(&node, party, &["discover", "read"]).await;
+    }
+    assert!(node.exchange.next_page(member("DE"), 2).await.unwrap().is_none());
+    assert_eq!([first_page(&node, "DE").await, first_page(&node, "CA").await], [had, vec![]]);
+
+    let to_recall = async || {
+        let filter = TaskFilter { kind: Some("recall_annulled".into()), ..TaskFilter::default() };
+        let tasks = node.tasks.list(&author, &filter, None, 10).await.unwrap().tasks;
+        Vec::from_iter(tasks.into_iter().map(|task| task.about))
+    };
+    assert_eq!(to_recall().await, [evidence.to_string(), proposal.to_string()]);
+    node.approve(node.recalls.ask_recall(&author, proposal, "Another man.".into()).await.unwrap()).await;
+    assert_eq!(to_recall().await, [evidence.to_string()]);
+
+    let again = node.approvals.ask(share(evidence, vec![member("CA")]).await).await.unwrap();
+    assert_eq!(again.warnings.cautions, [Attention::DelistedBefore { entry, ground: Ground::MistakenIdentity }]);
+    node.approve_with(&again.approval.id, Default::default()).await.unwrap();
+    assert_eq!(first_page(&node, "CA").await, [(1, evidence, vec![ViewName::Discover, ViewName::Read])]);
 }
 
 /// A refusal to delist that is shared with DE. It needs the second version.

@@ -25,11 +25,19 @@ pub enum NoAccess {
     Denied,
     /// The party's node cannot read the record, and nothing else prevents the release.
     HeldBack,
+    /// It was shared before its entry was annulled, and the party does not have it.
+    Annulled,
 }
 
 impl Policies {
-    /// How much of a record a party may have, and why.
-    pub(crate) fn level(&self, party: &Party, candidate: &Candidate, at: Timestamp) -> Level {
+    /// How much of each record a party may have now, and why.
+    pub(crate) async fn levels(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Level>, AppError> {
+        let (ceilings, now) = (self.ceilings(party.member, candidates).await?, comity_system::now());
+        Ok(candidates.iter().map(|it| ceilings.limit(it.record, self.level(party, it, now))).collect())
+    }
+
+    /// The same for one record, without the limit of an annulment.
+    pub(super) fn level(&self, party: &Party, candidate: &Candidate, at: Timestamp) -> Level {
         if candidate.taken_back {
             return Level { action: None, because: vec!["taken-back".into()], until: None };
         }
@@ -54,7 +62,7 @@ impl Policies {
         let (policies, now) = (self.in_force.load_full(), comity_system::now());
         let (mut reached, mut explained) = (Vec::new(), 0);
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
-            for (header, sees) in self.seen_by(&party, records, &terms, now).await? {
+            for (header, sees) in self.seen_by(&party, &self.candidates(&party, records).await?, &terms, now) {
                 let missing = match sees {
                     Err(NoAccess::HeldBack) => {
                         let (needed, supported) = (header.document_version, party.document_version);
@@ -64,7 +72,7 @@ impl Policies {
                         explained += 1;
                         policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing
                     }
-                    Ok(_) | Err(NoAccess::Denied) => Vec::new(),
+                    Ok(_) | Err(NoAccess::Denied | NoAccess::Annulled) => Vec::new(),
                 };
                 reached.push(Reached::new(party.member, header.id, sees.ok(), &missing));
             }
@@ -86,9 +94,11 @@ impl Policies {
         for ((member, until, granted), records) in alike {
             blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Denied)));
             let Some(party) = self.members.party(member) else { continue };
-            let found = self.seen_by(&party, &records, &Share { until, granted }, now).await?;
-            for (header, sees) in found {
+            let candidates = self.candidates(&party, &records).await?;
+            let ceilings = self.ceilings(member, &candidates).await?;
+            for (header, sees) in self.seen_by(&party, &candidates, &Share { until, granted }, now) {
                 match sees {
+                    _ if ceilings.denies(header.id) => blind.insert((header.id, member), NoAccess::Annulled),
                     Ok(_) => blind.remove(&(header.id, member)),
                     Err(why) => blind.insert((header.id, member), why),
                 };
@@ -97,18 +107,21 @@ impl Policies {
         Ok(blind)
     }
 
+    async fn candidates(&self, party: &Party, records: &[RecordId]) -> Result<Vec<Candidate>, AppError> {
+        Ok(self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?)
+    }
+
     /// Each record's header, and what a party sees of it on these terms.
-    async fn seen_by(
+    fn seen_by(
         &self,
         party: &Party,
-        records: &[RecordId],
+        candidates: &[Candidate],
         terms: &Share,
         now: Timestamp,
-    ) -> Result<Vec<(RecordHeader, Result<View, NoAccess>)>, AppError> {
+    ) -> Vec<(RecordHeader, Result<View, NoAccess>)> {
         let (policies, us) = (self.in_force.load_full(), self.members.member());
-        let found = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
-        let seen = found.into_iter().map(|candidate| {
-            let header = self.candidate_header(&candidate);
+        let seen = candidates.iter().map(|candidate| {
+            let header = self.candidate_header(candidate);
             let level = |party: &Party| {
                 policies.level(us, party, &header, Some(terms), now).action.filter(|_| !candidate.taken_back)
             };
@@ -118,7 +131,7 @@ impl Policies {
             });
             (header, sees)
         });
-        Ok(seen.collect())
+        seen.collect()
     }
 }
 

@@ -12,6 +12,7 @@ use comity_store::outbox::Candidate;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
+use crate::policies::annulled::Ceilings;
 use crate::policies::releases::share_of;
 
 /// How many records are decided in one step.
@@ -94,6 +95,8 @@ impl Policies {
             self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), comity_system::now());
         if candidate.taken_back {
             explained.missing.insert(0, Obstacle::Withdrawn { record });
+        } else if self.ceilings(party.member, std::slice::from_ref(&candidate)).await?.denies(record) {
+            explained.missing.insert(0, Obstacle::Annulled { record });
         }
         Ok(explained)
     }
@@ -122,9 +125,9 @@ impl Policies {
             let Some(last) = concerned.last().copied() else { return Ok(Ok(simulation)) };
             after = Some(last);
             let candidates = outbox.candidates(party.member, &concerned).await.map_err(InternalError::Store)?;
-            let now = comity_system::now();
+            let (ceilings, now) = (self.ceilings(party.member, &candidates).await?, comity_system::now());
             for candidate in candidates {
-                self.simulate(officer, &party, &policies, &candidate, now, &mut simulation);
+                self.simulate(officer, &party, (&policies, &ceilings), &candidate, now, &mut simulation);
             }
             // Let other tasks run.
             tokio::task::yield_now().await;
@@ -156,7 +159,7 @@ impl Policies {
         &self,
         officer: &SpiffeId,
         party: &Party,
-        policies: &PolicySet,
+        (policies, ceilings): (&PolicySet, &Ceilings),
         candidate: &Candidate,
         now: Timestamp,
         simulation: &mut Simulation,
@@ -169,10 +172,11 @@ impl Policies {
         if candidate.taken_back {
             return;
         }
-        let before = self.level(party, candidate, now).action;
+        let before = ceilings.limit(candidate.record, self.level(party, candidate, now)).action;
         let share = candidate.share.as_ref().map(share_of);
         let header = self.candidate_header(candidate);
         let then = policies.level(self.members.member(), party, &header, share.as_ref(), now);
+        let then = ceilings.limit(candidate.record, then);
         if then.action == before {
             return;
         }

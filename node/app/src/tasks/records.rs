@@ -3,13 +3,17 @@
 use std::collections::BTreeMap;
 
 use comity_core::calendar::days_after;
+use comity_core::document::LinkTarget;
+use comity_core::list::{Delisting, annulled_origins};
 use comity_core::recall::Answer;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use comity_core::{RecordId, Timestamp};
 use comity_store::recalls::ReceivedRecall;
 use futures::try_join;
 
+use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::error::{AppError, InternalError};
+use crate::policies::annulled::annulment_of;
 use crate::recalls::answer_statement;
 use crate::records::delistings::{DelistingState, DelistingView, Undelivered};
 use crate::records::inquiries::InquiryState;
@@ -114,6 +118,38 @@ impl Rooms {
             item.notified("record").also_about([it.record]).grouped(it.origin, RECALLS_SEPARATE_MAX)
         });
         Ok(items.collect())
+    }
+
+    /// The own proposals and evidence of annulled entries that partners have had, until they are recalled.
+    pub(super) async fn annulled_records(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let origins = self.agreed_list.consensus().read(annulled_origins);
+        if origins.is_empty() {
+            return Ok(Vec::new());
+        }
+        let targets = Vec::from_iter(origins.keys().cloned());
+        let mut ids = self.store.records().linking_to(&targets).await.map_err(InternalError::Store)?;
+        ids.extend(targets.iter().filter_map(|it| if let LinkTarget::Record(id) = it { Some(*id) } else { None }));
+        let mut items = Vec::new();
+        for ids in Vec::from_iter(ids).chunks(ROWS_PER_STEP) {
+            for (record, row) in self.records.visible_rows(of.person, ids).await? {
+                // A link to a proposal that is hidden from the person gives them no task.
+                let hidden = self.records.hidden_among(of.person, row.document.links()).await?;
+                let links = Vec::from_iter(row.document.links().iter().filter(|it| !hidden.contains(it)).cloned());
+                let annulment = annulment_of(&origins, record, &links).filter(|_| row.recalled.is_none());
+                let Some(Delisting { entry, at, .. }) = annulment else { continue };
+                let holders = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
+                if holders.is_empty() {
+                    continue;
+                }
+                let (members, recipients) = self.members.roster(|roster| {
+                    holders.into_iter().partition(|party| roster.get(*party).is_some_and(|it| it.row.voting))
+                });
+                let kind = TaskKind::RecallAnnulled { record, entry: entry.clone(), recipients, members };
+                let item = Item::new(kind, record).notified("recall").due(Deadline::At(*at)).also_about([entry]);
+                items.push(item.named(Name::Title(record, row.document.title())).marked(row.document.marking()));
+            }
+        }
+        Ok(items)
     }
 
     /// The titles of those records that the person holds.

@@ -38,6 +38,11 @@ pub enum ProposalStatus {
         entry: EntryId,
         is_amendment: bool,
     },
+    /// It was tabled for an entry that the members have annulled since.
+    Annulled {
+        ballot: BallotId,
+        entry: EntryId,
+    },
     /// By votes, by an objection, or because the ballot lapsed.
     Rejected {
         ballot: BallotId,
@@ -96,6 +101,7 @@ impl ProposalStatus {
         let (ballot, entry) = (latest.id, latest.entry.clone());
         let is_amendment = latest.kind == BallotKind::Amend;
         match latest.state {
+            _ if latest.annulled => entry.map_or(Self::Unknown, |entry| Self::Annulled { ballot, entry }),
             BallotState::Open => Self::Tabled { ballot, amends: entry.filter(|_| is_amendment) },
             BallotState::Adopted => entry.map_or(Self::Unknown, |entry| Self::Adopted { ballot, entry, is_amendment }),
             BallotState::Rejected => {
@@ -111,6 +117,7 @@ impl ProposalStatus {
         match self {
             Self::Tabled { ballot, .. }
             | Self::Adopted { ballot, .. }
+            | Self::Annulled { ballot, .. }
             | Self::Rejected { ballot, .. }
             | Self::BallotWithdrawn { ballot } => Some(*ballot),
             Self::Draft

@@ -202,6 +202,9 @@ pub struct Share {
     /// The party sees nothing only because its node is too old to read the record.
     #[serde(skip)]
     pub is_held_back: bool,
+    /// The party sees nothing, because the share is older than the annulment of the record's entry.
+    #[serde(skip)]
+    pub is_annulled: bool,
 }
 
 impl Share {
@@ -215,6 +218,7 @@ impl Share {
             intended_use,
             sees_nothing: share.sees_nothing,
             is_held_back: share.held_back,
+            is_annulled: share.annulled,
         })
     }
 }

@@ -23,4 +23,5 @@ mod sets;
 mod staff;
 mod states;
 mod tasks;
+mod undoing;
 mod visitor;

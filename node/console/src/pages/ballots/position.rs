@@ -24,6 +24,7 @@ texts! { struct Words {
     open: "Open", "Ouvert";
     held: "On hold", "En attente";
     adopted: "Adopted", "Adopté";
+    annulled: "Annulled", "Annulé";
     rejected: "Rejected", "Rejeté";
     withdrawn: "Withdrawn", "Retiré";
     unknown: "Unknown status", "Statut inconnu";
@@ -45,6 +46,9 @@ pub(in crate::pages) fn status(language: Language, ballot: &Ballot) -> Cell {
     match ballot.state {
         BallotState::Open if is_held => Cell::tag(words.held, Tone::Waiting),
         BallotState::Open => Cell::tag(words.open, Tone::Active),
+        BallotState::Adopted if ballot.annulled && ballot.proposal.is_some() => {
+            Cell::tag(words.annulled, Tone::Removed)
+        }
         BallotState::Adopted => Cell::tag(words.adopted, Tone::Calm),
         BallotState::Rejected => Cell::tag(words.rejected, Tone::Alarm),
         BallotState::Withdrawn => Cell::tag(words.withdrawn, Tone::Neutral),

@@ -143,6 +143,7 @@ fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
         }
         ProposalStatus::Tabled { .. }
         | ProposalStatus::Adopted { .. }
+        | ProposalStatus::Annulled { .. }
         | ProposalStatus::Received
         | ProposalStatus::Withdrawn
         | ProposalStatus::Unknown => None,

@@ -45,6 +45,8 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
             (words.withdrawn, Tone::Neutral)
         } else if share.until.is_some_and(|until| until <= jiff::Timestamp::now()) {
             (words.expired, Tone::Neutral)
+        } else if share.is_annulled {
+            (words.annulled, Tone::Neutral)
         } else if share.is_held_back {
             (words.held_back, Tone::Waiting)
         } else {
@@ -74,5 +76,6 @@ texts! { struct Terms {
     withdrawn: "has no access: the record was withdrawn or recalled", "aucun accès : le document a été retiré ou rappelé";
     expired: "has no access: the share has expired", "aucun accès : le partage a expiré";
     not_allowed: "has no access: your ministry’s sharing policy does not allow it", "aucun accès : la politique de partage de votre ministère ne le permet pas";
+    annulled: "has no access: the entry was annulled", "aucun accès : l’inscription a été annulée";
     held_back: "has no access until its node is upgraded", "aucun accès avant la mise à jour de son nœud";
 } }

@@ -111,7 +111,11 @@ fn readers(words: &Words, status: &ProposalStatus) -> &'static str {
         | ProposalStatus::BallotWithdrawn { .. }
         | ProposalStatus::NotAdopted => words.was_tabled,
         ProposalStatus::Adopted { .. } => words.was_adopted,
-        ProposalStatus::Received | ProposalStatus::Withdrawn | ProposalStatus::Recalled | ProposalStatus::Unknown => "",
+        ProposalStatus::Received
+        | ProposalStatus::Annulled { .. }
+        | ProposalStatus::Withdrawn
+        | ProposalStatus::Recalled
+        | ProposalStatus::Unknown => "",
     }
 }
 
@@ -138,7 +142,9 @@ fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
             copy = Some(Cell::link(words.copy, format!("/proposals/new?copy={}", record.id)));
             (true, Some(words.table_again))
         }
-        ProposalStatus::Tabled { .. } | ProposalStatus::Adopted { .. } => (false, None),
+        ProposalStatus::Tabled { .. } | ProposalStatus::Adopted { .. } | ProposalStatus::Annulled { .. } => {
+            (false, None)
+        }
         ProposalStatus::Received | ProposalStatus::Withdrawn | ProposalStatus::Recalled | ProposalStatus::Unknown => {
             return Vec::new();
         }

@@ -16,6 +16,7 @@ texts! { struct Words {
     tabled_amendment: "tabled as an amendment of {}", "déposée comme modification de {}";
     adopted: "adopted as {}", "adoptée sous le numéro {}";
     adopted_amendment: "adopted as an amendment of {}", "adoptée comme modification de {}";
+    annulled: "annulled with {}", "annulée avec {}";
     rejected: "rejected", "rejetée";
     ballot_withdrawn: "ballot withdrawn", "scrutin retiré";
     not_adopted: "not adopted", "non adoptée";
@@ -39,6 +40,7 @@ pub(super) fn status_cell(language: Language, record: &Record, status: &Proposal
             let text = if *is_amendment { words.adopted_amendment } else { words.adopted };
             (fill(text, &[&entry.to_string()]), Tone::Calm)
         }
+        ProposalStatus::Annulled { entry, .. } => (fill(words.annulled, &[&entry.to_string()]), Tone::Removed),
         ProposalStatus::Rejected { reason, .. } => {
             note = ballot_outcome::of_coded(language, reason);
             (words.rejected.to_owned(), Tone::Alarm)

@@ -39,6 +39,7 @@ texts! { struct Words {
     revise: "Revise the proposal", "Remanier la proposition";
     open: "This proposal has already been tabled, and its ballot is open.", "Cette proposition a déjà été déposée, et le scrutin est en cours.";
     adopted: "This proposal has already been adopted. To change the entry, propose an amendment from its case page.", "Cette proposition a déjà été adoptée. Pour changer l’inscription, proposez une modification depuis son dossier.";
+    annulled: "The entry of this proposal has been annulled.", "L’inscription liée à cette proposition a été annulée.";
     gone: "This proposal has been withdrawn or recalled, and cannot be tabled.", "Cette proposition a été retirée ou rappelée, et ne peut pas être déposée.";
     base: "The entry has changed since this draft", "L’inscription a changé depuis ce projet";
     compared: "I have compared the draft with the entry’s present text, and I intend the changes shown above",
@@ -84,6 +85,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (closed, is_unchanged) = match ProposalStatus::of(visit.node(), &record).await? {
         ProposalStatus::Tabled { .. } => (words.open, false),
         ProposalStatus::Adopted { .. } => (words.adopted, false),
+        ProposalStatus::Annulled { .. } => (words.annulled, false),
         ProposalStatus::Withdrawn | ProposalStatus::Recalled => (words.gone, false),
         ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
             ("", true)

@@ -97,6 +97,14 @@ impl Describing<'_> {
                 let sentence = self.say(text, &[name], format!("/list/{entry}/end")).note(language.measures(measures));
                 Sentence { advice, button, ..sentence }
             }
+            TaskKind::RecallAnnulled { record, entry, recipients, members } => {
+                let holders = [(words.untold, recipients), (words.also_held, members)].map(|(text, parties)| {
+                    let names = language.the_states(parties.iter().map(|party| party.as_str()));
+                    (!parties.is_empty()).then(|| fill(text, &[&names]))
+                });
+                self.say(words.recall_annulled, &[name, &entry.to_string()], format!("/records/{record}/recall"))
+                    .note(Vec::from_iter(holders.into_iter().flatten()).join(" "))
+            }
             TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
             TaskKind::DestroyPrintouts { record, .. } if is_many => {
                 self.say(words.printouts_many, &[count, &the(record.originator())], self.items())

@@ -18,6 +18,10 @@ texts! { pub(super) struct Words {
         "Lever les mesures de votre État au titre de {} inscriptions annulées";
     end_delisted_many: "End your state’s measures on {} delisted entries",
         "Lever les mesures de votre État au titre de {} inscriptions radiées";
+    recall_annulled: "Recall “{}”: its entry {} was annulled", "Rappeler « {} » : l’inscription {} a été annulée";
+    untold: "Recipients, which have no list and have not been told: {}.",
+        "Destinataires, qui n’ont pas la liste et n’en ont pas été informés : {}.";
+    also_held: "Members that have had it: {}.", "Membres qui l’ont reçu : {}.";
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     printouts: "Destroy your printouts and copies of a record recalled by {}",
         "Détruire vos impressions et copies d’un document rappelé par {}";

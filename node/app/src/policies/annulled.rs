@@ -1,0 +1,71 @@
+//! Keeps the accusation of an annulled entry from travelling further.
+//!
+//! INVARIANT: a share from before an annulment gives a partner no more of the entry's proposals and their evidence than
+//! it has. Only a new share, on which two people decide, gives more.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::document::LinkTarget;
+use comity_core::list::{Delisting, annulled_origins};
+use comity_core::release::Action as View;
+use comity_core::{MemberId, RecordId, RecordKind};
+use comity_policy::Level;
+use comity_store::outbox::Candidate;
+
+use crate::error::{AppError, InternalError};
+use crate::policies::Policies;
+
+/// The most that one partner may have of those records whose shares an annulment has frozen.
+#[derive(Debug, Default)]
+pub(crate) struct Ceilings(BTreeMap<RecordId, Option<View>>);
+
+impl Ceilings {
+    pub(crate) fn limit(&self, record: RecordId, level: Level) -> Level {
+        match self.0.get(&record).copied().filter(|ceiling| *ceiling < level.action) {
+            None => level,
+            Some(None) => Level { action: None, because: vec!["annulled".into()], until: None },
+            Some(action) => Level { action, ..level },
+        }
+    }
+
+    /// Whether the partner gets nothing, whatever the policy says.
+    pub(crate) fn denies(&self, record: RecordId) -> bool {
+        self.0.get(&record) == Some(&None)
+    }
+}
+
+impl Policies {
+    pub(crate) async fn ceilings(&self, party: MemberId, candidates: &[Candidate]) -> Result<Ceilings, AppError> {
+        if candidates.is_empty() {
+            return Ok(Ceilings::default());
+        }
+        let origins = self.consensus.read(annulled_origins);
+        let is_frozen = |candidate: &&Candidate| {
+            let annulment = annulment_of(&origins, candidate.record, &candidate.links);
+            annulment.zip(candidate.shared_at).is_some_and(|(annulment, shared)| shared <= annulment.at)
+        };
+        let frozen: Vec<&Candidate> = candidates.iter().filter(is_frozen).collect();
+        if frozen.is_empty() {
+            return Ok(Ceilings::default());
+        }
+        let ids: BTreeSet<RecordId> = frozen.iter().map(|candidate| candidate.record).collect();
+        let released = self.store.outbox().exactly_released(party, &ids).await.map_err(InternalError::Store)?;
+        let ceilings = frozen.into_iter().map(|candidate| {
+            let has = released.get(&candidate.record).filter(|(version, _)| *version == candidate.version);
+            (candidate.record, has.map(|(_, level)| *level))
+        });
+        Ok(Ceilings(ceilings.collect()))
+    }
+}
+
+/// The latest annulment of an entry for which a record was proposed, or is evidence.
+pub(crate) fn annulment_of<'a>(
+    origins: &'a BTreeMap<LinkTarget, Delisting>,
+    record: RecordId,
+    links: &[LinkTarget],
+) -> Option<&'a Delisting> {
+    match record.kind() {
+        RecordKind::Evidence => links.iter().filter_map(|link| origins.get(link)).max_by_key(|it| it.at),
+        _ => origins.get(&LinkTarget::Record(record)),
+    }
+}
