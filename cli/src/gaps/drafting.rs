@@ -1,6 +1,7 @@
 //! `comity gaps draft` and `comity gaps --apply drafts`.
 
-use comity_client::answer::{GapDraft, GapDrafts, GapFilter, NewDraft};
+use comity_client::Node;
+use comity_client::answer::{GapDraft, GapDrafts, GapFilter, Gaps, NewDraft};
 use comity_core::gaps::{GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{Violations, counted};
@@ -29,6 +30,7 @@ pub(super) async fn singly(
     let (view, options) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.each_in_full(style, &options))?;
     summarise(&made, &filter, &GivenParts::default(), session);
+    note_delisted(&node, &filter, session).await;
     Ok(())
 }
 
@@ -79,6 +81,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     let (view, repeated) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.in_short(style, &repeated))?;
     summarise(&made, &filter, &given, session);
+    note_delisted(&node, &filter, session).await;
     for entry in &made.ambiguous {
         session.output.note(&format!("not replaced: {entry} has several of this member's measures, or the new one would be invalid or begin in the future:  comity measure list {entry}"));
     }
@@ -98,6 +101,22 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
         }
     }
     ended
+}
+
+/// Says how many subjects a filter for new entries has skipped because the members have delisted them.
+async fn note_delisted(node: &Node, filter: &GapFilter, session: &mut Session<'_>) {
+    let is_new_entry = |kind: &GapKind| matches!(kind, GapKind::MissingEntry | GapKind::DelistedBefore);
+    if !filter.ids.is_empty() || !(filter.kinds.is_empty() || filter.kinds.iter().any(is_new_entry)) {
+        return;
+    }
+    let filter = GapFilter { kinds: vec![GapKind::DelistedBefore], ..filter.clone() };
+    // Older nodes refuse this kind, and skip nothing.
+    if let Ok(Some(skipped)) = Gaps::page(node, &filter, 0, "").await
+        && !skipped.gaps.is_empty()
+    {
+        let count = counted(skipped.gaps.len(), "delisted subject");
+        session.output.note(&format!("not drafted: {count}:  comity gaps --kind delisted_before"));
+    }
 }
 
 fn asked() -> Asked {

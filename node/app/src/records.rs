@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod amended;
+mod annulled;
 pub(crate) mod approval_basis;
 mod arrivals;
 mod clearances;
@@ -382,6 +383,7 @@ impl Records {
 
     /// Carries out an approved action.
     pub(crate) async fn carry_out(&self, action: &RecordAction, author: &SpiffeId) -> Result<Outcome, AppError> {
+        self.note_shared_again(author, action).await?;
         match action {
             RecordAction::Share { records, parties, until } => self.share(records, parties, *until).await,
             RecordAction::Grant { grant, id, version, grant_version, salts } => {

@@ -26,12 +26,17 @@ crate::code::codes! {
         #[error("end this member's measure on {} entry", if *is_annulled { "an annulled" } else { "a delisted" })]
         EndMeasure = "END_MEASURE" { entry: EntryId, is_annulled: bool, measures: Vec<Measure> },
         /// `recipients` have no list, and learn of the annulment only by the recall.
-        #[error("recall a record about an annulled entry from {}", holders(recipients, members))]
+        #[error(
+            "recall a record about an annulled entry from {}{}",
+            holders(recipients, members),
+            if *has_other_cases { "; or, as it serves other cases, remove its link and share it again" } else { "" }
+        )]
         RecallAnnulled = "RECALL_ANNULLED" {
             record: RecordId,
             entry: EntryId,
             recipients: Vec<MemberId>,
             members: Vec<MemberId>,
+            has_other_cases: bool,
         },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },

@@ -1132,6 +1132,9 @@ pub struct CreateRecordRequest {
     /// The entry of which a proposal is to be the new text, as CW-2026-0001; empty for all others. TableProposal is told again.
     #[prost(string, tag = "4")]
     pub amends: ::prost::alloc::string::String,
+    /// With `amends`: the proposal of which this is a copy. Both then began from the same text of the entry.
+    #[prost(string, tag = "5")]
+    pub copy_of: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct UpdateRecordRequest {

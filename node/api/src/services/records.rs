@@ -88,6 +88,7 @@ impl v1::record_service_server::RecordService for Records {
         let request = request.into_inner();
         let kind = convert::kind("kind", request.kind)?.ok_or_else(|| status::field("kind", FieldProblem::Required))?;
         let request_id = call.into_request_id();
+        let copy_of = parse_optional("copy_of", &request.copy_of)?;
         let own = match parse_optional::<EntryId>("amends", &request.amends)? {
             Some(_) if kind != RecordKind::Proposal => {
                 return Err(status::field(
@@ -102,6 +103,9 @@ impl v1::record_service_server::RecordService for Records {
         };
         let own = own.map_err(status::of)?;
         scope.touch(Touched::record(own.row.id, Some(own.row.version)));
+        if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
+            self.node.records.inherit_base(&caller.peer.id, own.row.id, original).await.map_err(status::of)?;
+        }
         Ok(Response::new(convert::own_record(own, true)))
     }
 

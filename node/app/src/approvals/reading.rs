@@ -45,7 +45,8 @@ impl Approvals {
             warnings = self.warnings(&action).await?;
             warnings.cautions = match &action {
                 Action::Command(command) => self.ballots.cautions(reader, command).await?,
-                other => self.cautions_of_share(other).await?,
+                Action::Record(action) => self.records.cautions_of_share(reader, action).await?,
+                _ => Vec::new(),
             };
         }
         let set = self.set_view(&approval, &action).await?;

@@ -1,11 +1,10 @@
 //! What the author and the approver of an action should know before it is carried out.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use comity_core::action::{Action, CommandAction, RecordAction};
-use comity_core::approval::Attention;
 use comity_core::document::{Document, GrantDecision, Purpose};
-use comity_core::list::{Choice, EntryId, Motion, annulled_origins};
+use comity_core::list::{Choice, Motion};
 use comity_core::marking::Handling;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Link;
@@ -16,7 +15,6 @@ use crate::approvals::view::ApprovalWarnings;
 use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::ballots::tabling::proposal_of;
 use crate::error::{AppError, InternalError};
-use crate::policies::annulled::annulment_of;
 
 impl Approvals {
     pub(super) async fn warnings(&self, action: &Action) -> Result<ApprovalWarnings, AppError> {
@@ -52,26 +50,6 @@ impl Approvals {
             lose_earlier.extend(parties.iter().filter(lasts_longer));
         }
         Ok(ApprovalWarnings { use_not_named, lose_earlier, ..ApprovalWarnings::default() })
-    }
-
-    /// The annulled entries that the records of a new share are about. The share ends the limit of the annulment.
-    pub(super) async fn cautions_of_share(&self, action: &Action) -> Result<Vec<Attention>, AppError> {
-        use RecordAction::{Custody, Grant, Reply, Share};
-        let shares = match action {
-            Action::Record(Grant { grant, .. }) => grant.decision == GrantDecision::Granted,
-            other => matches!(other, Action::Record(Share { .. } | Custody { .. } | Reply(_))),
-        };
-        let origins = if shares { self.agreed_list.consensus().read(annulled_origins) } else { BTreeMap::new() };
-        let mut found = BTreeMap::new();
-        if !origins.is_empty() {
-            for ids in action.records().chunks(ROWS_PER_STEP) {
-                for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
-                    found.extend(annulment_of(&origins, row.id, row.document.links()).map(|it| (&it.entry, it.ground)));
-                }
-            }
-        }
-        let caution = |(entry, ground): (&EntryId, _)| Attention::DelistedBefore { entry: entry.clone(), ground };
-        Ok(found.into_iter().map(caution).collect())
     }
 
     /// One warning for all items. A voter gets it for a proposal whose node did not number its links.

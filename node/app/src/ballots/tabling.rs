@@ -59,7 +59,7 @@ impl Ballots {
     /// Records that a person has compared an amendment with the present text of its entry.
     ///
     /// # Errors
-    /// The person may not see the proposal, or it has changed.
+    /// The proposal cannot be tabled for another reason.
     #[boxed]
     pub async fn confirm_base(
         &self,
@@ -68,8 +68,9 @@ impl Ballots {
         expected: Option<VersionId>,
         amends: Option<EntryId>,
     ) -> Result<(), AppError> {
-        self.records.current(author, id, expected).await?;
+        let row = self.records.current(author, id, expected).await?;
         let Some(entry) = self.entry_to_amend(id, amends).await? else { return Ok(()) };
+        self.check_tabling(&row, Some(entry.clone()))?;
         self.records.note_base(author, id, &entry).await
     }
 
@@ -83,7 +84,7 @@ impl Ballots {
     pub(super) async fn ensure_present_base(&self, id: RecordId, entry: &EntryId) -> Result<(), AppError> {
         let Some(changes) = self.outdated_base(id, entry).await? else { return Ok(()) };
         let problem = format!(
-            "{changes}. Tabling it can undo that: edit it to agree with the entry, then \
+            "{changes}. Tabling it can undo that: make a new draft, or bring this one up to date and run \
              comity proposal table {id} --amends {entry} --confirm-base"
         );
         Err(AppError::Precondition { reason: Reason::AmendedSince, problem })

@@ -153,10 +153,16 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
     }
     assert_eq!(kinds(&node, &operator()).await, ["delisted_before"; 2]);
     assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
-    for reader in [operator(), low] {
+    for reader in [operator(), low.clone()] {
         let tasks = node.official_lists.own_gaps(&reader, crate::tasks::COMPARISON_WAIT).await.unwrap();
         assert_eq!(tasks.unwrap(), gaps(&node, &reader).await);
     }
+    let hidden = gaps(&node, &operator()).await.remove(1).id;
+    let judged = node.official_lists.judge_gap(&operator(), hidden, "It stands.".into(), false).await.unwrap().gap;
+    assert!(judged.subject == "RASHKO, Abu" && !format!("{judged:?}").contains("CW-"), "{judged:?}");
+    assert_eq!(node.official_lists.dismissed_gaps(&operator()).await.unwrap().len(), 1);
+    assert!(node.official_lists.dismissed_gaps(&low).await.unwrap().is_empty());
+    assert_eq!(kinds(&node, &low).await, ["missing_entry", "delisted_before"]);
 }
 
 #[tokio::test]

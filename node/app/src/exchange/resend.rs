@@ -27,12 +27,14 @@ impl Exchange {
         let candidates =
             outbox.candidates_with_documents(party.member, &records).await.map_err(InternalError::Store)?;
         let decisions = self.decide_all(party, &candidates).await?;
+        let ceilings = self.policies.ceilings(party.member, &candidates).await?;
         let mut known: BTreeMap<RecordId, (Candidate, Decision)> =
             candidates.into_iter().zip(decisions).map(|(c, d)| (c.record, (c, d))).collect();
         // INVARIANT: a share that may have been withdrawn after the backup is not sent again, not even under its old
         // number.
         let withheld = self.withheld(party.member, known.keys().copied().collect()).await?;
-        known.retain(|record, _| !withheld.contains(record));
+        // A partner that asks for a number again does not have it, so a frozen share gives it nothing.
+        known.retain(|record, _| !withheld.contains(record) && !ceilings.is_frozen(*record));
         let (mut released, mut forbidden) = (Vec::with_capacity(rows.len()), Vec::new());
         for mut row in rows {
             let next = sent + released.len() as u64 + 1;

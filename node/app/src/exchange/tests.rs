@@ -79,7 +79,9 @@ async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_as
         allow(&node, party, &["discover", "read"]).await;
     }
     assert!(node.exchange.next_page(member("DE"), 2).await.unwrap().is_none());
-    assert_eq!([first_page(&node, "DE").await, first_page(&node, "CA").await], [had, vec![]]);
+    assert_eq!(first_page(&node, "CA").await, []);
+    let retracted = Vec::from_iter(had.into_iter().map(|(number, record, _)| (number, record, vec![])));
+    assert_eq!(first_page(&node, "DE").await, retracted, "a partner that has lost them does not get them again");
 
     let to_recall = async || {
         let filter = TaskFilter { kind: Some("recall_annulled".into()), ..TaskFilter::default() };

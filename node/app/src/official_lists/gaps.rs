@@ -231,7 +231,11 @@ impl OfficialLists {
         violations.into_result()?;
         let Report { gaps, dismissed } = self.survey(author).await?.report;
         let among = if reopen { dismissed } else { gaps };
-        let gap = among.into_iter().find(|gap| gap.id == id).ok_or(AppError::NotFound("gap"))?;
+        let mut gap = among.into_iter().find(|gap| gap.id == id).ok_or(AppError::NotFound("gap"))?;
+        // INVARIANT: nothing that is stored ties a name to an annulled entry.
+        if gap.entry.take_if(|entry| self.consensus.read(|list| list.is_annulled(entry))).is_some() {
+            gap.what = "the members have delisted it".to_owned();
+        }
         let judged = JudgedGap {
             id: id.to_string(),
             kind: gap.kind.to_string(),
@@ -253,9 +257,14 @@ impl OfficialLists {
     /// The store cannot be read.
     #[boxed]
     pub async fn dismissed_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
-        let valid = self.survey(person).await?.dismissed;
+        let SurveyResult { dismissed: valid, report, .. } = self.survey(person).await?;
+        let own: BTreeSet<GapId> = report.dismissed.iter().map(|gap| gap.id).collect();
         let mut judged = self.judged_gaps().await?;
-        judged.retain(|judged| judged.gap.id.parse().is_ok_and(|id: GapId| valid.contains(&id)));
+        // INVARIANT: that a subject was delisted is shown only to people who recognise it themselves.
+        judged.retain(|GapJudged { gap, .. }| {
+            let among = if gap.kind == GapKind::DelistedBefore.as_str() { &own } else { &valid };
+            gap.id.parse().is_ok_and(|id: GapId| among.contains(&id))
+        });
         Ok(judged)
     }
 

@@ -1,19 +1,21 @@
 //! Keeps the accusation of an annulled entry from travelling further.
 //!
 //! INVARIANT: a share from before an annulment gives a partner no more of the entry's proposals and their evidence than
-//! it has. Only a new share, on which two people decide, gives more.
+//! it has. Only a share that two people decide after this node has applied the annulment gives more. A note says so,
+//! because list time lags and cannot be compared with the time of a share.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, annulled_origins};
 use comity_core::release::Action as View;
-use comity_core::{MemberId, RecordId, RecordKind};
+use comity_core::{MemberId, RecordId, RecordKind, canonical};
 use comity_policy::Level;
 use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
+use crate::records::notes::{Note as _, SharedAgain};
 
 /// The most that one partner may have of those records whose shares an annulment has frozen.
 #[derive(Debug, Default)]
@@ -28,6 +30,10 @@ impl Ceilings {
         }
     }
 
+    pub(crate) fn is_frozen(&self, record: RecordId) -> bool {
+        self.0.contains_key(&record)
+    }
+
     /// Whether the partner gets nothing, whatever the policy says.
     pub(crate) fn denies(&self, record: RecordId) -> bool {
         self.0.get(&record) == Some(&None)
@@ -40,11 +46,17 @@ impl Policies {
             return Ok(Ceilings::default());
         }
         let origins = self.consensus.read(annulled_origins);
-        let is_frozen = |candidate: &&Candidate| {
+        let mut frozen = Vec::new();
+        for candidate in candidates {
             let annulment = annulment_of(&origins, candidate.record, &candidate.links);
-            annulment.zip(candidate.shared_at).is_some_and(|(annulment, shared)| shared <= annulment.at)
-        };
-        let frozen: Vec<&Candidate> = candidates.iter().filter(is_frozen).collect();
+            let Some(annulment) = annulment.filter(|_| candidate.share.is_some()) else { continue };
+            let key = SharedAgain::key(candidate.record, party);
+            let notes = self.store.judgements().history(SharedAgain::KIND, &key, None, 1).await;
+            let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
+            if notes.map_err(InternalError::Store)?.iter().all(|note| note.document != again) {
+                frozen.push(candidate);
+            }
+        }
         if frozen.is_empty() {
             return Ok(Ceilings::default());
         }
@@ -55,6 +67,15 @@ impl Policies {
             (candidate.record, has.map(|(_, level)| *level))
         });
         Ok(Ceilings(ceilings.collect()))
+    }
+
+    /// Whether everybody who sees a record can tell that its entry was annulled. A link to a proposal may be hidden.
+    pub(super) fn is_plainly_annulled(&self, candidate: &Candidate) -> bool {
+        let is_annulled = |link: &LinkTarget| match link {
+            LinkTarget::Entry(entry) => self.consensus.read(|list| list.is_annulled(entry)),
+            LinkTarget::Record(_) => false,
+        };
+        candidate.record.kind() == RecordKind::Proposal || candidate.links.iter().any(is_annulled)
     }
 }
 

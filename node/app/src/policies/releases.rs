@@ -96,9 +96,15 @@ impl Policies {
             let Some(party) = self.members.party(member) else { continue };
             let candidates = self.candidates(&party, &records).await?;
             let ceilings = self.ceilings(member, &candidates).await?;
-            for (header, sees) in self.seen_by(&party, &candidates, &Share { until, granted }, now) {
+            for ((header, sees), candidate) in
+                self.seen_by(&party, &candidates, &Share { until, granted }, now).into_iter().zip(&candidates)
+            {
                 match sees {
-                    _ if ceilings.denies(header.id) => blind.insert((header.id, member), NoAccess::Annulled),
+                    _ if ceilings.denies(header.id) => {
+                        let why =
+                            if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Denied };
+                        blind.insert((header.id, member), why)
+                    }
                     Ok(_) => blind.remove(&(header.id, member)),
                     Err(why) => blind.insert((header.id, member), why),
                 };

@@ -96,7 +96,10 @@ impl Policies {
         if candidate.taken_back {
             explained.missing.insert(0, Obstacle::Withdrawn { record });
         } else if self.ceilings(party.member, std::slice::from_ref(&candidate)).await?.denies(record) {
-            explained.missing.insert(0, Obstacle::Annulled { record });
+            let void = Obstacle::NotShared { party: party.member };
+            explained
+                .missing
+                .insert(0, if self.is_plainly_annulled(&candidate) { Obstacle::Annulled { record } } else { void });
         }
         Ok(explained)
     }

@@ -47,6 +47,16 @@ impl Records {
         self.add_notes(author, vec![(proposal, Amends { entry: entry.clone() })]).await
     }
 
+    /// Gives a copy the base of its original, if the author may know of that.
+    ///
+    /// # Errors
+    /// The store cannot be used.
+    #[boxed]
+    pub async fn inherit_base(&self, author: &SpiffeId, copy: RecordId, original: RecordId) -> Result<(), AppError> {
+        let base = if self.may_know(author, original).await? { self.note::<Base>(original).await? } else { None };
+        self.add_notes(author, Vec::from_iter(base.map(|base| (copy, base)))).await
+    }
+
     /// Makes an entry's present text the base of a proposal.
     pub(crate) async fn note_base(&self, author: &SpiffeId, id: RecordId, entry: &EntryId) -> Result<(), AppError> {
         let text = self.consensus.read(|list| Some(list.entry(entry)?.public_part));

@@ -158,7 +158,7 @@ impl Records {
     }
 
     /// INVARIANT: a link to an unknown record is hidden like one to a denied record.
-    pub(crate) async fn hidden_among(
+    pub(super) async fn hidden_among(
         &self,
         person: &SpiffeId,
         links: &[LinkTarget],

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::RecordKind;
 use comity_core::calendar::days_after;
 use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, annulled_origins};
@@ -133,8 +134,7 @@ impl Rooms {
         for ids in Vec::from_iter(ids).chunks(ROWS_PER_STEP) {
             for (record, row) in self.records.visible_rows(of.person, ids).await? {
                 // A link to a proposal that is hidden from the person gives them no task.
-                let hidden = self.records.hidden_among(of.person, row.document.links()).await?;
-                let links = Vec::from_iter(row.document.links().iter().filter(|it| !hidden.contains(it)).cloned());
+                let links = self.records.visible_links(of.person, &row).await?;
                 let annulment = annulment_of(&origins, record, &links).filter(|_| row.recalled.is_none());
                 let Some(Delisting { entry, at, .. }) = annulment else { continue };
                 let holders = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
@@ -144,7 +144,12 @@ impl Rooms {
                 let (members, recipients) = self.members.roster(|roster| {
                     holders.into_iter().partition(|party| roster.get(*party).is_some_and(|it| it.row.voting))
                 });
-                let kind = TaskKind::RecallAnnulled { record, entry: entry.clone(), recipients, members };
+                let is_other_case = |link: &LinkTarget| {
+                    !origins.contains_key(link)
+                        && !matches!(link, LinkTarget::Record(id) if id.kind() == RecordKind::Incident)
+                };
+                let (entry_id, has_other_cases) = (entry.clone(), links.iter().any(is_other_case));
+                let kind = TaskKind::RecallAnnulled { record, entry: entry_id, recipients, members, has_other_cases };
                 let item = Item::new(kind, record).notified("recall").due(Deadline::At(*at)).also_about([entry]);
                 items.push(item.named(Name::Title(record, row.document.title())).marked(row.document.marking()));
             }

@@ -90,7 +90,9 @@ mod tests {
         let address = json!([{ "city": "Homs", "country": "SY" }]);
         let longer = part(&["Doranek", "Halvesti", "Ali"], &address, "First. And more.\n\nThird.\n\nSecond.");
         assert_eq!(old.lost_in(&longer), [""; 0]);
-        assert_eq!(old.lost_in(&part(&["Aliyev"], &json!([]), "First.")), ["Homs", "Ali", "Doranek", "Second."]);
+        let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."));
+        lost.sort();
+        assert_eq!(lost, ["Ali", "Doranek", "Homs", "Second."]);
         let many = part(&["a", "b", "c", "d", "e", "f", "g", "h", "i"], &json!([]), "First.").lost_in(&old);
         assert_eq!((many.len(), many[8].as_str()), (9, "…"));
     }

@@ -20,7 +20,7 @@ macro_rules! select {
             "SELECT ",
             $ticket,
             " AS ticket, r.id, r.version, r.written_at, r.marking, r.about, r.state, r.recalled_at, r.seal_key,
-                 r.document_version, s.party AS shared, s.at AS shared_at, s.ends_at, s.onward, s.purpose,
+                 r.document_version, s.party AS shared, s.ends_at, s.onward, s.purpose,
                  (SELECT COUNT(*) FROM record_link l WHERE l.record = r.id) AS links, ",
             $views,
             " AS views FROM ",
@@ -118,7 +118,6 @@ async fn read_all(
             document_version: columns::document_version(row)?,
             taken_back: recalled || columns::text(row, "state")? == "withdrawn",
             share,
-            shared_at: columns::instant_if_any(row, "shared_at")?,
             links,
             sealed,
         });

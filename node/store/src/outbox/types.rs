@@ -30,8 +30,6 @@ pub struct Candidate {
     pub taken_back: bool,
     /// The terms on which two people decided to share it with the party, if they did.
     pub share: Option<StoredShare>,
-    /// When they last did.
-    pub shared_at: Option<Timestamp>,
     /// What it points to.
     pub links: Vec<LinkTarget>,
     /// For [`super::Outbox::documents`].

@@ -92,8 +92,15 @@ impl Record {
     }
 
     /// Stores a draft. `amends` is the entry that a proposal is meant to amend.
-    pub async fn create(node: &Node, document: &Document, amends: Option<&EntryId>) -> Result<Self, CallError> {
+    /// An amendment comes with its entry, and with the proposal that it copies, if any.
+    pub async fn create(
+        node: &Node,
+        document: &Document,
+        amends: Option<(&EntryId, Option<RecordId>)>,
+    ) -> Result<Self, CallError> {
+        let (amends, copy_of) = amends.unzip();
         let request = v1::CreateRecordRequest {
+            copy_of: text_or_empty(copy_of.flatten()),
             document: document.to_json(),
             request_id: node.request_id(),
             kind: wire_kind(document.kind()),

@@ -133,8 +133,10 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
         proposal.title = names::default_title(&proposal.subject);
     }
     reader.check()?;
+    let copy_of = original.as_ref().map(|it| it.id);
     let amends = original.and_then(|it| it.amends).or(amended_entry(visit)?);
-    let record = Record::create(visit.node(), &proposal.into_document(), amends.as_ref()).await?;
+    let record =
+        Record::create(visit.node(), &proposal.into_document(), amends.as_ref().map(|entry| (entry, copy_of))).await?;
     Ok(created::<Proposal>(visit, &record))
 }
 

@@ -5,6 +5,7 @@ use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft, 
 use comity_core::Role;
 use comity_core::gaps::{GapKind, MissingDetail};
 use comity_core::marking::{Marking, Tier};
+use comity_core::reason::Reason;
 use futures::try_join;
 
 use super::official;
@@ -83,7 +84,14 @@ struct One {
 }
 
 async fn read(visit: &Visit, filter: &GapFilter) -> Result<Vec<Gap>, Problem> {
-    Ok(answer::Gaps::page(visit.node(), filter, 0, "").await?.ok_or(Problem::NotMade)?.gaps)
+    let mut found = answer::Gaps::page(visit.node(), filter, 0, "").await;
+    // Nodes before 0.5.0 refuse a kind that they do not know.
+    if found.as_ref().is_err_and(|error| error.reason() == Some(Reason::FieldInvalid)) {
+        let mut filter = filter.clone();
+        filter.kinds.retain(|kind| *kind != GapKind::DelistedBefore);
+        found = answer::Gaps::page(visit.node(), &filter, 0, "").await;
+    }
+    Ok(found?.ok_or(Problem::NotMade)?.gaps)
 }
 
 fn missing(language: Language, gap: &Gap) -> Cell {

@@ -97,13 +97,14 @@ impl Describing<'_> {
                 let sentence = self.say(text, &[name], format!("/list/{entry}/end")).note(language.measures(measures));
                 Sentence { advice, button, ..sentence }
             }
-            TaskKind::RecallAnnulled { record, entry, recipients, members } => {
+            TaskKind::RecallAnnulled { record, entry, recipients, members, has_other_cases } => {
                 let holders = [(words.untold, recipients), (words.also_held, members)].map(|(text, parties)| {
                     let names = language.the_states(parties.iter().map(|party| party.as_str()));
                     (!parties.is_empty()).then(|| fill(text, &[&names]))
                 });
+                let notes = holders.into_iter().flatten().chain(has_other_cases.then(|| words.other_cases.to_owned()));
                 self.say(words.recall_annulled, &[name, &entry.to_string()], format!("/records/{record}/recall"))
-                    .note(Vec::from_iter(holders.into_iter().flatten()).join(" "))
+                    .note(Vec::from_iter(notes).join(" "))
             }
             TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
             TaskKind::DestroyPrintouts { record, .. } if is_many => {

@@ -21,6 +21,8 @@ texts! { pub(super) struct Words {
     recall_annulled: "Recall “{}”: its entry {} was annulled", "Rappeler « {} » : l’inscription {} a été annulée";
     untold: "Recipients, which have no list and have not been told: {}.",
         "Destinataires, qui n’ont pas la liste et n’en ont pas été informés : {}.";
+    other_cases: "It also serves other cases. To keep it for those, remove this link and share it again.",
+        "Il sert aussi à d’autres dossiers. Pour l’y conserver, supprimez ce lien et partagez-le de nouveau.";
     also_held: "Members that have had it: {}.", "Membres qui l’ont reçu : {}.";
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     printouts: "Destroy your printouts and copies of a record recalled by {}",

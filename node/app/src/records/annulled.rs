@@ -1,0 +1,97 @@
+//! New shares of the proposals and evidence of annulled entries.
+
+use std::collections::BTreeMap;
+
+use comity_core::action::RecordAction;
+use comity_core::approval::Attention;
+use comity_core::document::{GrantDecision, LinkTarget};
+use comity_core::list::{Delisting, annulled_origins};
+use comity_core::reason::Reason;
+use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_store::records::StoredRecord;
+
+use crate::error::{AppError, InternalError};
+use crate::policies::annulled::annulment_of;
+use crate::records::notes::SharedAgain;
+use crate::records::{ROWS_PER_PAGE, Records};
+
+impl Records {
+    /// The annulled entries that the records of a share are about, as far as the reader may know.
+    pub(crate) async fn cautions_of_share(
+        &self,
+        reader: &SpiffeId,
+        action: &RecordAction,
+    ) -> Result<Vec<Attention>, AppError> {
+        let found = self.annulled_among(Some(reader), &shared_by(action).0).await?;
+        let entries: BTreeMap<_, _> = found.into_iter().map(|(_, it)| (it.entry, it.ground)).collect();
+        Ok(entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground }).collect())
+    }
+
+    /// Ends the limit of an annulment for what an approved action shares. This comes before the share is queued.
+    pub(super) async fn note_shared_again(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
+        let ((records, parties), mut notes) = (shared_by(action), Vec::new());
+        for (record, Delisting { entry, .. }) in self.annulled_among(None, &records).await? {
+            let note = |party: &MemberId| (SharedAgain::key(record, *party), SharedAgain { annulled: entry.clone() });
+            notes.extend(parties.iter().map(note));
+        }
+        for step in notes.chunks(ROWS_PER_PAGE) {
+            self.add_notes(author, step.to_vec()).await?;
+        }
+        Ok(())
+    }
+
+    /// A handover makes a new version, which a frozen share would take from its party instead of sending it.
+    pub(super) async fn ensure_no_frozen_share(&self, record: RecordId, parties: &[MemberId]) -> Result<(), AppError> {
+        for &party in parties {
+            let candidates = self.store.outbox().candidates(party, &[record]).await.map_err(InternalError::Store)?;
+            if self.policies.ceilings(party, &candidates).await?.is_frozen(record) {
+                let problem = format!("{party} gets no new version of {record} by its share: share it again first");
+                return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+            }
+        }
+        Ok(())
+    }
+
+    /// The links of a record that a person may see.
+    pub(crate) async fn visible_links(
+        &self,
+        person: &SpiffeId,
+        row: &StoredRecord,
+    ) -> Result<Vec<LinkTarget>, AppError> {
+        let hidden = self.hidden_among(person, row.document.links()).await?;
+        Ok(row.document.links().iter().filter(|link| !hidden.contains(link)).cloned().collect())
+    }
+
+    /// Without a reader, hidden links count, too.
+    async fn annulled_among(
+        &self,
+        reader: Option<&SpiffeId>,
+        records: &[RecordId],
+    ) -> Result<Vec<(RecordId, Delisting)>, AppError> {
+        let (origins, mut found) = (self.consensus.read(annulled_origins), Vec::new());
+        for ids in if origins.is_empty() { &[] } else { records }.chunks(ROWS_PER_PAGE) {
+            for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
+                let links = match reader {
+                    Some(reader) => self.visible_links(reader, &row).await?,
+                    None => row.document.links().to_vec(),
+                };
+                found.extend(annulment_of(&origins, row.id, &links).map(|it| (row.id, it.clone())));
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// The existing records that an action shares, and with whom.
+fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
+    match action {
+        RecordAction::Share { records, parties, .. } => (records.iter().map(|it| it.record).collect(), parties.clone()),
+        RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => {
+            (vec![grant.about], vec![grant.to])
+        }
+        RecordAction::Reply(planned) => {
+            (planned.records.iter().map(|it| it.record).collect(), vec![planned.reply.about.originator()])
+        }
+        _ => Default::default(),
+    }
+}
