@@ -40,7 +40,6 @@ use comity_store::NationalStore;
 
 use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
-use crate::approvals::annulled::is_ballot_of_annulled;
 use crate::ballots::duplicates::LastComparison;
 use crate::ballots::order::TablingOrder;
 use crate::boxed::boxed;
@@ -219,7 +218,7 @@ impl Ballots {
         let text = self.agreed_list.public_bytes(ballot.public_part).await?;
         let subject = self.subject_of(&ballot, &text).await?;
         let (list_time, unheard) = self.consensus.read(|list| (list.list_time(), list.unheard_on(&ballot)));
-        let is_annulled = self.consensus.read(|list| is_ballot_of_annulled(list, &ballot));
+        let is_annulled = self.consensus.read(|list| comity_core::list::is_ballot_of_annulled(list, &ballot));
         Ok(BallotView { ballot, text, tabled: None, subject, list_time, unheard, is_annulled })
     }
 

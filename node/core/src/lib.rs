@@ -7,6 +7,7 @@
 pub mod access;
 pub mod action;
 pub mod action_name;
+pub mod annulment;
 pub mod anomaly;
 pub mod approval;
 mod approval_kind;

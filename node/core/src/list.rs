@@ -26,7 +26,8 @@ mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
-pub use case::{CaseId, Delisting, InvalidCaseId, annulled_origins, origins};
+pub(crate) use case::entry_of_ballot;
+pub use case::{CaseId, Delisting, InvalidCaseId, is_ballot_of_annulled, is_proposal_of_annulled, origins};
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,

@@ -122,7 +122,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
             typed_date: view.warnings.typed_date,
             superseded: false,
             gone: Vec::new(),
-            cautions: super::cautions(view.warnings.cautions),
+            cautions: super::codes::cautions(view.warnings.cautions),
             lose_earlier: view.warnings.lose_earlier.iter().map(ToString::to_string).collect(),
             names_in_links_count: item_count(view.warnings.names_in_links.len()),
             names_in_links: view.warnings.names_in_links.into_iter().take(50).collect(),

@@ -1,8 +1,7 @@
 //! Removes the name of an annulled entry from the summaries of approvals. Released versions stored those as English texts.
 
-use comity_core::RecordId;
 use comity_core::action::{Action, CommandAction};
-use comity_core::list::{Ballot, BallotState, ListState};
+use comity_core::list::{ListState, is_ballot_of_annulled, is_proposal_of_annulled};
 
 use crate::ballots::tabling::LISTED_ALREADY;
 
@@ -39,16 +38,4 @@ pub(super) fn summary_without_name(list: &ListState, action: &Action, summary: &
         }
     };
     Some(new).filter(|new| new != summary)
-}
-
-pub(crate) fn is_ballot_of_annulled(list: &ListState, ballot: &Ballot) -> bool {
-    ballot.motion.entry().is_some_and(|entry| list.is_annulled(entry))
-        || ballot.proposal().is_some_and(|proposal| is_proposal_of_annulled(list, proposal))
-}
-
-fn is_proposal_of_annulled(list: &ListState, proposal: RecordId) -> bool {
-    list.ballot_of(proposal).is_some_and(|ballot| {
-        let listed = if let BallotState::Adopted(entry) = &ballot.state { entry.as_ref() } else { None };
-        listed.or(ballot.motion.entry()).is_some_and(|entry| list.is_annulled(entry))
-    })
 }

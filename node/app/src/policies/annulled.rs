@@ -6,16 +6,32 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::annulment::annulled_origins;
 use comity_core::document::LinkTarget;
-use comity_core::list::{Delisting, annulled_origins};
+use comity_core::list::{Delisting, EntryId};
 use comity_core::release::Action as View;
 use comity_core::{MemberId, RecordId, RecordKind, canonical};
 use comity_policy::Level;
 use comity_store::outbox::Candidate;
+use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::records::notes::{Note as _, SharedAgain};
+
+/// The note that two people have shared a record with a party after this entry was annulled.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SharedAgain {
+    pub(crate) annulled: EntryId,
+}
+
+impl SharedAgain {
+    pub(crate) const NOTE_KIND: &str = "shared_again";
+
+    pub(crate) fn key(record: RecordId, party: MemberId) -> String {
+        format!("{record}/{party}")
+    }
+}
 
 /// The most that one partner may have of those records whose shares an annulment has frozen.
 #[derive(Debug, Default)]
@@ -51,7 +67,7 @@ impl Policies {
             let annulment = annulment_of(&origins, candidate.record, &candidate.links);
             let Some(annulment) = annulment.filter(|_| candidate.share.is_some()) else { continue };
             let key = SharedAgain::key(candidate.record, party);
-            let notes = self.store.judgements().history(SharedAgain::KIND, &key, None, 1).await;
+            let notes = self.store.judgements().history(SharedAgain::NOTE_KIND, &key, None, 1).await;
             let again = canonical::to_vec(&SharedAgain { annulled: annulment.entry.clone() });
             if notes.map_err(InternalError::Store)?.iter().all(|note| note.document != again) {
                 frozen.push(candidate);

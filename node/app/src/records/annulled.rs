@@ -3,17 +3,22 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
+use comity_core::annulment::annulled_origins;
 use comity_core::approval::Attention;
 use comity_core::document::{GrantDecision, LinkTarget};
-use comity_core::list::{Delisting, annulled_origins};
+use comity_core::list::Delisting;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::policies::annulled::annulment_of;
-use crate::records::notes::SharedAgain;
+use crate::policies::annulled::{SharedAgain, annulment_of};
+use crate::records::notes::Note;
 use crate::records::{ROWS_PER_PAGE, Records};
+
+impl Note for SharedAgain {
+    const KIND: &'static str = Self::NOTE_KIND;
+}
 
 impl Records {
     /// The annulled entries that the records of a share are about, as far as the reader may know.

@@ -5,8 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::annulment::annulled_origins;
 use comity_core::document::{LinkTarget, ReadBody};
-use comity_core::list::{Delisting, EntryId, annulled_origins};
+use comity_core::list::{Delisting, EntryId};
 use comity_core::same_subject::{Decision, Group, Groups, Profile, Support};
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, RecordId, SpiffeId};

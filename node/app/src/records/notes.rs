@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
-use comity_core::{MemberId, RecordId, SpiffeId, VersionId, canonical};
+use comity_core::{RecordId, SpiffeId, VersionId, canonical};
 use comity_store::judgements::Judgement;
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
@@ -40,23 +40,6 @@ pub(crate) struct Base {
 
 impl Note for Base {
     const KIND: &'static str = "amendment_base";
-}
-
-/// Two people have shared a record with a party after this entry was annulled.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(crate) struct SharedAgain {
-    pub(crate) annulled: EntryId,
-}
-
-impl Note for SharedAgain {
-    const KIND: &'static str = "shared_again";
-}
-
-impl SharedAgain {
-    pub(crate) fn key(record: RecordId, party: MemberId) -> String {
-        format!("{record}/{party}")
-    }
 }
 
 /// An approver struck this version of a draft from a set.

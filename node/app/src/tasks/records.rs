@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordKind;
+use comity_core::annulment::annulled_origins;
 use comity_core::calendar::days_after;
 use comity_core::document::LinkTarget;
-use comity_core::list::{Delisting, annulled_origins};
+use comity_core::list::Delisting;
 use comity_core::recall::Answer;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use comity_core::{RecordId, Timestamp};

@@ -1,10 +1,9 @@
 //! Finds the entry and the ballots that belong to one subject.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
-use crate::document::LinkTarget;
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Ground, Motion};
 use crate::list::entry::EntryStatus;
@@ -113,21 +112,21 @@ impl Delisting {
     }
 }
 
-/// The [`origins`] of all annulled entries, each with its annulment.
-pub fn annulled_origins(list: &ListState) -> BTreeMap<LinkTarget, Delisting> {
-    let former = list.entries_after(None).filter(|entry| !entry.is_listed());
-    let former = former.filter_map(|entry| Some((&entry.id, Delisting::of(list, &entry.id)?)));
-    let entries: BTreeMap<&EntryId, Delisting> = former.filter(|(_, it)| it.ground.annuls()).collect();
-    if entries.is_empty() {
-        return BTreeMap::new();
-    }
-    let proposals = list.ballots().filter_map(|ballot| {
-        Some((LinkTarget::Record(ballot.proposal()?), entries.get(entry_of_ballot(ballot)?)?.clone()))
-    });
-    proposals.chain(entries.iter().map(|(id, it)| (LinkTarget::Entry((*id).clone()), it.clone()))).collect()
+/// Whether a ballot is about an annulled entry, or listed it.
+pub fn is_ballot_of_annulled(list: &ListState, ballot: &Ballot) -> bool {
+    ballot.motion.entry().is_some_and(|entry| list.is_annulled(entry))
+        || ballot.proposal().is_some_and(|proposal| is_proposal_of_annulled(list, proposal))
 }
 
-fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
+/// Whether a proposal was last tabled for an entry that is annulled.
+pub fn is_proposal_of_annulled(list: &ListState, proposal: RecordId) -> bool {
+    list.ballot_of(proposal).is_some_and(|ballot| {
+        let listed = if let BallotState::Adopted(entry) = &ballot.state { entry.as_ref() } else { None };
+        listed.or(ballot.motion.entry()).is_some_and(|entry| list.is_annulled(entry))
+    })
+}
+
+pub(crate) fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
     match &ballot.state {
         BallotState::Adopted(Some(entry)) => Some(entry),
         BallotState::Adopted(None) | BallotState::Open | BallotState::Rejected(_) | BallotState::Withdrawn => {
