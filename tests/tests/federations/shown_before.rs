@@ -46,10 +46,12 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
     let shown = setup.ok("FR", Approver, &["approve", "show", id(&second)]).await;
     assert_eq!(shown["state"], "pending");
     assert_eq!(shown["details"]["change"]["before"]["statement_of_case"], "She ran the laboratory.");
-    assert_eq!(setup.ok("FR", Approver, &yes).await["state"], "done");
+    setup.refused(Exit::Conflict, "FR", Approver, &yes, &["was amended after this was drafted"]).await;
+    let proposal = shown["resource"].as_str().unwrap();
+    let again = setup.ok("FR", Operator, &["proposal", "table", proposal, "--amends", &entry, "--confirm-base"]).await;
+    assert_eq!(setup.ok("FR", Approver, &["approve", "yes", id(&again)]).await["state"], "done");
 
     // Everybody who was given the public part is listed as having seen it.
-    let proposal = shown["resource"].as_str().unwrap();
     let saw = setup.ok("FR", Auditor, &["audit", "who-saw", proposal]).await;
     let mut parties: Vec<&str> =
         saw["sent"].as_array().unwrap().iter().map(|row| row["party"].as_str().unwrap()).collect();
