@@ -1,8 +1,9 @@
 //! `comity import`: imports official lists into the node, and shows them.
 
 mod diff;
-mod lists;
+pub(crate) mod lists;
 mod reading;
+mod settings;
 mod show;
 mod storing;
 
@@ -15,16 +16,16 @@ use crate::failure::Failure;
 use crate::selection::Limit;
 use crate::session::Session;
 
-/// The verbs of `comity import`: one for each format, and those that show imported lists.
+/// The verbs of `comity import`: one for each format, and those about imported lists.
 #[derive(Debug, Clone)]
 pub(crate) enum ImportCommand {
     /// Imports a list.
     List(Format, ListOptions),
-    /// Shows imported lists.
+    /// Shows imported lists, or changes their settings.
     Look(LookCommand),
 }
 
-/// The verbs that show imported lists.
+/// The verbs about imported lists.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum LookCommand {
     /// List the imported lists and their dates
@@ -45,9 +46,30 @@ pub(crate) enum LookCommand {
     },
     /// Show what an authority added, changed and removed between two snapshots of its list
     #[command(
-        after_long_help = "Examples:\n  comity import diff un-sc\n  comity import diff un-sc --from 2026-01-31 --to 2026-02-28\n\nA subject that an authority removes from its list stays on the agreed list. `comity gaps` reports such cases."
+        after_long_help = "Examples:\n  comity import diff un-sc\n  comity import diff un-sc --listed\n  comity import diff un-sc --from 2026-01-31 --to 2026-02-28\n\nA subject that an authority removes from its list stays on the agreed list. `comity gaps` reports such cases."
     )]
     Diff(diff::DiffOptions),
+    /// Retire a list that has closed, or that another has replaced
+    ///
+    /// It then asks for no entry, measure or detail, keeps no measure alive, and is not screened against. Its
+    /// snapshots stay. OFSI's list is retired by the import of the whole UK Sanctions List.
+    #[command(after_long_help = "Examples:\n  comity import retire us-csl\n  comity import retire us-csl --undo")]
+    Retire {
+        /// The list
+        list: Slug,
+        /// Use the list again
+        #[arg(long)]
+        undo: bool,
+    },
+    /// Set how many days after an import a list becomes a warning and a task; 14 unless you set it
+    #[command(after_long_help = "Examples:\n  comity import remind us-ofac-sdn --after-days 3")]
+    Remind {
+        /// The list
+        list: Slug,
+        /// 1 to 366
+        #[arg(long, value_name = "DAYS")]
+        after_days: u32,
+    },
 }
 
 impl FromArgMatches for ImportCommand {
@@ -101,5 +123,11 @@ pub(crate) async fn run(command: ImportCommand, session: &mut Session<'_>) -> Re
         ImportCommand::Look(LookCommand::Lists { of, limit }) => lists::run(of, limit, session).await,
         ImportCommand::Look(LookCommand::Show { record }) => show::run(&record, session).await,
         ImportCommand::Look(LookCommand::Diff(options)) => diff::run(options, session).await,
+        ImportCommand::Look(LookCommand::Retire { list, undo }) => {
+            settings::update(&list, Some(!undo), None, session).await
+        }
+        ImportCommand::Look(LookCommand::Remind { list, after_days }) => {
+            settings::update(&list, None, Some(after_days), session).await
+        }
     }
 }

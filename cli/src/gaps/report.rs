@@ -11,6 +11,7 @@ use super::options::{FilterOptions, JudgeOptions};
 use super::scope;
 use crate::failure::Failure;
 use crate::hints::RepeatedOptions;
+use crate::importing::lists;
 use crate::output::Format;
 use crate::page::{Page, table};
 use crate::refusal::Asked;
@@ -64,6 +65,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     }
     if session.output.format() == Format::Table {
         warn_if_incomplete(&node, undecided.count(), session).await?;
+        lists::warn_of_stale(&lists::snapshots(&node, None).await?, session);
     }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");

@@ -3,6 +3,7 @@
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{ChangedRecord, ListChanges, NamedRecord, Snapshot};
+use comity_core::list::EntryId;
 use comity_core::subject::Slug;
 use jiff::civil::Date;
 use serde::Serialize;
@@ -26,6 +27,9 @@ pub(crate) struct DiffOptions {
     /// Compare to the list as it was on this day [default: the newest snapshot]
     #[arg(long, value_name = "DATE")]
     to: Option<Date>,
+    /// Show only the records of subjects that are on the agreed list
+    #[arg(long)]
+    listed: bool,
     /// Exit with code 9 if the snapshots differ
     #[arg(long)]
     exit_code: bool,
@@ -34,8 +38,8 @@ pub(crate) struct DiffOptions {
 }
 
 pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let DiffOptions { list, from, to, exit_code, limit } = options;
-    let node = session.node().await?;
+    let DiffOptions { list, from, to, listed, exit_code, limit } = options;
+    let node = if listed { session.node_for_long().await? } else { session.node().await? };
     let all = snapshots(&node, Some(&list)).await?;
     let Some(newest) = all.first() else {
         let message = format!("{list}: no such list was imported");
@@ -54,13 +58,13 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
         Some(day) => on(day).filter(|snapshot| snapshot.number <= to.number),
     };
     let ListChanges { added, changed, removed } =
-        changes(&node, &list, from.map_or(0, |from| from.number), to.number).await?;
+        changes(&node, &list, (from.map_or(0, |from| from.number), to.number), listed).await?;
     let mut view = DiffView { list: list.to_string(), from: from.cloned(), to: to.clone(), added, changed, removed };
     let format = session.output.format();
     let left_out = limit.cut(&mut view.added, format).0
         + limit.cut(&mut view.changed, format).0
         + limit.cut(&mut view.removed, format).0;
-    session.output.show(&view, |style| page(style, &view))?;
+    session.output.show(&view, |style| page(style, &view, listed))?;
     LeftOut(left_out).tell(session.output);
     if exit_code && !view.is_empty() {
         return Err(Failure::new(Exit::Different, format!("{list}: the two snapshots differ")).next("comity gaps"));
@@ -68,15 +72,15 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
     Ok(())
 }
 
-async fn changes(node: &Node, list: &Slug, from: u64, to: u64) -> Result<ListChanges, Failure> {
+async fn changes(node: &Node, list: &Slug, between: (u64, u64), listed: bool) -> Result<ListChanges, Failure> {
     let asked = Asked::about(format!("list {list}"), format!("comity import lists --of {list}"));
-    ListChanges::get(node, list, from, to).await.map_err(|error| asked.refused(error))?.ok_or_else(|| {
+    ListChanges::get(node, list, between, listed).await.map_err(|error| asked.refused(error))?.ok_or_else(|| {
         Failure::error(format!("{list}: the connection to the node was lost"))
             .next(format!("comity import diff {list}"))
     })
 }
 
-fn page(style: &Style, view: &DiffView) -> String {
+fn page(style: &Style, view: &DiffView, listed: bool) -> String {
     let mut page = Page::new(style);
     let day = |snapshot: &Snapshot| match snapshot.published {
         None => format!("snapshot {}", snapshot.number),
@@ -85,12 +89,15 @@ fn page(style: &Style, view: &DiffView) -> String {
     let from = view.from.as_ref().map_or_else(|| "nothing".to_owned(), day);
     page.heading(&format!("{}: {from} to {}", view.list, day(&view.to)));
     if view.is_empty() {
-        page.prose("The list is the same.");
+        page.prose(if listed { "No change concerns an entry." } else { "The list is the same." });
     }
-    let line = |record: &NamedRecord| format!("{}:{}  {}", view.list, record.record, record.subject);
+    let named = |id: &str, subject: &str, entry: Option<&EntryId>| {
+        format!("{}:{id}  {subject}{}", view.list, entry.map(|entry| format!("  {entry}")).unwrap_or_default())
+    };
+    let line = |it: &NamedRecord| named(&it.record, &it.subject, it.entry.as_ref());
     page.fields("added", view.added.iter().map(line));
     for changed in &view.changed {
-        page.field("changed", format!("{}:{}  {}", view.list, changed.record, changed.subject));
+        page.field("changed", named(&changed.record, &changed.subject, changed.entry.as_ref()));
         page.fields("", &changed.fields);
     }
     page.fields("removed", view.removed.iter().map(line));

@@ -30,6 +30,10 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
         table(style, &headings, rows.collect())
     })?;
     left_out.tell(session.output);
+    for snapshot in view.snapshots.iter().filter(|snapshot| snapshot.is_retired()) {
+        session.output.note(&format!("{} is retired: it asks for no measure, and keeps none alive", snapshot.list));
+    }
+    warn_of_stale(&view.snapshots, session);
     if view.snapshots.is_empty() {
         session.output.note(&match of {
             Some(list) => format!("{list}: no such list was imported\nnext:  comity import lists"),
@@ -39,8 +43,19 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
     Ok(())
 }
 
+/// Names the lists whose import is overdue.
+pub(crate) fn warn_of_stale(newest: &[Snapshot], session: &mut Session<'_>) {
+    for Snapshot { list, status, .. } in newest.iter().filter(|snapshot| snapshot.is_stale()) {
+        let last = when::minute(status.as_ref().and_then(|status| status.imported));
+        session.output.note(&format!(
+            "warning: {list} was last imported {last}: import its newest file, or if it has closed  \
+             comity import retire {list}"
+        ));
+    }
+}
+
 /// All snapshots of one list, newest first, or else the newest one of each list.
-pub(super) async fn snapshots(node: &Node, of: Option<&Slug>) -> Result<Vec<Snapshot>, Failure> {
+pub(crate) async fn snapshots(node: &Node, of: Option<&Slug>) -> Result<Vec<Snapshot>, Failure> {
     let found = match of {
         Some(list) => Snapshot::all_of(node, list).await,
         None => Snapshot::newest(node).await,

@@ -57,8 +57,8 @@ pub(crate) struct ListOptions {
     /// The encoding of a table that is not in Unicode, such as windows-1251 [default: guessed from its letters]
     #[arg(long, value_name = "NAME")]
     encoding: Option<CodePage>,
-    /// Import the list even if it is older than the newest snapshot, lacks more than half of its records or one of
-    /// its sources, or is limited to other programmes
+    /// Import the list even if it is older than the newest snapshot, is the same as an earlier one, lacks more than
+    /// half of its records or one of its sources, or is limited to other programmes
     #[arg(long, alias = "anyway", conflicts_with = "record")]
     force: bool,
     /// Read and count; store nothing
@@ -269,7 +269,7 @@ fn report(
     }
     session.output.note(&match &view.snapshot {
         None => "the list can be read; nothing was stored (--dry-run)".to_owned(),
-        Some(_) if view.unchanged => "the list is the same as the newest snapshot: nothing was written".to_owned(),
+        Some(_) if view.unchanged => "the list is the same as the newest snapshot, and counts as fresh".to_owned(),
         Some(snapshot) if snapshot.number > 1 => format!("next:  comity import diff {}, then  comity gaps", view.list),
         Some(_) => "next:  comity gaps".to_owned(),
     });

@@ -21,7 +21,7 @@ pub(crate) use self::fields::{
     signature, time,
 };
 pub(crate) use self::gaps::{drafting, gap, gap_drafts, gap_filter, gap_judgement, scope_preview, scope_version};
-pub(crate) use self::imports::snapshot;
+pub(crate) use self::imports::{newest_snapshot, snapshot};
 pub(crate) use self::items::{held_copy, proven_items, sealed_item};
 pub(crate) use self::lists::{entry, entry_status, from_measure, list_status, publication, quorum};
 pub(crate) use self::matches::{candidate, matched_subject};

@@ -72,6 +72,7 @@ pub use official_lists::mixed::MixedText;
 pub use official_lists::scopes::ScopeVersion;
 pub use official_lists::screening::{Screened, ScreenedHit};
 pub use official_lists::search::{MatchedSubject, NamedCandidate};
+pub use official_lists::status::ListStatus;
 pub use official_lists::{ImportOptions, ListImport, OfficialLists, SNAPSHOTS_MAX};
 pub use policies::files::{PolicyFilesError, WrongFile, load_policies};
 pub use policies::releases::NoAccess;

@@ -21,9 +21,10 @@ mod scope_preview;
 pub(crate) mod scopes;
 pub(crate) mod screening;
 pub(crate) mod search;
+pub(crate) mod status;
 mod subjects;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use comity_consensus::Consensus;
@@ -91,6 +92,7 @@ pub struct Fields {
 struct InputVersions {
     /// The newest snapshot of each list.
     snapshots: Vec<Snapshot>,
+    retired: BTreeSet<Slug>,
     /// How many publications the agreed list has.
     publications: u64,
     /// The position of the last judgement about lists.
@@ -261,6 +263,22 @@ impl OfficialLists {
         Ok((found, lists.versions(record).await.map_err(InternalError::Store)?))
     }
 
+    /// The ids of a list's records that are about the subject of a listed entry, or that its text names.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn records_of_entries(&self, list: &Slug) -> Result<BTreeMap<String, EntryId>, AppError> {
+        let (subjects, mut found) = (self.subjects().await?, BTreeMap::new());
+        for view in subjects.entries.iter().filter(|view| view.entry.is_listed()) {
+            let matched = subjects.groups.of(&SourceRecord::of_entry(&view.entry.id)).into_iter();
+            let named = view.public_part.iter().flat_map(|part| &part.subject.source_records);
+            let records = matched.flat_map(|group| group.records()).chain(named).filter(|it| it.list == *list);
+            found.extend(records.map(|record| (record.id.clone(), view.entry.id.clone())));
+        }
+        Ok(found)
+    }
+
     /// The differences between two snapshots of a list, ordered by record id. Snapshot 0 is the empty list.
     ///
     /// # Errors
@@ -298,6 +316,7 @@ impl From<ImportError> for AppError {
                 Violations::one("designations", FieldProblem::invalid(problem)).into()
             }
             ImportError::Older { .. }
+            | ImportError::Earlier { .. }
             | ImportError::Undated { .. }
             | ImportError::Shrunk { .. }
             | ImportError::SourceGone { .. }

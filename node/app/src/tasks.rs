@@ -137,7 +137,7 @@ impl Tasks {
         let is_for_role = |source: &TaskSource| match source {
             S::Approvals => role == Role::Approver,
             S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
-            S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
+            S::Imports | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
             S::Certificates => role == Role::Admin,
@@ -197,6 +197,7 @@ impl Tasks {
                 TaskSource::Entries => self.own_entries(of).await?,
                 TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),
                 TaskSource::Gaps => return self.own_gaps(of).await,
+                TaskSource::Imports => self.stale_lists(of).await?,
                 TaskSource::Delistings => self.delisting_requests(of).await?,
                 TaskSource::Inquiries => self.inquiries(of).await?,
                 TaskSource::Releases => self.release_requests(of).await?,

@@ -42,6 +42,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::ConsoleCertificateExpires { .. } => "comity pki renew, or ask the authority that issued it",
         Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",
         Warning::RevocationListOverdue { .. } => "comity pki submit-crl FILE",
+        Warning::ListsStale { .. } => "as an operator:  comity import lists",
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

@@ -79,7 +79,9 @@ pub use self::news::{News, NewsLine};
 pub use self::node_status::{
     CommandHistory, ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
 };
-pub use self::official_list::{ChangedRecord, ImportedRecord, ListChanges, NamedRecord, RecordVersion, Snapshot};
+pub use self::official_list::{
+    ChangedRecord, ImportedRecord, ListChanges, NamedRecord, OfficialListStatus, RecordVersion, Snapshot,
+};
 pub use self::open_ballots::OpenBallots;
 pub use self::policy::{BlockedAnswer, Policy, PolicyCheck};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};

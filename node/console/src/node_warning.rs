@@ -63,6 +63,8 @@ texts! { struct Words {
         "Les navigateurs refusent le certificat de la console.";
     list_overdue: "Your ministry’s list of revoked certificates has been overdue since {}.",
         "La liste des certificats révoqués de votre ministère est périmée depuis le {}.";
+    lists_stale: "The import of these official lists is overdue, so removals and corrections may be missed: {}.",
+        "L’importation de ces listes officielles est en retard ; des radiations peuvent passer inaperçues : {}.";
     policy_undecided: "The following joined the group {} after its policy was applied, or were suspended at the time. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
 
@@ -125,6 +127,10 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::NotNotified { .. } => (words.not_notified, vec![]),
         Warning::PolicyUndecided { group, parties } => {
             (words.policy_undecided, vec![group.to_string(), parties.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
+        Warning::ListsStale { lists } => {
+            let lists = Vec::from_iter(lists.iter().map(|list| language.term("official_list", list.as_str())));
+            (words.lists_stale, vec![lists.join("; ")])
         }
         Warning::SegmentsMissing { missing, segments } => {
             (words.segments_missing, vec![missing.to_string(), segments.to_string()])

@@ -56,6 +56,8 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("ImportService/ImportList", OPERATORS, ["imported an official list", "importation d’une liste officielle"]).repeatable().within_ms(IMPORT_DEADLINE_MS),
     Rpc::for_people("ImportService/ListSnapshots", READERS, ["viewed official lists", "consultation des listes officielles"]),
+    Rpc::for_people("ImportService/UpdateList", OPERATORS,
+        ["changed the settings of an official list", "modification des réglages d’une liste officielle"]).repeatable(),
     Rpc::for_people("ImportService/GetDesignation", READERS, ["opened it in an official list", "ouverture dans une liste officielle"]),
     Rpc::for_people("ImportService/DiffSnapshots", READERS, ["compared official lists", "comparaison de listes officielles"]).stream(),
 

@@ -85,6 +85,8 @@ crate::code::codes! {
         MeasureExpires = "MEASURE_EXPIRES" { entry: EntryId, measures: Vec<Measure> },
         #[error("review an entry")]
         ReviewEntry = "REVIEW_ENTRY" { entry: EntryId },
+        #[error("import the newest file of an official list, or retire the list")]
+        ImportList = "IMPORT_LIST" { list: Slug, imported: Timestamp },
         /// `lists` are the official lists that show the gap.
         #[error("{}", what_closes(*kind))]
         CloseGap = "CLOSE_GAP" { kind: GapKind, entry: Option<EntryId>, lists: BTreeSet<Slug> },
@@ -238,6 +240,7 @@ crate::words! {
         Entries = "entries",
         Annulments = "annulments",
         Gaps = "gaps",
+        Imports = "imports",
         Delistings = "delistings",
         Inquiries = "inquiries",
         Releases = "releases",

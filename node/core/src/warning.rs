@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::dsse::KeyId;
 use crate::member::MemberId;
 use crate::party_group::GroupName;
+use crate::subject::Slug;
 use crate::timestamp::Timestamp;
 
 /// How many days before an expiry the first and the second warning are given.
@@ -105,6 +106,8 @@ crate::code::codes! {
         RevocationListOverdue = "REVOCATION_LIST_OVERDUE" { due: Timestamp },
         /// These parties joined a group after a policy was applied to it.
         PolicyUndecided = "POLICY_UNDECIDED" { group: GroupName, parties: Vec<MemberId> },
+        /// These official lists were not imported within their set times.
+        ListsStale = "LISTS_STALE" { lists: Vec<Slug> },
     }
 }
 

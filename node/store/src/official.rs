@@ -1,6 +1,8 @@
 //! Imported official lists. Each import is a snapshot, and any two snapshots can be compared.
 
+mod changes;
 mod import;
+mod settings;
 mod types;
 
 use comity_core::Timestamp;
@@ -8,12 +10,13 @@ use comity_core::designation::Designation;
 use comity_core::subject::{Slug, SourceRecord};
 
 pub use import::Import;
-pub use types::{Change, ImportError, Imported, NewSnapshot, Snapshot, Version};
+pub use types::{Change, ImportError, Imported, ListSettings, NewSnapshot, Snapshot, Version};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
-use crate::database::{Connection, Database};
+use crate::database::Database;
 use crate::error::StoreError;
+use crate::official::changes::{changes, designation};
 use crate::official::types::snapshot;
 use crate::sql::{Row, query};
 
@@ -156,54 +159,8 @@ impl OfficialLists {
         after: &str,
         limit: usize,
     ) -> Result<Vec<Change>, StoreError> {
-        let mut connection = self.database.read().await?;
-        let mut after = after.to_owned();
-        loop {
-            let rows = changed(&mut connection, list, between, &after, limit).await?;
-            let Some(last) = rows.last() else { return Ok(Vec::new()) };
-            after = columns::text(last, "record")?;
-            let mut changes = Vec::with_capacity(rows.len());
-            for row in &rows {
-                let (before, now) = (designation(row, "before_it")?, designation(row, "after_it")?);
-                if before != now {
-                    changes.push(Change { id: columns::text(row, "record")?, before, after: now });
-                }
-            }
-            if !changes.is_empty() {
-                return Ok(changes);
-            }
-        }
+        changes(&mut self.database.read().await?, list, between, after, limit).await
     }
-}
-
-async fn changed(
-    connection: &mut Connection,
-    list: &Slug,
-    (from, to): (u64, u64),
-    after: &str,
-    limit: usize,
-) -> Result<Vec<Row>, StoreError> {
-    query(
-        "SELECT c.record,
-             (SELECT document FROM designation d WHERE d.list = $1 AND d.record = c.record AND d.snapshot <= $2
-              ORDER BY d.snapshot DESC LIMIT 1) AS before_it,
-             (SELECT document FROM designation d WHERE d.list = $1 AND d.record = c.record AND d.snapshot <= $3
-              ORDER BY d.snapshot DESC LIMIT 1) AS after_it
-         FROM (SELECT DISTINCT record FROM designation
-               WHERE list = $1 AND snapshot > $2 AND snapshot <= $3 AND record > $4 ORDER BY record LIMIT $5) c
-         ORDER BY c.record",
-    )
-    .bind(list.as_str())
-    .bind(sql_int(from))
-    .bind(sql_int(to))
-    .bind(after)
-    .bind(sql_limit(limit))
-    .fetch_all(connection)
-    .await
-}
-
-fn designation(row: &Row, column: &'static str) -> Result<Option<Designation>, StoreError> {
-    columns::bytes_if_any(row, column)?.map(|bytes| columns::document(&bytes, column)).transpose()
 }
 
 #[cfg(test)]

@@ -10964,8 +10964,8 @@ pub struct ImportListRequest {
     /// In the first message: the programmes that were selected from the list. None for the whole list.
     #[prost(string, repeated, tag = "3")]
     pub programmes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// In the first message: import the list even if it is older than the newest snapshot, has lost more than half of its records or one
-    /// of its sources, or has other programmes.
+    /// In the first message: import the list even if it is older than the newest snapshot, is the same as an earlier one,
+    /// has lost more than half of its records or one of its sources, or has other programmes.
     #[prost(bool, tag = "4")]
     pub anyway: bool,
     /// JSON, at most 4 MiB in one message.
@@ -10997,7 +10997,7 @@ pub struct ListSource {
 pub struct ImportListResponse {
     #[prost(message, optional, tag = "1")]
     pub snapshot: ::core::option::Option<Snapshot>,
-    /// The list is the same as the newest snapshot, so nothing was written.
+    /// The list is the same as the newest snapshot, so only the time of the import was stored.
     #[prost(bool, tag = "2")]
     pub unchanged: bool,
 }
@@ -11029,6 +11029,38 @@ pub struct Snapshot {
     /// The programmes that were selected. None for the whole list.
     #[prost(string, repeated, tag = "11")]
     pub programmes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only where the newest snapshot of each list was asked for, and from UpdateList.
+    #[prost(message, optional, tag = "12")]
+    pub status: ::core::option::Option<OfficialListStatus>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OfficialListStatus {
+    /// The last import, even if it changed nothing.
+    #[prost(message, optional, tag = "1")]
+    pub imported: ::core::option::Option<::prost_types::Timestamp>,
+    /// A retired list asks for no entry, measure or detail, keeps no measure alive, and is not screened against.
+    #[prost(bool, tag = "2")]
+    pub is_retired: bool,
+    /// How many days after an import the next one is due.
+    #[prost(uint32, tag = "3")]
+    pub max_age_days: u32,
+    /// Whether the next import is overdue.
+    #[prost(bool, tag = "4")]
+    pub is_stale: bool,
+}
+/// What is not set stays as it is.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateListRequest {
+    #[prost(string, tag = "1")]
+    pub list: ::prost::alloc::string::String,
+    #[prost(bool, optional, tag = "2")]
+    pub is_retired: ::core::option::Option<bool>,
+    /// 1 to 366.
+    #[prost(uint32, optional, tag = "3")]
+    pub max_age_days: ::core::option::Option<u32>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListSnapshotsRequest {
@@ -11086,6 +11118,9 @@ pub struct DiffSnapshotsRequest {
     pub from: u64,
     #[prost(uint64, tag = "3")]
     pub to: u64,
+    /// Only the records of subjects that are on the agreed list. Nodes before 0.5.0 ignore it, and send no `entry`.
+    #[prost(bool, tag = "4")]
+    pub only_listed: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DiffSnapshotsResponse {
@@ -11105,6 +11140,9 @@ pub struct DesignationChange {
     /// JSON. Empty if it was removed.
     #[prost(bytes = "vec", tag = "3")]
     pub after: ::prost::alloc::vec::Vec<u8>,
+    /// With `only_listed`: the entry that it concerns.
+    #[prost(string, tag = "4")]
+    pub entry: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod import_service_client {
@@ -11249,6 +11287,28 @@ pub mod import_service_client {
                 .insert(GrpcMethod::new("comity.v1.ImportService", "ListSnapshots"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Retires a list, takes that back, or sets when its next import is due. Returns its newest snapshot.
+        pub async fn update_list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateListRequest>,
+        ) -> std::result::Result<tonic::Response<super::Snapshot>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ImportService/UpdateList",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ImportService", "UpdateList"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// A subject as it is on a list, with the history of its changes.
         pub async fn get_designation(
             &mut self,
@@ -11330,6 +11390,11 @@ pub mod import_service_server {
             tonic::Response<super::ListSnapshotsResponse>,
             tonic::Status,
         >;
+        /// Retires a list, takes that back, or sets when its next import is due. Returns its newest snapshot.
+        async fn update_list(
+            &self,
+            request: tonic::Request<super::UpdateListRequest>,
+        ) -> std::result::Result<tonic::Response<super::Snapshot>, tonic::Status>;
         /// A subject as it is on a list, with the history of its changes.
         async fn get_designation(
             &self,
@@ -11508,6 +11573,51 @@ pub mod import_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSnapshotsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ImportService/UpdateList" => {
+                    #[allow(non_camel_case_types)]
+                    struct UpdateListSvc<T: ImportService>(pub Arc<T>);
+                    impl<
+                        T: ImportService,
+                    > tonic::server::UnaryService<super::UpdateListRequest>
+                    for UpdateListSvc<T> {
+                        type Response = super::Snapshot;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::UpdateListRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ImportService>::update_list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UpdateListSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

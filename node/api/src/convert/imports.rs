@@ -1,5 +1,6 @@
 //! Imported lists.
 
+use comity_app::ListStatus;
 use comity_proto::v1;
 use comity_store::official::Snapshot;
 
@@ -18,5 +19,13 @@ pub(crate) fn snapshot(snapshot: Snapshot) -> v1::Snapshot {
         removed: snapshot.removed,
         author: snapshot.author.to_string(),
         time: time(snapshot.at),
+        status: None,
     }
+}
+
+pub(crate) fn newest_snapshot(list: ListStatus) -> v1::Snapshot {
+    let is_stale = list.stale_since(comity_system::now()).is_some();
+    let ListStatus { newest, imported, is_retired, max_age_days } = list;
+    let status = v1::OfficialListStatus { imported: time(imported), is_retired, max_age_days, is_stale };
+    v1::Snapshot { status: Some(status), ..snapshot(newest) }
 }

@@ -1,14 +1,17 @@
 //! `ImportService`.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use comity_app::{CallStart, SNAPSHOTS_MAX};
+use comity_app::{CallStart, Node, SNAPSHOTS_MAX};
 use comity_core::access::Touched;
 use comity_core::canonical;
 use comity_core::designation::Designation;
+use comity_core::list::EntryId;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_proto::v1;
-use comity_store::official::Change;
+use comity_store::official::{Change, ListSettings};
 use futures::stream::once;
 use futures::{StreamExt as _, TryStreamExt as _};
 use prost::Message as _;
@@ -25,9 +28,11 @@ use crate::status;
 
 service!(Imports);
 
-fn change(change: Change) -> v1::DesignationChange {
+/// `None` if only the records of entries are wanted, and this is another.
+fn change(change: Change, listed: Option<&BTreeMap<String, EntryId>>) -> Option<v1::DesignationChange> {
+    let entry = listed.map_or(Some(String::new()), |listed| listed.get(&change.id).map(ToString::to_string))?;
     let json = |designation: Option<Designation>| designation.map(|d| canonical::to_vec(&d)).unwrap_or_default();
-    v1::DesignationChange { record: change.id, before: json(change.before), after: json(change.after) }
+    Some(v1::DesignationChange { record: change.id, before: json(change.before), after: json(change.after), entry })
 }
 
 #[tonic::async_trait]
@@ -77,13 +82,33 @@ impl v1::import_service_server::ImportService for Imports {
             let found = self.node.official_lists.snapshots(list.as_ref(), before).await.map_err(status::of)?;
             let full = found.last().filter(|_| found.len() >= SNAPSHOTS_MAX).map(|last| last.number.to_string());
             let (found, next) = page(found, (size, ""), |snapshot| Reverse(snapshot.number))?;
-            (found, if next.is_empty() { full.unwrap_or_default() } else { next })
+            (
+                found.into_iter().map(convert::snapshot).collect(),
+                if next.is_empty() { full.unwrap_or_default() } else { next },
+            )
         } else {
-            let newest = self.node.official_lists.snapshots(None, None).await.map_err(status::of)?;
-            page(newest, (size, token), |snapshot| snapshot.list.to_string())?
+            let lists = self.node.official_lists.statuses().await.map_err(status::of)?;
+            let (lists, next) = page(lists, (size, token), |list| list.newest.list.to_string())?;
+            (lists.into_iter().map(convert::newest_snapshot).collect(), next)
         };
-        let snapshots = snapshots.into_iter().map(convert::snapshot).collect();
         Ok(Response::new(v1::ListSnapshotsResponse { snapshots, next_page_token }))
+    }
+
+    async fn update_list(&self, request: Request<v1::UpdateListRequest>) -> Result<Response<v1::Snapshot>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::UpdateListRequest { list, is_retired, max_age_days, .. } = request.into_inner();
+        let list: Slug = parse("list", &list)?;
+        let touched = Touched::resource(list.as_str());
+        scope.touch(match is_retired {
+            Some(is_retired) => touched.by(if is_retired { "retired" } else { "in_use" }),
+            None => touched,
+        });
+        let update = move |node: Arc<Node>, _| async move {
+            let updated = node.official_lists.update_list(list, ListSettings { is_retired, max_age_days }).await;
+            updated.map(convert::newest_snapshot).map_err(status::of)
+        };
+        Ok(Response::new(call.answer_once(update).await?))
     }
 
     async fn get_designation(
@@ -110,12 +135,16 @@ impl v1::import_service_server::ImportService for Imports {
         request: Request<v1::DiffSnapshotsRequest>,
     ) -> Result<Response<Self::DiffSnapshotsStream>, Status> {
         let (caller, scope) = context(&request)?;
-        let v1::DiffSnapshotsRequest { list, from, to } = request.into_inner();
+        let v1::DiffSnapshotsRequest { list, from, to, only_listed } = request.into_inner();
         let list: Slug = parse("list", &list)?;
         scope.touch(Touched::resource(list.as_str()));
+        let mut listed = None;
+        if only_listed {
+            listed = Some(self.node.official_lists.records_of_entries(&list).await.map_err(status::of)?);
+        }
         let changes = self.node.official_lists.list_changes(list, (from, to)).await.map_err(status::of)?;
-        let answers = changes.map_err(status::of).map_ok(|changes| v1::DiffSnapshotsResponse {
-            changes: changes.into_iter().map(change).collect(),
+        let answers = changes.map_err(status::of).map_ok(move |changes| v1::DiffSnapshotsResponse {
+            changes: changes.into_iter().filter_map(|it| change(it, listed.as_ref())).collect(),
             done: false,
         });
         let end = once(async { Ok(v1::DiffSnapshotsResponse { done: true, ..Default::default() }) });

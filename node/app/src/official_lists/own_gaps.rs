@@ -81,7 +81,13 @@ impl OfficialLists {
         let kinds = [matches::KIND, scopes::KIND, gaps::KIND];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
-        Ok(InputVersions { snapshots, publications, judged, day: now.as_seconds() / 86_400 })
+        Ok(InputVersions {
+            snapshots,
+            retired: self.retired().await?,
+            publications,
+            judged,
+            day: now.as_seconds() / 86_400,
+        })
     }
 
     fn kept_gaps(&self) -> MutexGuard<'_, KeptGaps> {

@@ -41,7 +41,7 @@ pub struct ScreenedHit {
 type Listed = BTreeMap<usize, (SourceRecord, (Subject, bool))>;
 
 impl OfficialLists {
-    /// What `comity screen` finds in the agreed list and in the newest file of each imported list.
+    /// What `comity screen` finds in the agreed list and in the newest file of each list that is not retired.
     ///
     /// # Errors
     /// The lists cannot be read.
@@ -79,9 +79,11 @@ impl OfficialLists {
 
     async fn records_at(&self, imported: &ImportedRecords, positions: Vec<usize>) -> Result<Listed, AppError> {
         let (mut listed, lists, now) = (Listed::new(), self.store.official_lists(), comity_system::now());
+        let retired = self.retired().await?;
         for at in positions {
             if let Some(profile) = imported.profiles.get(at)
                 && !imported.gone.contains(&at)
+                && !retired.contains(&profile.record().list)
                 && let Some(found) = lists.designation(profile.record()).await.map_err(InternalError::Store)?
             {
                 let is_former = found.is_delisted(now);

@@ -1,4 +1,4 @@
-//! The tasks of entries, of this member's measures, and of gaps.
+//! The tasks of entries, of this member's measures, of official lists, and of gaps.
 
 use std::collections::BTreeSet;
 
@@ -10,6 +10,7 @@ use comity_core::task::{Deadline, TaskKind, Tick};
 use jiff::civil::Date;
 
 use crate::error::AppError;
+use crate::official_lists::status::ListStatus;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
@@ -53,6 +54,15 @@ impl Rooms {
             });
             items.collect()
         }))
+    }
+
+    pub(super) async fn stale_lists(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let item = |status: ListStatus| {
+            let (due, list) = (status.stale_since(of.now)?, status.newest.list);
+            let item = Item::new(TaskKind::ImportList { list: list.clone(), imported: status.imported }, list);
+            Some(item.expiring("import", Deadline::At(due)))
+        };
+        Ok(self.official_lists.statuses().await?.into_iter().filter_map(item).collect())
     }
 
     /// The gaps of a kind are one task, but each is notified, so that an old one does not silence new ones.

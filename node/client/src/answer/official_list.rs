@@ -3,6 +3,7 @@
 use comity_core::canonical::{self, InvalidJson};
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::list::EntryId;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, SpiffeId, Violations};
 use comity_proto::v1;
@@ -34,6 +35,19 @@ pub struct Snapshot {
     pub removed: u64,
     pub author: SpiffeId,
     pub time: Option<Timestamp>,
+    /// Only for the newest snapshot, and not from nodes before 0.5.0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status: Option<OfficialListStatus>,
+}
+
+/// Whether a list counts, and whether it is fresh.
+#[derive(Debug, Clone, Serialize)]
+pub struct OfficialListStatus {
+    /// Its last import, even if that changed nothing.
+    pub imported: Option<Timestamp>,
+    pub is_retired: bool,
+    pub max_age_days: u32,
+    pub is_stale: bool,
 }
 
 impl Snapshot {
@@ -57,6 +71,26 @@ impl Snapshot {
             }
             all.extend(found);
         }
+    }
+
+    /// Changes the settings of a list that are given, and returns its newest snapshot.
+    pub async fn update(
+        node: &Node,
+        list: &Slug,
+        is_retired: Option<bool>,
+        max_age_days: Option<u32>,
+    ) -> Result<Self, CallError> {
+        let request_id = node.request_id();
+        let request = v1::UpdateListRequest { list: list.to_string(), is_retired, max_age_days, request_id };
+        Self::read(node.imports().update_list(request).await?.into_inner())
+    }
+
+    pub fn is_retired(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.is_retired)
+    }
+
+    pub fn is_stale(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.is_stale)
     }
 
     async fn page(node: &Node, list: String, before: u64) -> Result<Vec<Self>, CallError> {
@@ -85,6 +119,9 @@ impl Snapshot {
             removed: snapshot.removed,
             author: wire::parse("author", &snapshot.author)?,
             time: instant(snapshot.time.as_ref()),
+            status: snapshot.status.map(|v1::OfficialListStatus { imported, is_retired, max_age_days, is_stale }| {
+                OfficialListStatus { imported: instant(imported.as_ref()), is_retired, max_age_days, is_stale }
+            }),
         })
     }
 }
@@ -137,12 +174,21 @@ pub struct ListChanges {
 
 impl ListChanges {
     /// Compares two snapshots by their numbers; 0 is the empty list. `None` if the node ended its answer before it was done.
-    pub async fn get(node: &Node, list: &Slug, from: u64, to: u64) -> Result<Option<Self>, CallError> {
-        let request = v1::DiffSnapshotsRequest { list: list.to_string(), from, to };
+    pub async fn get(
+        node: &Node,
+        list: &Slug,
+        (from, to): (u64, u64),
+        only_listed: bool,
+    ) -> Result<Option<Self>, CallError> {
+        let request = v1::DiffSnapshotsRequest { list: list.to_string(), from, to, only_listed };
         let mut answers = node.imports().diff_snapshots(request).await?.into_inner();
         let mut changes = Self::default();
         while let Some(answer) = answers.message().await? {
-            answer.changes.into_iter().for_each(|change| changes.add(change));
+            for change in answer.changes {
+                // An older node sends all changes, without entries.
+                let entry = only_listed.then(|| wire::parse("entry", &change.entry)).transpose()?;
+                changes.add(change, entry);
+            }
             if answer.done {
                 return Ok(Some(changes));
             }
@@ -150,19 +196,19 @@ impl ListChanges {
         Ok(None)
     }
 
-    fn add(&mut self, change: v1::DesignationChange) {
+    fn add(&mut self, change: v1::DesignationChange, entry: Option<EntryId>) {
         let name = |document: &[u8]| {
             let read: Option<Designation> = canonical::from_slice(document).ok();
             read.map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
         };
-        let v1::DesignationChange { record, before, after } = change;
+        let v1::DesignationChange { record, before, after, .. } = change;
         match (embedded(&before), embedded(&after)) {
             (Some(old), Some(new)) => {
                 let fields = changed_fields(&old, &new);
-                self.changed.push(ChangedRecord { record, subject: name(&after), fields });
+                self.changed.push(ChangedRecord { record, subject: name(&after), fields, entry });
             }
-            (None, _) => self.added.push(NamedRecord { record, subject: name(&after) }),
-            (_, None) => self.removed.push(NamedRecord { record, subject: name(&before) }),
+            (None, _) => self.added.push(NamedRecord { record, subject: name(&after), entry }),
+            (_, None) => self.removed.push(NamedRecord { record, subject: name(&before), entry }),
         }
     }
 }
@@ -172,6 +218,9 @@ pub struct NamedRecord {
     /// Its id within the list.
     pub record: String,
     pub subject: String,
+    /// Only if the changes of listed subjects were asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub entry: Option<EntryId>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -179,5 +228,8 @@ pub struct ChangedRecord {
     /// Its id within the list.
     pub record: String,
     pub subject: String,
+    /// Only if the changes of listed subjects were asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub entry: Option<EntryId>,
     pub fields: Vec<String>,
 }

@@ -100,7 +100,8 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
         ..Customer::default()
     };
     // In this order, the page names no list that is newer than the one that was screened.
-    let lists = Snapshot::newest(visit.node()).await?;
+    let mut lists = Snapshot::newest(visit.node()).await?;
+    lists.retain(|list| !list.is_retired());
     let found = Screening::of(visit.node(), customer).await?;
     let page = ScreeningPage {
         lead: fill(Words::of(language).screened, &[name, &language.time(Some(jiff::Timestamp::now()))]),

@@ -226,6 +226,10 @@ impl fmt::Display for Warning {
                 "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
                 codes(parties)
             ),
+            Self::ListsStale { lists } => format!(
+                "the import of {} is overdue, so removals and corrections may be missed",
+                Vec::from_iter(lists.iter().map(ToString::to_string)).join(", ")
+            ),
             Self::CopiesUnconfirmed { partners } => format!(
                 "the records of {} are hidden since the restore of this node: each partner confirms its own as soon as its node is reached, unless it is suspended or expelled",
                 codes(partners)

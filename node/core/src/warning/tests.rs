@@ -70,6 +70,7 @@ fn examples() -> Vec<Warning> {
         Warning::PartnerRestored { partner, at },
         Warning::PartnerLostRecords { partner, count: 2 },
         Warning::PolicyUndecided { group: GroupName::all(), parties: vec![partner] },
+        Warning::ListsStale { lists: vec!["un-sc".parse().unwrap()] },
     ]
 }
 

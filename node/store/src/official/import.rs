@@ -7,18 +7,21 @@ use std::sync::Arc;
 use comity_core::designation::{Designation, LostSource, has_shrunk};
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
-use comity_core::{canonical, sha256};
+use comity_core::{Timestamp, canonical, sha256};
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::official::changes::changes;
 use crate::official::types::{ImportError, Imported, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
 use crate::sql::{Value, insert_rows, query};
 
 /// How many rows are read at a time.
 const STEP_ROWS: i64 = 10_000;
+/// How many changed records are compared at a time.
+const STEP_CHANGES: usize = 50;
 const INSERT: &str = "INSERT INTO designation (list, record, snapshot, digest, document)";
 
 /// Ensures that only one list is imported at a time.
@@ -125,12 +128,20 @@ impl Import {
             && (new.published.is_none() || last.published.is_some())
             && (new.sources.is_empty() || !last.sources.is_empty())
         {
+            let (list, at) = (self.list.clone(), new.at);
+            self.database.write(move |connection| Box::pin(note_import(connection, list, at))).await?;
             return Ok(Imported::Unchanged(last.clone()));
         }
         if let Some(last) = self.last.as_ref().filter(|_| !anyway) {
             ensure_follows(&new, removed, last)?;
         }
         self.write(gone).await?;
+        if self.last.as_ref().is_some_and(|last| !anyway && !is_newer(&new, last))
+            && (self.added, self.changed, removed) != (0, 0, 0)
+            && let Some(number) = self.same_earlier(records).await?
+        {
+            return Err(ImportError::Earlier { number });
+        }
         let NewSnapshot { member, published, programmes, sources, author, at } = new;
         let (list, number, added, changed) = (self.list.clone(), self.number(), self.added, self.changed);
         let snapshot = Snapshot {
@@ -151,6 +162,19 @@ impl Import {
         // INVARIANT: storing this one row puts the whole snapshot into effect.
         self.database.write(move |connection| Box::pin(insert_snapshot(connection, snapshot))).await?;
         Ok(Imported::New(made))
+    }
+
+    /// The newest snapshot that has exactly the records that this import has stored.
+    async fn same_earlier(&self, records: u64) -> Result<Option<u64>, StoreError> {
+        let mut connection = self.database.read().await?;
+        let select = query("SELECT number FROM list_snapshot WHERE list = $1 AND records = $2 ORDER BY number DESC");
+        for row in select.bind(self.list.as_str()).bind(sql_int(records)).fetch_all(&mut connection).await? {
+            let number = columns::count(&row, "number")?;
+            if changes(&mut connection, &self.list, (number, self.number()), "", STEP_CHANGES).await?.is_empty() {
+                return Ok(Some(number));
+            }
+        }
+        Ok(None)
     }
 
     fn row(&self, id: &str, says: Option<([u8; 32], Vec<u8>)>) -> [Value; 5] {
@@ -186,6 +210,11 @@ fn ensure_follows(new: &NewSnapshot, removed: u64, last: &Snapshot) -> Result<()
         return Err(ImportError::Shrunk { removed, records: last.records });
     }
     Ok(())
+}
+
+/// Whether a list's date shows that it follows a snapshot. One without a date may be of the day of its import.
+fn is_newer(new: &NewSnapshot, last: &Snapshot) -> bool {
+    new.published.is_some_and(|day| last.published.map_or(!day.is_before(last.at), |last| is_before(last, day)))
 }
 
 /// Whether a date is certainly before another. A date can lack its day or month.
@@ -253,7 +282,14 @@ async fn insert_snapshot(connection: &mut Connection, new: Snapshot) -> Result<(
     .bind(new.author.to_string())
     .bind(new.at.as_micros())
     .bind(canonical::to_vec(&new.sources))
-    .execute(connection)
+    .execute(&mut *connection)
     .await?;
+    note_import(connection, new.list, new.at).await
+}
+
+async fn note_import(connection: &mut Connection, list: Slug, at: Timestamp) -> Result<(), StoreError> {
+    let upsert = "INSERT INTO official_list (list, imported_at) VALUES ($1, $2)
+                  ON CONFLICT (list) DO UPDATE SET imported_at = excluded.imported_at";
+    query(upsert).bind(list.as_str()).bind(at.as_micros()).execute(connection).await?;
     Ok(())
 }

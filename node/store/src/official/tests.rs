@@ -42,7 +42,7 @@ async fn import(test: &TestStore, says: &Says) -> Imported {
     for (id, name) in says {
         import.put(vec![designated(id, name)]).await.unwrap();
     }
-    import.finish(new(None, 1), false).await.unwrap()
+    import.finish(new(None, 1), true).await.unwrap()
 }
 
 fn of(pairs: &[(&str, &str)]) -> Says {
@@ -85,7 +85,7 @@ async fn a_list_that_lost_one_of_its_sources_is_refused() {
 }
 
 #[tokio::test]
-async fn an_unchanged_list_writes_nothing() {
+async fn an_unchanged_list_makes_no_snapshot() {
     let test = TestStore::new().await;
     let says = of(&[("a", "One"), ("b", "Two")]);
     let Imported::New(first) = import(&test, &says).await else { panic!("it is new") };
@@ -142,6 +142,32 @@ async fn an_import_that_fails_leaves_the_list_as_it_was() {
     foreign.record.list = "au-dfat".parse().unwrap();
     let mut import = test.store.official_lists().begin(list()).await.unwrap();
     assert!(matches!(import.put(vec![foreign]).await, Err(ImportError::Record { .. })));
+}
+
+#[tokio::test]
+async fn earlier_contents_need_a_newer_date_and_an_import_without_changes_counts() {
+    let test = TestStore::new().await;
+    let lists = test.store.official_lists();
+    let imported = async |ids: &[&str], published, second| {
+        let mut import = lists.begin(list()).await.unwrap();
+        import.put(ids.iter().map(|id| designated(id, "One")).collect()).await.unwrap();
+        import.finish(new(published, second), false).await
+    };
+    let (first, second) = (["a", "b", "c"], ["a", "b", "d"]);
+    imported(&first, None, 1).await.unwrap();
+    imported(&second, None, 2).await.unwrap();
+    for published in [None, Some("1969")] {
+        assert!(matches!(imported(&first, published, 3).await, Err(ImportError::Earlier { number: 1 })));
+    }
+    assert_eq!(lists.settings().await.unwrap()[&list()].0, at(2));
+    let settings = ListSettings { is_retired: Some(true), max_age_days: Some(30) };
+    lists.set(list(), settings).await.unwrap();
+    lists.set(list(), ListSettings::default()).await.unwrap();
+    assert!(matches!(imported(&second, None, 4).await, Ok(Imported::Unchanged(_))));
+    assert_eq!(lists.settings().await.unwrap()[&list()], (at(4), settings));
+    imported(&first, Some("2099-01-01"), 5).await.unwrap();
+    assert!(matches!(imported(&second, Some("2099-01-01"), 6).await, Err(ImportError::Earlier { number: 2 })));
+    imported(&second, Some("2099-01-02"), 7).await.unwrap();
 }
 
 #[tokio::test]

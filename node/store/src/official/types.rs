@@ -55,12 +55,21 @@ pub struct NewSnapshot {
     pub at: Timestamp,
 }
 
+/// What people have set for a list. `None` where they have set nothing.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct ListSettings {
+    /// Whether the list no longer counts.
+    pub is_retired: Option<bool>,
+    /// How many days after an import the next one is due.
+    pub max_age_days: Option<u32>,
+}
+
 /// The result of an import.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Imported {
     /// The list has changed.
     New(Snapshot),
-    /// The list is the same as in this snapshot. Nothing was stored.
+    /// The list is the same as in this snapshot. Only the time of the import was stored.
     Unchanged(Snapshot),
 }
 
@@ -99,6 +108,8 @@ pub enum ImportError {
     Older { published: PartialDate, current: PartialDate },
     #[error("the newest snapshot is of {current}, and this list has no date of publication")]
     Undated { current: PartialDate },
+    #[error("the list is the same as the earlier snapshot {number}, and has no newer date: it seems to be an old file")]
+    Earlier { number: u64 },
     #[error("{removed} of the {records} designations that there were are gone")]
     Shrunk { removed: u64, records: u64 },
     #[error(

@@ -210,11 +210,14 @@ impl Caller<'_> {
                 .encode_to_vec()
             }
             "ImportService/ListSnapshots" => v1::ListSnapshotsRequest::default().encode_to_vec(),
+            "ImportService/UpdateList" => {
+                v1::UpdateListRequest { list: "never-imported".to_owned(), ..Default::default() }.encode_to_vec()
+            }
             "ImportService/GetDesignation" => {
                 v1::GetDesignationRequest { record: "un-sc:QDi.900".into() }.encode_to_vec()
             }
             "ImportService/DiffSnapshots" => {
-                v1::DiffSnapshotsRequest { list: "un-sc".into(), from: 0, to: 1 }.encode_to_vec()
+                v1::DiffSnapshotsRequest { list: "un-sc".into(), from: 0, to: 1, only_listed: true }.encode_to_vec()
             }
             "MatchService/ListCandidates" => v1::ListCandidatesRequest::default().encode_to_vec(),
             "MatchService/GetSubject" => v1::GetSubjectRequest { record: "un-sc:QDi.900".into() }.encode_to_vec(),

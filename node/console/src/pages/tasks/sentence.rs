@@ -187,6 +187,9 @@ impl Describing<'_> {
                 let to = language.to_states(parties.iter().map(MemberId::as_str));
                 self.say(words.group, &[&group.to_string(), &to], format!("/groups/{group}/decide"))
             }
+            TaskKind::ImportList { list, imported } => self
+                .say(words.import_list, &[&language.term("official_list", list.as_str())], String::new())
+                .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
             TaskKind::RenewCertificate { certificate } => {
                 self.say(words.certificate, &[&language.term("own_certificate", certificate.as_str())], String::new())
             }

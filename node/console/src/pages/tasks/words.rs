@@ -75,6 +75,10 @@ texts! { pub(super) struct Words {
     missing_measure: "Record your state’s measure on {}", "Enregistrer la mesure de votre État visant {}";
     missing_measure_many: "Record your state’s measures on {} entries",
         "Enregistrer les mesures de votre État au titre de {} inscriptions";
+    import_list: "Import the newest file of this official list: {}",
+        "Importer le dernier fichier de cette liste officielle : {}";
+    last_import: "Last imported: {}. Your administrator can import it, or retire it if it has closed.",
+        "Dernière importation : {}. Votre administrateur peut l’importer, ou la retirer si elle est close.";
     missing_detail: "Add a detail from an official list to the entry on {}",
         "Ajouter à l’inscription de {} un élément d’une liste officielle";
     missing_detail_many: "Add {} details from official lists to entries",
