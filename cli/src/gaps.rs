@@ -1,5 +1,6 @@
 //! `comity gaps`: what official lists have and the agreed list lacks.
 
+mod advice;
 mod drafting;
 mod drafts_view;
 mod incomplete;

@@ -1,5 +1,6 @@
 //! `comity measure`: this member's own national sanctions on entries, which no ballot decides.
 
+mod dropped;
 pub(crate) mod lines;
 mod many;
 
@@ -70,12 +71,12 @@ pub(crate) enum MeasureCommand {
     },
     /// End one of this member's measures, or up to 1000 with one approval; another person must approve
     #[command(
-        after_long_help = "Examples:\n  comity measure end CW-2026-0001 --id DGT-2026-0014 --ended 2026-11-24\n  comity measure end -f entries.txt --id D-14 --ended 2026-11-24\n  comity measure end --legal-act 'Decree 2026-14' --ended 2026-11-24"
+        after_long_help = "Examples:\n  comity measure end CW-2026-0001 --id DGT-2026-0014 --ended 2026-11-24\n  comity measure end -f entries.txt --id D-14 --ended 2026-11-24\n  comity measure end --legal-act 'Decree 2026-14' --ended 2026-11-24\n  comity measure end --dropped"
     )]
     #[command(group(ArgGroup::new("which").required(true)))]
     End {
-        /// The entries, such as CW-2026-0001; with --legal-act and without any, all entries
-        #[arg(required_unless_present_any = ["file", "legal_act"])]
+        /// The entries, such as CW-2026-0001; with --legal-act or --dropped and without any, all entries
+        #[arg(required_unless_present_any = ["file", "legal_act", "dropped"])]
         entry: Vec<EntryId>,
         /// A file with one entry on each line; - reads stdin
         #[arg(short, long, value_name = "FILE")]
@@ -89,9 +90,12 @@ pub(crate) enum MeasureCommand {
         /// All of this member's measures on these entries
         #[arg(long, group = "which")]
         all: bool,
-        /// When it ended: 2026, 2026-11 or 2026-11-24
-        #[arg(long, value_name = "DATE")]
-        ended: PartialDate,
+        /// This member's measures on the subjects that its imported official list has dropped
+        #[arg(long, group = "which")]
+        dropped: bool,
+        /// When it ended: 2026, 2026-11 or 2026-11-24 [with --dropped, default: the date of the list that dropped it]
+        #[arg(long, value_name = "DATE", required_unless_present = "dropped")]
+        ended: Option<PartialDate>,
     },
     /// List every member's measures on an entry
     List {
@@ -113,10 +117,14 @@ pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> R
                 (entries, file) => many::attach(session, entries, file.as_deref(), &measure).await,
             }
         }
-        MeasureCommand::End { entry, file, id, legal_act, ended, .. } => match (entry.as_slice(), file, id) {
-            ([entry], None, Some(id)) => end(session, entry, &id, ended).await,
-            (entries, file, id) => many::end(session, entries, file.as_deref(), (id, legal_act), ended).await,
-        },
+        MeasureCommand::End { entry, file, id, legal_act, dropped, ended, .. } => {
+            match (entry.as_slice(), file, id, ended) {
+                ([entry], None, Some(id), Some(ended)) => end(session, entry, &id, ended).await,
+                (entries, file, id, _) => {
+                    many::end(session, entries, file.as_deref(), (id, legal_act, dropped), ended).await
+                }
+            }
+        }
         MeasureCommand::List { entry, all } => list(session, &entry, all).await,
     }
 }

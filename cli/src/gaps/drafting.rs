@@ -29,7 +29,7 @@ pub(super) async fn singly(
     let made = GapDrafts::create(&node, &filter, marking).await.map_err(|error| asked().refused(error))?;
     let (view, options) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.each_in_full(style, &options))?;
-    summarise(&made, &filter, &GivenParts::default(), session);
+    summarise(&made, &filter, (&GivenParts::default(), ""), session);
     note_delisted(&node, &filter, session).await;
     Ok(())
 }
@@ -80,7 +80,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     }
     let (view, repeated) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.in_short(style, &repeated))?;
-    summarise(&made, &filter, &given, session);
+    summarise(&made, &filter, (&given, if options.replace { " --replace" } else { "" }), session);
     note_delisted(&node, &filter, session).await;
     for entry in &made.ambiguous {
         session.output.note(&format!("not replaced: {entry} has several of this member's measures, or the new one would be invalid or begin in the future:  comity measure list {entry}"));
@@ -124,7 +124,7 @@ fn asked() -> Asked {
 }
 
 /// Says how much was drafted, and what to do about the rest.
-fn summarise(made: &GapDrafts, filter: &GapFilter, given: &GivenParts, session: &mut Session<'_>) {
+fn summarise(made: &GapDrafts, filter: &GapFilter, (given, flag): (&GivenParts, &str), session: &mut Session<'_>) {
     let mut summary = format!("{} drafted", made.drafts.len());
     for (count, what) in [(made.drafted_before, "gaps already have a draft"), (made.left, "gaps are left")] {
         if count > 0 {
@@ -141,7 +141,7 @@ fn summarise(made: &GapDrafts, filter: &GapFilter, given: &GivenParts, session: 
             counted(made.incomplete_count, "measure")
         ));
         for (command, count) in incomplete::commands(&made.incomplete, filter, given) {
-            session.output.note(&format!("  {command}  # {}", counted(count, "measure")));
+            session.output.note(&format!("  {command}{flag}  # {}", counted(count, "measure")));
         }
         if made.incomplete.iter().filter(|it| it.missing.from).count() > 1 {
             session.output.note("--from gives all of them one date, and the approver sees it as typed. If they were listed on different days, add --entry for each day");

@@ -53,8 +53,8 @@ fn joined(values: &[impl ToString]) -> String {
 }
 
 /// One word for a shell. A programme's code comes from a list, and may have any character.
-fn quoted(value: &str) -> String {
-    if value.chars().all(|c| c.is_ascii_alphanumeric() || "-_,.".contains(c)) {
+pub(super) fn quoted(value: &str) -> String {
+    if value.chars().all(|c| c.is_ascii_alphanumeric() || "-_,.:".contains(c)) {
         return value.to_owned();
     }
     format!("'{}'", one_line(value).replace('\'', r"'\''"))

@@ -27,7 +27,8 @@ pub(super) struct FilterOptions {
     #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
     entry: Vec<EntryId>,
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
-    /// ignored_match, duplicate_entry or delisted_before; may be repeated
+    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme or
+    /// no_measure_left; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
     /// Of subjects with this name or part of a name, in any script and spelling
@@ -58,8 +59,8 @@ pub(super) struct DraftOptions {
     /// Use --legal-act, --from and --imposes even where the list gives them
     #[arg(long, requires = "given")]
     overwrite: bool,
-    /// Correct this member's measures whose act, date or kinds differ from the list's and from these options: one set attaches the
-    /// right ones, and a second then ends the wrong ones
+    /// Correct this member's measures whose act, date or kinds differ from the list's and from these options, or
+    /// whose programme has changed: one set attaches the right ones, and a second then ends the old ones
     #[arg(long, conflicts_with_all = ["tier", "kind", "gap"])]
     pub(super) replace: bool,
     #[command(flatten)]

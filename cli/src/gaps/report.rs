@@ -1,14 +1,14 @@
 //! The gap report, and dismissed gaps.
 
 use comity_client::Node;
-use comity_client::answer::{Drafted, Gap, GapJudgement, Gaps};
+use comity_client::answer::{Gap, GapJudgement, Gaps};
 use comity_client::wire::text_or_empty;
-use comity_core::gaps::GapKind;
+use comity_core::gaps::Remedy;
 use comity_core::{MemberId, Role, counted};
 use serde::{Serialize, Serializer};
 
 use super::options::{FilterOptions, JudgeOptions};
-use super::scope;
+use super::{advice, scope};
 use crate::failure::Failure;
 use crate::hints::RepeatedOptions;
 use crate::importing::lists;
@@ -66,6 +66,11 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     if session.output.format() == Format::Table {
         warn_if_incomplete(&node, undecided.count(), session).await?;
         lists::warn_of_stale(&lists::snapshots(&node, None).await?, session);
+    }
+    if is_operator && view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_ended) {
+        session
+            .output
+            .note("to end all of this member's measures that its list has dropped:  comity measure end --dropped");
     }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");
@@ -162,6 +167,8 @@ struct GapView {
     next: String,
     #[serde(skip)]
     can_be_drafted: bool,
+    #[serde(skip)]
+    can_be_ended: bool,
 }
 
 /// The values of `-o json` never change, so they have the flag's former name, which is still accepted.
@@ -189,44 +196,11 @@ impl GapView {
     }
 
     fn of(gap: Gap, own: MemberId) -> Self {
-        let drafted_id = gap.drafted_id();
-        let Gap { id, kind, kind_name, entry, subject, what, records, members, drafted } = gap;
+        let (drafted_id, next) = (gap.drafted_id(), advice::next(&gap, own));
+        let can_be_drafted = advice::can_be_drafted(&gap, own);
+        let can_be_ended = gap.remedy == Some(Remedy::EndMeasures) && gap.members.contains(&own);
+        let Gap { id, kind_name, entry, subject, what, records, members, .. } = gap;
         let entry = text_or_empty(entry);
-        let others: Vec<&str> = members.iter().filter(|member| **member != own).map(MemberId::as_str).collect();
-        let is_own = members.contains(&own);
-        let draft = format!("comity gaps --apply drafts --gap {id} --tier official");
-        let dismiss = format!("comity gaps dismiss {id} --reason TEXT");
-        let (next, can_be_drafted) = match (drafted, kind) {
-            (Some(Drafted::Approval(approval)), _) => (format!("comity approve show {approval}"), true),
-            (Some(Drafted::Proposal(proposal)), _) => (format!("comity proposal show {proposal}"), true),
-            (None, Some(GapKind::MissingEntry | GapKind::MissingDetail)) => (draft, true),
-            (None, Some(GapKind::MissingMeasure)) if is_own => {
-                (format!("{draft}, or where its list does not say enough  comity measure attach {entry}"), true)
-            }
-            (None, Some(GapKind::MissingMeasure | GapKind::DelistedAtSource)) if !is_own => {
-                (format!("{} decides: ask it, or  {dismiss}", others.join(", ")), false)
-            }
-            (None, Some(GapKind::DelistedAtSource)) => (
-                format!("comity measure end {entry}, where a measure stood on it, or  comity list review {entry}"),
-                false,
-            ),
-            (None, Some(GapKind::MixedEntry)) => {
-                (format!("draft a text about one subject, then  comity proposal table ID --amends {entry}"), false)
-            }
-            (None, Some(GapKind::IgnoredMatch)) => (
-                "comity list merge, if the two entries are one subject, or else  comity match different".to_owned(),
-                false,
-            ),
-            (None, Some(GapKind::DuplicateEntry)) => {
-                let older = text_or_empty(records.first().map(|record| &record.id));
-                (format!("comity list merge {entry} --into {older} --statement TEXT, or  {dismiss}"), false)
-            }
-            (None, Some(GapKind::DelistedBefore)) => {
-                (format!("{dismiss}, or if there are new grounds  comity gaps draft --gap {id} --tier official"), false)
-            }
-            (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
-            (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
-        };
         Self {
             id: id.to_string(),
             kind: kind_name,
@@ -239,6 +213,7 @@ impl GapView {
             drafted: drafted_id,
             next,
             can_be_drafted,
+            can_be_ended,
         }
     }
 }
@@ -250,25 +225,50 @@ struct DismissedView {
 
 #[cfg(test)]
 mod tests {
+    use clap::CommandFactory as _;
     use comity_client::Coded;
+    use comity_core::gaps::GapKind;
 
     use super::*;
+    use crate::command_line::CommandLine;
+
+    fn view(kind: GapKind, remedy: Option<Remedy>) -> GapView {
+        let own = "FR".parse().unwrap();
+        let gap = Gap {
+            id: "G-8K3M9QXT".parse().unwrap(),
+            kind: Some(kind),
+            kind_name: kind.to_string(),
+            entry: "CW-2026-0002".parse().ok(),
+            subject: "DE".to_owned(),
+            what: Coded { code: None, english: String::new() },
+            records: ["us:1", "au:2", "agreed:CW-2026-0001"].map(|record| record.parse().unwrap()).into(),
+            members: vec![own],
+            drafted: None,
+            remedy,
+            since: "2025-06-30".parse().ok(),
+        };
+        GapView::of(gap, own)
+    }
 
     #[test]
     fn people_read_the_new_flag_and_json_keeps_the_released_one() {
-        let gap = Gap {
-            id: "G-8K3M9QXT".parse().unwrap(),
-            kind: Some(GapKind::NoContribution),
-            kind_name: "no_contribution".to_owned(),
-            entry: None,
-            subject: "DE".to_owned(),
-            what: Coded { code: None, english: String::new() },
-            records: Vec::new(),
-            members: Vec::new(),
-            drafted: None,
-        };
-        let view = GapView::of(gap, "FR".parse().unwrap());
+        let view = view(GapKind::NoContribution, None);
         assert_eq!(view.next, "comity gaps dismiss G-8K3M9QXT --reason TEXT");
         assert_eq!(serde_json::to_value(&view).unwrap()["next"], "comity gaps dismiss G-8K3M9QXT --because TEXT");
+    }
+
+    #[test]
+    fn every_advice_is_a_whole_command() {
+        let remedies = Vec::from_iter(Remedy::ALL.iter().copied().map(Some).chain([None]));
+        let mut parser = CommandLine::command();
+        for view in GapKind::ALL.iter().flat_map(|kind| remedies.iter().map(|remedy| view(*kind, *remedy))) {
+            let next = view.next.replace(" ID ", " FR-P-8K3M9QXT2V4N6R7W ");
+            let commands = Vec::from_iter(next.split("  ").filter(|part| part.starts_with("comity ")));
+            assert!(!commands.is_empty(), "{next}");
+            for command in commands {
+                let words = command.split(", ").next().unwrap().split(' ');
+                assert!(parser.try_get_matches_from_mut(words).is_ok(), "{command}");
+            }
+        }
     }
 }

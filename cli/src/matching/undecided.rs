@@ -27,15 +27,22 @@ impl Undecided {
         self.0.len()
     }
 
+    /// The pairs with the subject of a gap: its records, and those of the other subject.
+    pub(crate) fn pairs_of(
+        &self,
+        gap: &Gap,
+    ) -> impl Iterator<Item = (&BTreeSet<SourceRecord>, &BTreeSet<SourceRecord>)> {
+        let entry = gap.entry.as_ref().map(SourceRecord::of_entry);
+        let sides = self.0.iter().flat_map(|[a, b]| [(a, b), (b, a)]);
+        sides.filter(move |(own, _)| gap.records.iter().chain(&entry).any(|record| own.contains(record)))
+    }
+
     /// For a missing entry or measure: the records that may be the same subject, on official lists that have no record of it so far.
     pub(crate) fn records_for(&self, gap: &Gap) -> Vec<String> {
         if !matches!(gap.kind, Some(GapKind::MissingEntry | GapKind::MissingMeasure)) {
             return Vec::new();
         }
-        let entry = gap.entry.as_ref().map(SourceRecord::of_entry);
-        let sides = self.0.iter().flat_map(|[a, b]| [(a, b), (b, a)]);
-        let sides = sides.filter(|(own, _)| gap.records.iter().chain(&entry).any(|record| own.contains(record)));
-        let hidden = sides.flat_map(|(own, other)| {
+        let hidden = self.pairs_of(gap).flat_map(|(own, other)| {
             other.iter().filter(move |record| record.entry().is_none() && own.iter().all(|it| it.list != record.list))
         });
         hidden.collect::<BTreeSet<_>>().into_iter().map(ToString::to_string).collect()

@@ -7,6 +7,7 @@ use comity_core::action::SetAction;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
 
+use super::dropped;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -32,8 +33,8 @@ pub(super) async fn end(
     session: &mut Session<'_>,
     entries: &[EntryId],
     file: Option<&str>,
-    (id, legal_act): (Option<MeasureId>, Option<String>),
-    ended: PartialDate,
+    (id, legal_act, only_dropped): (Option<MeasureId>, Option<String>, bool),
+    ended: Option<PartialDate>,
 ) -> Result<(), Failure> {
     let (is_all, entries) = (entries.is_empty() && file.is_none(), Vec::from_iter(named(entries, file)?));
     let (node, refused) = (session.node_for_long().await?, |error| sets::set_refused("measures", error));
@@ -43,8 +44,13 @@ pub(super) async fn end(
     } else {
         answer::Entry::several(&node, &entries).await
     };
-    let mut measures = Vec::new();
-    for entry in found.map_err(refused)? {
+    let (found, mut measures) = (found.map_err(refused)?, Vec::new());
+    let days = if only_dropped { Some(dropped::entries(&node, entries.clone(), session).await?) } else { None };
+    for entry in found {
+        let Some(ended) = days.as_ref().map_or(ended, |days| days.get(&entry.id).map(|day| ended.unwrap_or(*day)))
+        else {
+            continue;
+        };
         let is_meant = |it: &&answer::Measure| {
             let has_id = |id: &MeasureId| {
                 [id.to_string(), format!("{id}-{}", entry.id)].iter().any(|id| id.eq_ignore_ascii_case(it.id.as_str()))
@@ -55,20 +61,25 @@ pub(super) async fn end(
                 && id.as_ref().is_none_or(has_id)
                 && legal_act.as_ref().is_none_or(|act| act.trim() == it.legal_act)
         };
-        measures.extend(entry.measures.iter().filter(is_meant).map(|it| (entry.id.clone(), it.id.clone())));
+        measures.extend(entry.measures.iter().filter(is_meant).map(|it| (entry.id.clone(), it.id.clone(), ended)));
     }
     sets::ensure_fits(measures.len(), "measures", "name fewer entries, with --file")?;
-    for entry in entries.iter().filter(|entry| measures.iter().all(|(with, _)| with != *entry)) {
+    for entry in entries.iter().filter(|entry| measures.iter().all(|(with, ..)| with != *entry)) {
         session.output.note(&format!("left out: {entry}: this member has no such measure to end on it"));
     }
     if measures.is_empty() {
-        return Err(Failure::new(Exit::Conflict, "there is no such measure; nothing was done")
-            .next("comity measure list ENTRY"));
+        let next = if only_dropped { "comity gaps --kind delisted_at_source" } else { "comity measure list ENTRY" };
+        return Err(Failure::new(Exit::Conflict, "there is no such measure; nothing was done").next(next));
     }
-    let requested = answer::Measure::end_all(&node, &measures, ended).await.map_err(refused)?;
+    if ended.is_none() {
+        session
+            .output
+            .note("each ends as of its list's date, or of the import if that has none; --ended gives another");
+    }
+    let requested = answer::Measure::end_all(&node, &measures).await.map_err(refused)?;
     let is_asked = |command: &Command| {
         let Command::EndMeasure(end) = command else { return false };
-        end.ended == ended && measures.contains(&(end.entry.clone(), end.measure.clone()))
+        measures.contains(&(end.entry.clone(), end.measure.clone(), end.ended))
     };
     approve::deferred_set(session, &node, requested, is_asked).await
 }

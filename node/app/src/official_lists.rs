@@ -4,6 +4,7 @@
 
 mod deciding;
 pub(crate) mod drafted;
+mod entry_gaps;
 pub(crate) mod gap_drafts;
 pub(crate) mod gap_report;
 pub(crate) mod gaps;
@@ -326,5 +327,7 @@ impl From<ImportError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod following_tests;
 #[cfg(test)]
 mod tests;

@@ -64,6 +64,17 @@ impl PartialDate {
         Ok(Self { year, month, day, approximate })
     }
 
+    /// The day of an instant, in UTC.
+    pub fn of_day(at: Timestamp) -> Self {
+        let day = at.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC);
+        Self { year: day.year(), month: Some(day.month()), day: Some(day.day()), approximate: false }
+    }
+
+    /// Whether all of this date comes before another begins.
+    pub fn is_earlier(self, other: Self) -> bool {
+        DateRange::single(self).span().1 < DateRange::single(other).span().0
+    }
+
     /// Whether the last possible day is over at a time, in UTC.
     pub fn is_before(&self, at: Timestamp) -> bool {
         let day = at.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC);

@@ -156,6 +156,10 @@ const fn what_closes(kind: GapKind) -> &'static str {
         GapKind::IgnoredMatch => "merge two entries, or correct the match that would join them",
         GapKind::DuplicateEntry => "merge two entries that seem to be about one subject, or dismiss the gap",
         GapKind::DelistedBefore => "check a subject that the members have delisted and official lists still have",
+        GapKind::WithdrawnDetail => "amend an entry: an official list has withdrawn one of its details",
+        GapKind::NewAtSource => "read what an official list has added about the subject of an entry",
+        GapKind::MovedProgramme => "replace a measure: its list has moved the subject to another programme",
+        GapKind::NoMeasureLeft => "review or delist an entry that has no measure left",
     }
 }
 

@@ -83,6 +83,21 @@ impl OfficialLists {
             .collect()
     }
 
+    /// The texts of a record, the oldest first, each with the snapshot that brought it. At most the newest 1,000.
+    #[boxed]
+    pub async fn texts(&self, record: &SourceRecord) -> Result<Vec<(Snapshot, Designation)>, StoreError> {
+        let rows = query(
+            "SELECT s.*, d.document FROM designation d JOIN list_snapshot s ON s.list = d.list AND s.number = d.snapshot
+             WHERE d.list = $1 AND d.record = $2 AND d.document IS NOT NULL ORDER BY d.snapshot DESC LIMIT 1000",
+        )
+        .bind(record.list.as_str())
+        .bind(record.id.as_str())
+        .fetch_all(&mut self.database.read().await?)
+        .await?;
+        let read = |row: &Row| Ok((snapshot(row)?, columns::document(&columns::bytes(row, "document")?, "document")?));
+        rows.iter().rev().map(read).collect()
+    }
+
     /// The newest text of a record, even if it is not on its list any more.
     #[boxed]
     pub async fn designation(&self, record: &SourceRecord) -> Result<Option<Designation>, StoreError> {

@@ -9861,7 +9861,8 @@ pub struct GapFilter {
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
-    /// ignored_match, duplicate_entry or delisted_before.
+    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme or
+    /// no_measure_left.
     #[prost(string, repeated, tag = "2")]
     pub kinds: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -9899,9 +9900,15 @@ pub struct Gap {
     /// The proposal or approval that was drafted to close it and is not decided yet.
     #[prost(string, tag = "8")]
     pub drafted: ::prost::alloc::string::String,
-    /// Only for missing_detail: `what` as a code, such as BIRTH_DATE.
+    /// The detail that is missing, withdrawn or new, as a code such as BIRTH_DATE.
     #[prost(message, optional, tag = "9")]
     pub detail: ::core::option::Option<Code>,
+    /// What closes it, where that differs within its kind: remove, end_measures, import_whole or review.
+    #[prost(string, tag = "10")]
+    pub remedy: ::prost::alloc::string::String,
+    /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
+    #[prost(string, tag = "11")]
+    pub since: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListGapsRequest {
@@ -20783,6 +20790,9 @@ pub struct MeasureToEnd {
     /// Its id.
     #[prost(string, tag = "2")]
     pub measure: ::prost::alloc::string::String,
+    /// If it did not end on the request's day. Nodes before 0.5.0 ignore it.
+    #[prost(string, tag = "3")]
+    pub ended: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]

@@ -53,6 +53,8 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
         entry: gap.entry.map(|entry| entry.to_string()).unwrap_or_default(),
         subject: gap.subject,
         detail: gap.detail.as_ref().map(code),
+        remedy: gap.remedy.map(|remedy| remedy.to_string()).unwrap_or_default(),
+        since: gap.since.map(|day| day.to_string()).unwrap_or_default(),
         what: gap.what,
         records: gap.records.iter().map(ToString::to_string).collect(),
         members: names(gap.members),

@@ -99,9 +99,11 @@ impl v1::set_service_server::SetService for Sets {
         let (request, mut measures) = (request.into_inner(), Vec::new());
         for (index, item) in request.measures.iter().enumerate() {
             let field = |name| format!("measures[{index}].{name}");
-            measures.push((parse(&field("entry"), &item.entry)?, parse(&field("measure"), &item.measure)?));
+            let ended = crate::convert::parse_optional(&field("ended"), &item.ended)?;
+            let ended = ended.map_or_else(|| parse("ended", &request.ended), Ok)?;
+            measures.push((parse(&field("entry"), &item.entry)?, parse(&field("measure"), &item.measure)?, ended));
         }
-        let set = self.node.ballots.ask_end_measures(&caller.peer.id, measures, parse("ended", &request.ended)?).await;
+        let set = self.node.ballots.ask_end_measures(&caller.peer.id, measures).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 

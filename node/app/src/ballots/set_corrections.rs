@@ -42,7 +42,7 @@ impl Ballots {
         self.asked_set(author, items, left)
     }
 
-    /// Asks that measures of this member be ended.
+    /// Asks that measures of this member be ended, each as of its day.
     ///
     /// # Errors
     /// They are none or too many.
@@ -50,11 +50,10 @@ impl Ballots {
     pub async fn ask_end_measures(
         &self,
         author: &SpiffeId,
-        measures: Vec<(EntryId, MeasureId)>,
-        ended: PartialDate,
+        measures: Vec<(EntryId, MeasureId, PartialDate)>,
     ) -> Result<AskedSet, AppError> {
         let (mut items, mut left) = (Vec::new(), Vec::new());
-        for (entry, measure) in distinct("measures", measures, Clone::clone)? {
+        for (entry, measure, ended) in distinct("measures", measures, |(entry, id, _)| (entry.clone(), id.clone()))? {
             match self.check_end(&entry, &measure, ended) {
                 Ok(measure) => items.push(CommandAction::EndMeasure {
                     entry,

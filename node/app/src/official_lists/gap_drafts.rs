@@ -1,6 +1,6 @@
 //! Drafts what closes gaps: proposals, amendments, and this member's measures.
 
-use comity_core::gaps::{Gap, GapKind, GivenParts};
+use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::marking::Marking;
 use comity_core::{SpiffeId, Violations};
 
@@ -66,6 +66,7 @@ impl OfficialLists {
             match gap.kind {
                 _ if open.of(gap).is_some() => done.drafted_before += 1,
                 GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
+                GapKind::WithdrawnDetail if gap.remedy == Some(Remedy::Remove) => texts.push(gap.clone()),
                 // It gets a new entry, and the former one stays as it is.
                 GapKind::DelistedBefore if filter.ids.contains(&gap.id) => {
                     texts.push(Gap { entry: None, ..gap.clone() })
@@ -78,6 +79,10 @@ impl OfficialLists {
                 | GapKind::MixedEntry
                 | GapKind::IgnoredMatch
                 | GapKind::DuplicateEntry
+                | GapKind::WithdrawnDetail
+                | GapKind::NewAtSource
+                | GapKind::MovedProgramme
+                | GapKind::NoMeasureLeft
                 | GapKind::DelistedBefore => {}
             }
         }

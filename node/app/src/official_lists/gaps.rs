@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::designation::Designation;
-use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, duplicate_entry, missing_details};
+use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
 use comity_core::list::{Entry, EntryId, Motion};
 use comity_core::same_subject::Group;
 use comity_core::subject::{Slug, SourceRecord, SubjectKind};
@@ -22,6 +22,9 @@ use crate::official_lists::judgements::{check_because, judgement, parse_judgemen
 use crate::official_lists::subjects::Subjects;
 
 pub(super) const KIND: &str = "gap";
+/// The kinds that are found together, from the texts of records.
+const OF_TEXTS: [GapKind; 4] =
+    [GapKind::MissingDetail, GapKind::WithdrawnDetail, GapKind::NewAtSource, GapKind::MovedProgramme];
 
 /// Which gaps are wanted. All of these must match; empty matches everything.
 #[derive(Debug, Clone, Default)]
@@ -103,27 +106,31 @@ impl OfficialLists {
         let (members, now) = self.contributors();
         let (of_lists, own) = (whose.clone(), self.members.member());
         let with_duplicates = filter.wants(GapKind::DuplicateEntry);
+        let with_texts = OF_TEXTS.into_iter().any(|kind| filter.wants(kind));
         let survey = move || {
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
-            let survey = Survey { groups, scope, entries: &entries, members: &members, whose: &of_lists, now };
-            let (mut gaps, own_measures) = (survey.gaps(), survey.measures_of(own));
+            let partial = subjects.snapshots.iter().filter(|it| !it.programmes.is_empty()).map(|it| it.list.clone());
+            let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial.collect());
+            let survey = Survey { groups, scope, entries: &entries, members: &members, whose, retired, partial, now };
+            let measured = members.iter().map(|it| it.member).filter(|member| with_texts || *member == own);
+            let (mut gaps, measures) = (survey.gaps(), Vec::from_iter(measured.flat_map(|it| survey.measures_of(it))));
             let pairs = if with_duplicates { subjects.names.duplicates() } else { &[] };
             gaps.extend(pairs.iter().filter_map(|[older, newer]| {
                 duplicate_entry(&subjects.entry(older)?.entry, &subjects.entry(newer)?.entry, groups)
             }));
             let idle = scope.unused_rules(groups).into_iter().map(|rule| rule.concern.to_string());
             let idle: Vec<String> = idle.chain(subjects.lapsed_rules.iter().cloned()).collect();
-            (gaps, own_measures, idle, subjects)
+            (gaps, measures, idle, subjects)
         };
         let surveyed = tokio::task::spawn_blocking(survey).await;
-        let (mut gaps, own_measures, idle_rules, subjects) =
+        let (mut gaps, measures, idle_rules, subjects) =
             surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        for view in subjects.entries.iter().filter(|_| filter.wants(GapKind::MissingDetail)) {
-            let Some(part) = &view.public_part else { continue };
-            let sources = self.sources_of(&subjects, &view.entry.id).await?;
-            gaps.extend(missing_details(&view.entry.id, part, &sources, &whose));
+        self.consensus.read(|list| close_reviewed(list, &mut gaps));
+        if with_texts {
+            gaps.extend(self.gaps_of_texts(&subjects, &measures, &whose, now).await?);
         }
+        let own_measures = measures.into_iter().filter(|gap| gap.members.contains(&own)).collect();
         if filter.wants(GapKind::MissingEntry) || filter.wants(GapKind::DelistedBefore) {
             self.mark_delisted(person, &subjects, &mut gaps).await?;
         }
@@ -166,36 +173,16 @@ impl OfficialLists {
         Ok(valid)
     }
 
-    /// The designations of one subject. References to records of another subject are errors of the authority, and are
-    /// removed.
+    /// The designations of one subject.
     pub(crate) async fn sources(
         &self,
         subjects: &Subjects,
         records: &[SourceRecord],
     ) -> Result<Vec<Designation>, AppError> {
-        let mut found = self.designations(records).await?;
-        let groups = &subjects.groups;
-        for designation in &mut found {
-            designation.remove_former_ids();
-            let own = groups.position(&designation.record);
-            designation.subject.source_records.retain(|other| groups.position(other).is_none_or(|at| Some(at) == own));
-        }
-        Ok(found)
-    }
-
-    /// What official lists say now of an entry's subject.
-    pub(crate) async fn sources_of(&self, subjects: &Subjects, entry: &EntryId) -> Result<Vec<Designation>, AppError> {
-        let group = subjects.groups.of(&SourceRecord::of_entry(entry));
-        let there = group.into_iter().flat_map(|group| group.profiles()).filter(|profile| profile.is_on_its_list());
-        let records = there.map(|profile| profile.record()).filter(|record| record.entry().is_none());
-        let records: Vec<SourceRecord> = records.cloned().collect();
-        self.sources(subjects, &records).await
-    }
-
-    async fn designations(&self, records: &[SourceRecord]) -> Result<Vec<Designation>, AppError> {
         let mut found = Vec::new();
         for record in records {
-            found.extend(self.store.official_lists().designation(record).await.map_err(InternalError::Store)?);
+            let designation = self.store.official_lists().designation(record).await.map_err(InternalError::Store)?;
+            found.extend(designation.map(|it| subjects.cleaned(it)));
         }
         Ok(found)
     }

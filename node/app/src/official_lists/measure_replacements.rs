@@ -5,15 +5,15 @@ use std::collections::BTreeSet;
 use comity_core::SpiffeId;
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GivenParts, ListedMeasure};
+use comity_core::gaps::{GivenParts, ListedMeasure, lost_programmes};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 
 use crate::approvals::view::ApprovalView;
 use crate::ballots::measure_notes::Replacement;
-use crate::error::{AppError, InternalError};
+use crate::error::AppError;
 use crate::fresh;
 use crate::official_lists::OfficialLists;
-use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
+use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};
 use crate::official_lists::gaps::{GapFilter, SurveyResult};
 use crate::official_lists::measure_drafts::typed_date;
 use crate::official_lists::open_drafts::OpenDrafts;
@@ -23,6 +23,16 @@ struct Replaced {
     entry: EntryId,
     wrong: MeasureId,
     by: MeasureId,
+    ended: PartialDate,
+}
+
+impl Replaced {
+    /// A measure that moves to another programme ends on the day when its successor begins. A wrong one ends today.
+    fn new(entry: &EntryId, old: &Measure, new: &Measure) -> Self {
+        let is_moved = old.programme != new.programme && old.from.is_earlier(new.from);
+        let ended = if is_moved { new.from } else { PartialDate::of_day(comity_system::now()) };
+        Self { entry: entry.clone(), wrong: old.id.clone(), by: new.id.clone(), ended }
+    }
 }
 
 impl OfficialLists {
@@ -36,11 +46,10 @@ impl OfficialLists {
         let (member, mut done, mut ids) = (self.members.member(), GapDrafts::default(), BTreeSet::new());
         let (mut attached, mut typed, mut replaced) = (Vec::new(), Vec::new(), Vec::new());
         for gap in surveyed.wanted(&surveyed.own_measures, filter) {
-            let Some(entry) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)).map(|view| &view.entry) else {
-                continue;
-            };
+            let Some(view) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)) else { continue };
+            let entry = &view.entry;
             let (current, unfinished) = self.own_measures(entry).await?;
-            if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains(&entry.id)) {
+            if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
                 continue;
             }
@@ -58,8 +67,23 @@ impl OfficialLists {
             let Some(listed) = ListedMeasure::of(&sources, &filter.programmes, given) else { continue };
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
-            let Some(measure) = listed.unused_id(is_used).and_then(|id| listed.correction_of(old, id)) else {
-                continue;
+            let Some(id) = listed.unused_id(is_used) else { continue };
+            let histories = self.histories_of(&surveyed.subjects, &entry.id).await?;
+            let mut lost =
+                view.public_part.iter().flat_map(|part| lost_programmes(old, part, &gap.records, &histories));
+            let measure = match lost.next() {
+                Some(_) => listed.successor_of(old, id, given).map(Some),
+                None => Ok(listed.correction_of(old, id)),
+            };
+            let measure = match measure {
+                Ok(Some(measure)) => measure,
+                Ok(None) => continue,
+                Err(missing) => {
+                    let (subject, entry) = (gap.subject.clone(), entry.id.clone());
+                    done.incomplete.push(IncompleteMeasure { gap: gap.id, subject, entry, listed, missing });
+                    done.left += 1;
+                    continue;
+                }
             };
             // Until then the entry would have no measure in force.
             let now = comity_system::now();
@@ -77,7 +101,7 @@ impl OfficialLists {
             typed.extend(typed_date(&item, &measure, &listed));
             attached.push(item);
             ids.insert(measure.id.clone());
-            replaced.push(Replaced { entry: entry.id.clone(), wrong: old.id.clone(), by: measure.id.clone() });
+            replaced.push(Replaced::new(&entry.id, old, &measure));
             let what = Drafted::Measure {
                 is_from_typed: listed.is_typed(measure.from),
                 measure: Box::new(measure),
@@ -104,22 +128,18 @@ impl OfficialLists {
         let (mut current, mut replaced) = (Vec::new(), Vec::new());
         for measure in own.iter().copied() {
             let attempts = self.ballots.replacements(&measure.id).await?;
-            match attempts.into_iter().find(|attempt| own.iter().any(|other| other.id == attempt.by)) {
-                Some(Replacement { by, .. }) => {
-                    replaced.push(Replaced { entry: entry.id.clone(), wrong: measure.id.clone(), by })
-                }
+            match attempts.iter().find_map(|attempt| own.iter().find(|other| other.id == attempt.by)) {
+                Some(by) => replaced.push(Replaced::new(&entry.id, measure, by)),
                 None => current.push(measure),
             }
         }
         Ok((current, replaced))
     }
 
-    /// The actions that end the wrong measures today. Their notes are stored before any approval exists.
+    /// The actions that end the replaced measures. Their notes are stored before any approval exists.
     async fn ends_of(&self, author: &SpiffeId, replaced: Vec<Replaced>) -> Result<Vec<CommandAction>, AppError> {
-        let today = comity_system::now().to_jiff().strftime("%F").to_string().parse::<PartialDate>();
-        let ended = today.map_err(|error| InternalError::Corrupt { what: "clock", problem: error.to_string() })?;
         let (mut ends, mut notes) = (Vec::new(), Vec::new());
-        for Replaced { entry, wrong, by } in replaced {
+        for Replaced { entry, wrong, by, ended } in replaced {
             let command_id = fresh::command_id()?;
             notes.push((wrong.clone(), Replacement { by, ended_by: command_id }));
             ends.push(CommandAction::EndMeasure { entry, measure: wrong, ended, command_id });

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::CommandAction;
-use comity_core::gaps::{Gap, GapId, GapKind};
+use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::list::{BallotState, EntryId};
-use comity_core::{RecordId, SpiffeId};
+use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::records::RecordState;
 use serde::{Deserialize, Serialize};
 
@@ -34,14 +34,19 @@ pub(crate) struct OpenDrafts {
     by_gap: BTreeMap<String, String>,
     /// One amendment of an entry at a time.
     amendments: BTreeMap<EntryId, String>,
-    /// The entries on which the end of a measure waits for approval.
-    pub(super) ending: BTreeSet<EntryId>,
+    /// The entries on which the end of a measure waits for approval, each with its member and the approval.
+    pub(super) ending: BTreeMap<EntryId, (MemberId, String)>,
 }
 
 impl OpenDrafts {
     /// The open draft that would close a gap.
     pub(crate) fn of(&self, gap: &Gap) -> Option<&str> {
-        let amendment = || self.amendments.get(gap.entry.as_ref().filter(|_| gap.kind == GapKind::MissingDetail)?);
+        if matches!(gap.kind, GapKind::DelistedAtSource | GapKind::MovedProgramme) {
+            let (member, approval) = self.ending.get(gap.entry.as_ref()?)?;
+            return (gap.members.contains(member) && gap.remedy != Some(Remedy::Review)).then_some(approval);
+        }
+        let is_amended = gap.kind == GapKind::MissingDetail || gap.remedy == Some(Remedy::Remove);
+        let amendment = || self.amendments.get(gap.entry.as_ref().filter(|_| is_amended)?);
         // A gap's id changes when its subject is merged with others or leaves a list, so try its other ids, too.
         let of_others = || gap.known_as.iter().find_map(|id| self.by_gap.get(&id.to_string()));
         self.by_gap.get(&gap.id.to_string()).or_else(amendment).or_else(of_others).map(String::as_str)
@@ -68,7 +73,7 @@ impl OfficialLists {
             if let CommandAction::AttachMeasure { entry, .. } = &item {
                 open.by_gap.insert(GapId::of_measure(entry, self.members.member()).to_string(), approval);
             } else if let CommandAction::EndMeasure { entry, .. } = item {
-                open.ending.insert(entry);
+                open.ending.insert(entry, (self.members.member(), approval));
             }
         }
         Ok(open)

@@ -4,7 +4,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::gaps::Gap;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
 
@@ -29,7 +29,10 @@ impl OfficialLists {
 
     async fn current_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Arc<Vec<Gap>>>, AppError> {
         let versions = self.input_versions().await?;
-        if versions.snapshots.is_empty() {
+        let has_bare_entry = |list: &ListState| {
+            list.entries_after(None).any(|entry| entry.is_listed() && entry.has_no_measure_left(list.list_time()))
+        };
+        if versions.snapshots.is_empty() && !self.consensus.read(has_bare_entry) {
             return Ok(Some(Arc::default()));
         }
         let known = self.records.annulled_proposals(person).await?;

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::code::Code as _;
 use comity_core::document::Document;
-use comity_core::gaps::{Gap, GapId, GapKind, amend, draft};
+use comity_core::gaps::{Gap, GapId, GapKind, History, Remedy, amend, draft, without_details};
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
 use comity_core::network::{EndStatus, Network};
@@ -33,6 +34,7 @@ impl OfficialLists {
         let mut violations = Violations::default();
         self.records.check_marking(author, marking, &mut violations);
         violations.within("document").into_result()?;
+        let gaps = &with_corrections(surveyed, gaps);
         let (left_out, network) = (details_left_out(surveyed, gaps), self.agreed_list.network().await?);
         let (mut records, mut notes, mut amendments, mut joined) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let mut bases = Vec::new();
@@ -43,7 +45,7 @@ impl OfficialLists {
             }
             let proposal = match &gap.entry {
                 None => draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone()),
-                Some(entry) => self.amendment(surveyed, entry, &left_out, &network, marking).await?,
+                Some(entry) => self.amendment(surveyed, entry, (&ids, &left_out), &network, marking).await?,
             };
             let Some(mut proposal) = proposal else { continue };
             network.number(&mut proposal.subject.links);
@@ -72,18 +74,21 @@ impl OfficialLists {
         Ok(self.store.records().create_all(records).await?)
     }
 
-    /// An entry's text with the details that are not left out.
+    /// An entry's text without the withdrawn details among `closed`, and with the missing ones that are not left out.
     async fn amendment(
         &self,
         surveyed: &SurveyResult,
         entry: &EntryId,
-        left_out: &BTreeSet<GapId>,
+        (closed, left_out): (&[GapId], &BTreeSet<GapId>),
         network: &Network,
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
         let Some(part) = surveyed.entry(entry).and_then(|view| view.public_part.as_ref()) else { return Ok(None) };
         let adopted = &part.subject.links;
-        let mut part = amend(entry, part, &self.sources_of(&surveyed.subjects, entry).await?, left_out);
+        let histories = self.histories_of(&surveyed.subjects, entry).await?;
+        let sources = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
+        let part = without_details(entry, part, &sources, &closed.iter().copied().collect());
+        let mut part = amend(entry, &part, &sources, left_out);
         keep_links(&mut part.subject.links, adopted, network);
         Ok(Some(Proposal {
             title: part.subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect(),
@@ -112,6 +117,19 @@ fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<Joined
     let subject = proposal.subject.source_records.iter().find_map(|record| surveyed.subjects.groups.of(record))?;
     let pairs: Vec<_> = subject.joined_by_name().map(|(a, b)| (a.record().clone(), b.record().clone())).collect();
     (!pairs.is_empty()).then_some(JoinedByName { pairs })
+}
+
+/// Adds the other half of each correction: a new date of birth takes the withdrawn one along, and the reverse.
+fn with_corrections<'a>(surveyed: &'a SurveyResult, requested: &[&'a Gap]) -> Vec<&'a Gap> {
+    let half = |gap: &'a Gap| {
+        let is_removed = gap.remedy == Some(Remedy::Remove);
+        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail)?;
+        Some((gap.entry.as_ref()?, detail.code(), is_removed))
+    };
+    let others = requested.iter().filter_map(|gap| half(gap));
+    let others = BTreeSet::from_iter(others.map(|(entry, sort, is_removed)| (entry, sort, !is_removed)));
+    let others = surveyed.report.gaps.iter().filter(|gap| half(gap).is_some_and(|half| others.contains(&half)));
+    requested.iter().copied().chain(others).collect()
 }
 
 /// For each proposal, its first gap and the ids of all its gaps. One amendment has all details of its entry.

@@ -1,8 +1,9 @@
 //! Groups the records of the official lists and the agreed list into subjects, and loads the scope.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
+use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, Profile};
@@ -34,9 +35,18 @@ pub(crate) struct Subjects {
     pub(crate) decisions: Vec<Decision>,
     /// The newest snapshot of each list.
     pub(crate) snapshots: Vec<Snapshot>,
+    pub(crate) retired: BTreeSet<Slug>,
 }
 
 impl Subjects {
+    /// Removes former ids, and references to records of another subject, which are errors of the authority.
+    pub(super) fn cleaned(&self, mut designation: Designation) -> Designation {
+        designation.remove_former_ids();
+        let own = self.groups.position(&designation.record);
+        designation.subject.source_records.retain(|other| self.groups.position(other).is_none_or(|at| Some(at) == own));
+        designation
+    }
+
     pub(crate) fn entry(&self, id: &EntryId) -> Option<&EntryView> {
         // The agreed list is in the order of ids.
         self.entries.get(self.entries.binary_search_by(|view| view.entry.id.cmp(id)).ok()?)
@@ -71,6 +81,7 @@ impl OfficialLists {
             names,
             decisions,
             snapshots: joined.imported.snapshots.clone(),
+            retired: self.retired().await?,
         })
     }
 
@@ -165,7 +176,7 @@ impl OfficialLists {
             let found = self.snapshots(Some(list), before).await?;
             let Some(last) = found.last() else { return Ok(days) };
             before = Some(last.number);
-            days.extend(found.iter().filter_map(|snapshot| Some((snapshot.number, day_of(snapshot)?))));
+            days.extend(found.iter().map(|snapshot| (snapshot.number, day_of(snapshot))));
         }
     }
 }
@@ -199,10 +210,6 @@ fn standing(scope: &Scope, groups: &Groups) -> HashMap<usize, (bool, Arc<str>)> 
 }
 
 /// A snapshot's date of publication, or else of its import.
-fn day_of(snapshot: &Snapshot) -> Option<PartialDate> {
-    let imported = || {
-        let day = snapshot.at.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
-        PartialDate::new(day.year(), Some(day.month()), Some(day.day()), false).ok()
-    };
-    snapshot.published.or_else(imported)
+pub(super) fn day_of(snapshot: &Snapshot) -> PartialDate {
+    snapshot.published.unwrap_or(PartialDate::of_day(snapshot.at))
 }

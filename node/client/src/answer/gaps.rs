@@ -2,7 +2,8 @@
 
 use comity_core::approval::ApprovalId;
 use comity_core::canonical::{self, InvalidJson};
-use comity_core::gaps::{GapId, GapKind, MissingDetail};
+use comity_core::edtf::PartialDate;
+use comity_core::gaps::{GapId, GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
 use comity_core::scope::{Preview, RulePreview, Scope};
 use comity_core::subject::SourceRecord;
@@ -98,13 +99,16 @@ pub struct Gap {
     pub entry: Option<EntryId>,
     /// The name of the subject, or the code of the member.
     pub subject: String,
-    /// What is missing. Only a missing detail has a code.
+    /// What is missing. Only a detail that is missing, withdrawn or new has a code.
     pub what: Coded<MissingDetail>,
     /// The official records that show it.
     pub records: Vec<SourceRecord>,
     /// The members whose lists or measures it is about.
     pub members: Vec<MemberId>,
     pub drafted: Option<Drafted>,
+    pub remedy: Option<Remedy>,
+    /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
+    pub since: Option<PartialDate>,
 }
 
 impl Gap {
@@ -123,6 +127,8 @@ impl Gap {
             records: wire::parse_all("records", &gap.records)?,
             members: wire::parse_all("members", &gap.members)?,
             drafted,
+            remedy: gap.remedy.parse().ok(),
+            since: wire::parse_optional("since", &gap.since)?,
         })
     }
 

@@ -84,14 +84,16 @@ impl Measure {
     /// Requests one approval for ending these measures.
     pub async fn end_all(
         node: &Node,
-        measures: &[(EntryId, MeasureId)],
-        ended: PartialDate,
+        measures: &[(EntryId, MeasureId, PartialDate)],
     ) -> Result<RequestedSet, CallError> {
-        let measures =
-            measures.iter().map(|(entry, id)| v1::MeasureToEnd { entry: entry.to_string(), measure: id.to_string() });
-        let request = v1::EndMeasuresRequest {
-            measures: measures.collect(),
+        let item = |(entry, id, ended): &(EntryId, MeasureId, PartialDate)| v1::MeasureToEnd {
+            entry: entry.to_string(),
+            measure: id.to_string(),
             ended: ended.to_string(),
+        };
+        let request = v1::EndMeasuresRequest {
+            measures: measures.iter().map(item).collect(),
+            ended: crate::wire::text_or_empty(measures.first().map(|(.., ended)| ended)),
             request_id: node.request_id(),
         };
         RequestedSet::read(node.sets().end_measures(request).await?.into_inner())

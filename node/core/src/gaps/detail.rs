@@ -23,16 +23,14 @@ pub fn missing_details(
     let mut subject = part.subject.clone();
     let details = unite(&mut subject, designations, &|_| true);
     let reasons = quotes(designations).into_iter().filter(|quote| quote.is_missing_in(&part.statement_of_case));
-    let gap = |found: Found| Gap {
-        kind: GapKind::MissingDetail,
-        id: id_of(entry, &found),
-        entry: Some(entry.clone()),
-        subject: part.subject.primary_name().to_owned(),
-        what: found.detail.to_string(),
-        members: members(whose, &found.records),
-        known_as: BTreeSet::new(),
-        records: found.records,
-        detail: Some(found.detail),
+    let gap = |found: Found| {
+        let (id, what) = (id_of(entry, &found), found.detail.to_string());
+        Gap {
+            members: members(whose, &found.records),
+            records: found.records,
+            detail: Some(found.detail),
+            ..Gap::of_entry(GapKind::MissingDetail, id, entry, part.subject.primary_name(), what)
+        }
     };
     details.into_iter().chain(reasons.map(Quote::into_found)).map(gap).collect()
 }

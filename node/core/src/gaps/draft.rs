@@ -19,11 +19,7 @@ use crate::subject::{NameKind, Subject, SubjectKind};
 pub fn draft(designations: &[Designation], marking: Marking) -> Option<Proposal> {
     let mut subject = Subject::new(kind(designations)?);
     unite(&mut subject, designations, &|_| true);
-    let name = primary_name(designations);
-    // INVARIANT: every designation has a name, so this name is among the united ones.
-    let at = subject.names.iter().position(|other| words(&other.full) == name).unwrap_or(0);
-    subject.names.get_mut(at)?.kind = NameKind::Primary;
-    subject.names.swap(0, at);
+    choose_primary_name(&mut subject, designations)?;
     let title = subject.primary_name().trim().chars().take(Proposal::TITLE_MAX_CHARS).collect();
     Some(Proposal {
         title,
@@ -54,6 +50,19 @@ pub fn amend(
         }
     }
     part
+}
+
+/// Gives a subject that has no primary name the one that most lists use. `None` if there is no designation.
+pub(super) fn choose_primary_name(subject: &mut Subject, designations: &[Designation]) -> Option<()> {
+    let (name, names) = (primary_name(designations), &mut subject.names);
+    if names.iter().all(|other| words(&other.full) != name) {
+        let mut listed = designations.iter().flat_map(|designation| &designation.subject.names);
+        names.push(listed.find(|other| words(&other.full) == name)?.clone());
+    }
+    let at = names.iter().position(|other| words(&other.full) == name)?;
+    names.get_mut(at)?.kind = NameKind::Primary;
+    names.swap(0, at);
+    Some(())
 }
 
 /// The kind of subject in most lists. Of several kinds of organisations, the more specific one.

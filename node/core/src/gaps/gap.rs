@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
+use crate::edtf::PartialDate;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::list::EntryId;
 use crate::member::MemberId;
@@ -28,11 +29,46 @@ pub struct Gap {
     pub known_as: BTreeSet<GapId>,
     /// The same as long as the gap is about the same thing.
     pub id: GapId,
-    /// Only for a missing detail: `what` as a code.
+    /// The detail that is missing, withdrawn or new, as a code.
     pub detail: Option<MissingDetail>,
+    /// What closes it, where that differs within its kind. Without one, a person must look at it.
+    pub remedy: Option<Remedy>,
+    /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
+    pub since: Option<PartialDate>,
+}
+
+crate::words! {
+    /// What closes a gap.
+    pub enum Remedy {
+        /// A drafted amendment removes the detail.
+        Remove = "remove",
+        /// The member ends its measures.
+        EndMeasures = "end_measures",
+        /// Only some programmes of the list were imported, so the subject may still be on it.
+        ImportWhole = "import_whole",
+        /// Any member reviews the entry, or the members delist it.
+        Review = "review",
+    }
 }
 
 impl Gap {
+    /// A gap of an entry that names no record and no member.
+    pub(super) fn of_entry(kind: GapKind, id: GapId, entry: &EntryId, subject: &str, what: String) -> Self {
+        Self {
+            kind,
+            entry: Some(entry.clone()),
+            subject: subject.to_owned(),
+            what,
+            records: Vec::new(),
+            members: BTreeSet::new(),
+            known_as: BTreeSet::new(),
+            id,
+            detail: None,
+            remedy: None,
+            since: None,
+        }
+    }
+
     /// Whether the gap is one of these. For a subject without an entry, any of its records counts. So a decision about the gap stays
     /// valid when more records are found to be the same subject.
     pub fn is_among(&self, ids: &BTreeSet<GapId>) -> bool {
@@ -65,6 +101,14 @@ crate::words! {
         DuplicateEntry = "duplicate_entry",
         /// A sanctioned subject is in scope, and the members have delisted its entry.
         DelistedBefore = "delisted_before",
+        /// An entry has a detail that a source had, and has removed or corrected.
+        WithdrawnDetail = "withdrawn_detail",
+        /// A source has a new remark or link about the subject of an entry.
+        NewAtSource = "new_at_source",
+        /// A member's measure is under a programme from which its list has moved the subject.
+        MovedProgramme = "moved_programme",
+        /// All measures on an entry have ended.
+        NoMeasureLeft = "no_measure_left",
     }
 }
 

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use crate::designation::Designation;
 use crate::edtf::PartialDate;
+use crate::gaps::moved::is_under;
 use crate::list::{Measure, MeasureId};
 use crate::subject::{Slug, SourceRecord, Subject, check_text};
 use crate::violation::Violations;
@@ -41,6 +42,9 @@ pub struct ListedMeasure {
     pub programmes: Vec<String>,
     /// The list's own date.
     pub listed_from: Option<PartialDate>,
+    listed_act: Option<String>,
+    /// Those of its programmes that a person has selected.
+    selected: Vec<String>,
     reference: String,
     legal_act: Option<String>,
     from: Option<PartialDate>,
@@ -83,6 +87,8 @@ impl ListedMeasure {
             record: source.record.clone(),
             programmes: codes(source),
             listed_from: source.first_listed_on(),
+            listed_act: source.legal_act(),
+            selected: codes(source).into_iter().filter(is_wanted).collect(),
             reference: source.reference().to_owned(),
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
@@ -110,17 +116,48 @@ impl ListedMeasure {
         Some(from) != self.listed_from
     }
 
-    /// `old` under a new id, with the act, the date and the kinds that are known here. `None` if it has these already.
+    /// `old` under a new id, with the act, the date and the kinds that are known here, and under the selected
+    /// programme. `None` if it has this act, this date and these kinds already.
     pub fn correction_of(&self, old: &Measure, id: MeasureId) -> Option<Measure> {
+        let mut new = self.corrected(old);
+        if new == *old {
+            return None;
+        }
+        if !self.selected.is_empty() && !self.selected.iter().any(|code| is_under(old, code)) {
+            new.programme = joined(&self.selected);
+        }
+        Some(Measure { id, ..new })
+    }
+
+    /// The successor of a measure that has lost a programme. A new programme has its own act and first day, so the
+    /// list's count only if they are new, too.
+    ///
+    /// # Errors
+    /// A person must still give some parts.
+    pub fn successor_of(&self, old: &Measure, id: MeasureId, given: &GivenParts) -> Result<Measure, MissingParts> {
+        let counts = |code: &&String| self.selected.is_empty() || self.selected.contains(code) || is_under(old, code);
+        let codes = Vec::from_iter(self.programmes.iter().filter(counts).cloned());
+        let (programme, reference) = (joined(&codes), Some(self.reference.clone()));
+        let new = Measure { id, programme, reference, ..self.corrected(old) };
+        if codes.iter().all(|code| is_under(old, code)) {
+            return Ok(new);
+        }
+        let act = given.or_listed(given.legal_act.clone(), self.listed_act.clone().filter(|act| *act != old.legal_act));
+        match (act, given.or_listed(given.from, self.listed_from.filter(|day| old.from.is_earlier(*day)))) {
+            (Some(legal_act), Some(from)) => Ok(Measure { legal_act, from, until: None, ..new }),
+            (act, from) => Err(MissingParts { legal_act: act.is_none(), from: from.is_none(), imposes: false }),
+        }
+    }
+
+    fn corrected(&self, old: &Measure) -> Measure {
         let keeps_kinds =
             self.imposes.is_empty() || BTreeSet::from_iter(&self.imposes) == BTreeSet::from_iter(&old.imposes);
-        let new = Measure {
+        Measure {
             legal_act: self.legal_act.as_ref().unwrap_or(&old.legal_act).clone(),
             from: self.from.unwrap_or(old.from),
             imposes: if keeps_kinds { &old.imposes } else { &self.imposes }.clone(),
             ..old.clone()
-        };
-        (new != *old).then_some(Measure { id, ..new })
+        }
     }
 
     /// The whole measure.
@@ -137,11 +174,15 @@ impl ListedMeasure {
         };
         let programme = match self.programmes.as_slice() {
             [] => self.record.list.to_string(),
-            codes => codes.join(", ").chars().take(Subject::TEXT_MAX_CHARS).collect(),
+            codes => joined(codes),
         };
         let (reference, imposes) = (Some(self.reference.clone()), self.imposes.clone());
         Ok(Measure { id, programme, legal_act, reference, imposes, from, until: None })
     }
+}
+
+fn joined(codes: &[String]) -> String {
+    codes.join(", ").chars().take(Subject::TEXT_MAX_CHARS).collect()
 }
 
 #[cfg(test)]

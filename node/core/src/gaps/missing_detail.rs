@@ -1,4 +1,4 @@
-//! What a source has about the subject of an entry, and the entry's text lacks.
+//! A detail in which a source and an entry's text differ.
 
 crate::code::codes! {
     /// Each `text` is the detail as a person would read it.
@@ -10,6 +10,9 @@ crate::code::codes! {
         Identifier = "IDENTIFIER" { text: String },
         Address = "ADDRESS" { text: String },
         Reasons = "REASONS" { text: String },
+        BirthPlace = "BIRTH_PLACE" { text: String },
+        Remark = "REMARK" { text: String },
+        Link = "LINK" { text: String },
     }
 }
 
@@ -23,6 +26,9 @@ impl MissingDetail {
             Self::Identifier { text } => ("identifier", text),
             Self::Address { text } => ("address", text),
             Self::Reasons { text } => ("reasons", text),
+            Self::BirthPlace { text } => ("birth place", text),
+            Self::Remark { text } => ("remark", text),
+            Self::Link { text } => ("link", text),
         }
     }
 }

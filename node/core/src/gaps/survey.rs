@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
-use crate::gaps::gap::{Gap, GapId, GapKind};
+use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::member::MemberId;
@@ -26,6 +26,10 @@ pub struct Survey<'a> {
     /// For each official list, the member whose measures it contains: `au-dfat` is AU's. Lists of no member, such as the UN's, are left
     /// out.
     pub whose: &'a BTreeMap<Slug, MemberId>,
+    /// The lists that no longer count.
+    pub retired: &'a BTreeSet<Slug>,
+    /// The lists of which only some programmes were imported.
+    pub partial: &'a BTreeSet<Slug>,
     /// The present list time.
     pub now: Timestamp,
 }
@@ -41,7 +45,7 @@ pub struct Contributor {
 }
 
 impl Survey<'_> {
-    /// All gaps except missing details and duplicate entries. A delisted subject is a missing entry here.
+    /// The gaps that need no texts, except duplicate entries. A delisted subject is a missing entry here.
     pub fn gaps(&self) -> Vec<Gap> {
         let listed = || self.entries.iter().copied().filter(|entry| entry.is_listed());
         let mut gaps = self.missing_entries();
@@ -55,6 +59,7 @@ impl Survey<'_> {
                 gaps.extend(self.dropped_by_lists(entry, group, &measures));
                 gaps.extend(measures);
             }
+            gaps.extend(self.no_measure_left(entry));
             gaps.extend(self.review_due(entry));
             gaps.extend(wrong_matches::of(entry, self.groups));
         }
@@ -86,7 +91,7 @@ impl Survey<'_> {
         };
         let in_scope = self.groups.all().iter().zip(standings).filter(|(_, standing)| standing.is_in_scope());
         let missing = in_scope.filter(|(group, _)| !is_covered(*group)).filter_map(|(group, _)| {
-            let records = records(group, Profile::is_on_its_list);
+            let records = records(group, |p| self.is_live(p));
             let id = GapId::of_subject(records.first()?);
             let members = self.members_of(&records);
             Some(Gap {
@@ -98,6 +103,8 @@ impl Survey<'_> {
                 members,
                 detail: None,
                 known_as: self::records(group, |_| true).iter().map(GapId::of_subject).collect(),
+                remedy: None,
+                since: None,
                 id,
             })
         });
@@ -106,12 +113,12 @@ impl Survey<'_> {
 
     /// Who sanctions a subject now, and who only from a later day.
     fn sanctioned(&self, group: &Group) -> String {
-        let begins = |p: &Profile| p.listed_on().filter(|day| p.is_on_its_list() && day.is_after(self.now));
+        let begins = |p: &Profile| p.listed_on().filter(|day| self.is_live(p) && day.is_after(self.now));
         let by = |records: &[SourceRecord]| {
             let members: Vec<String> = self.members_of(records).iter().map(ToString::to_string).collect();
             if members.is_empty() { String::new() } else { format!(" by {}", members.join(", ")) }
         };
-        let now = records(group, |p| p.is_on_its_list() && begins(p).is_none());
+        let now = records(group, |p| self.is_live(p) && begins(p).is_none());
         let now = (!now.is_empty()).then(|| format!("sanctioned{}", by(&now)));
         let later = group.profiles().iter().filter_map(|p| {
             let from = begins(p)?.in_words();
@@ -122,7 +129,7 @@ impl Survey<'_> {
 
     fn missing_measure(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {
         let has_measure = |member: MemberId| self.measure(entry, member).is_some();
-        let lists_it = |member: MemberId| records(group, |p| p.is_on_its_list() && self.is_of(p, member));
+        let lists_it = |member: MemberId| records(group, |p| self.is_live(p) && self.is_of(p, member));
         let member = contributor.member;
         let own = lists_it(member);
         let (records, whose) = if own.is_empty() {
@@ -150,16 +157,54 @@ impl Survey<'_> {
     fn delisted_at_source(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {
         let member = contributor.member;
         let standing = self.measure(entry, member)?;
-        let counts =
-            |p: &Profile| self.is_of(p, member) || contributor.implements.iter().any(|body| self.is_of(p, *body));
-        if !records(group, |p| p.is_on_its_list() && counts(p)).is_empty() {
+        let is_own = |list: &Slug| {
+            self.whose.get(list).is_some_and(|whose| *whose == member || contributor.implements.contains(whose))
+        };
+        let own = || group.profiles().iter().filter(|p| is_own(&p.record().list));
+        if own().any(|p| self.is_live(p)) {
             return None;
         }
-        let gone = records(group, counts);
-        let last = group.profiles().iter().filter(|p| counts(p)).filter_map(Profile::delisted_on).max()?;
-        let what =
-            format!("{member}'s measure is {standing}, and the list that it stood on has it no more since {last}");
-        Some(about(entry, group, GapKind::DelistedAtSource, member, gone, what))
+        let is_retired = |p: &&Profile| self.retired.contains(&p.record().list);
+        let closed = own().find(|p| p.is_on_its_list()).map(|p| &p.record().list);
+        let last = own().filter(|p| closed.is_none() || !is_retired(p)).filter_map(Profile::delisted_on).max();
+        let mut lists = self.whose.keys().filter(|list| is_own(list) && !self.retired.contains(*list)).peekable();
+        let why = match (last, closed) {
+            (Some(last), _) => format!("the list that it stood on has it no more since {last}"),
+            // Without a successor nothing is known.
+            (None, Some(list)) if lists.peek().is_some() => format!("{list} is closed, and no list in use has it"),
+            (None, _) => return None,
+        };
+        let was_on = |list: &Slug| closed.is_some() || own().any(|p| p.record().list == *list);
+        let is_partial = lists.any(|list| self.partial.contains(list) && was_on(list));
+        let last = last.unwrap_or(PartialDate::of_day(self.now));
+        let begun = entry.in_force(self.now).filter(|it| it.member == member).map(|it| it.measure.from);
+        let later = begun.filter(|from| last.is_earlier(*from)).max();
+        let remedy =
+            if is_partial { Some(Remedy::ImportWhole) } else { later.is_none().then_some(Remedy::EndMeasures) };
+        let (gone, what) = (own().map(|p| p.record().clone()), format!("{member}'s measure is {standing}, and {why}"));
+        let gap = about(entry, group, GapKind::DelistedAtSource, member, gone.collect(), what);
+        Some(Gap { remedy, since: later.or(Some(last)), ..gap })
+    }
+
+    /// Every member is asked, because the proposer may be the one that has lost interest.
+    fn no_measure_left(&self, entry: &Entry) -> Option<Gap> {
+        entry.has_no_measure_left(self.now).then(|| {
+            let id = GapId::of(GapKind::NoMeasureLeft, &[&entry.id.to_string(), &entry.measures.len().to_string()]);
+            let what = "all measures on it have ended, and it is still on the agreed list".to_owned();
+            Gap {
+                members: self.members.iter().map(|it| it.member).collect(),
+                remedy: Some(Remedy::Review),
+                ..Gap::of_entry(GapKind::NoMeasureLeft, id, &entry.id, self.name_of(entry), what)
+            }
+        })
+    }
+
+    fn name_of(&self, entry: &Entry) -> &str {
+        self.groups.of(&SourceRecord::of_entry(&entry.id)).map_or("", Group::name)
+    }
+
+    fn is_live(&self, profile: &Profile) -> bool {
+        profile.is_on_its_list() && !self.retired.contains(&profile.record().list)
     }
 
     /// The lists that had the subject of an entry and have removed it. Lists on which a member's measure is based are left out, because
@@ -178,17 +223,15 @@ impl Survey<'_> {
         // Members knew about removals that happened before they decided.
         let gone = gone.filter(|(_, (_, last, _))| last.is_some_and(|last| !last.is_before(entry.listed_at)));
         let gap = |(list, last, records): (&Slug, Option<PartialDate>, Vec<SourceRecord>)| {
+            let id = GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]);
+            let what = format!("{list} has it no more since {}", last?);
             Some(Gap {
-                kind: GapKind::DelistedAtSource,
-                entry: Some(entry.id.clone()),
-                subject: group.name().to_owned(),
-                what: format!("{list} has it no more since {}", last?),
                 records,
                 // The member that proposed the entry must decide whether it can stay.
                 members: BTreeSet::from([entry.proposer]),
-                detail: None,
-                known_as: BTreeSet::new(),
-                id: GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]),
+                remedy: Some(Remedy::Review),
+                since: last,
+                ..Gap::of_entry(GapKind::DelistedAtSource, id, &entry.id, group.name(), what)
             })
         };
         gone.filter_map(|(list, (_, last, records))| gap((list, last, records))).collect()
@@ -196,20 +239,11 @@ impl Survey<'_> {
 
     fn review_due(&self, entry: &Entry) -> Option<Gap> {
         (entry.review_due <= self.now).then(|| {
-            let group = self.groups.of(&SourceRecord::of_entry(&entry.id));
-            let due = entry.review_due.to_string();
-            Gap {
-                kind: GapKind::ReviewDue,
-                entry: Some(entry.id.clone()),
-                subject: group.map(|group| group.name().to_owned()).unwrap_or_default(),
-                what: format!("its review was due on {}", due.split('T').next().unwrap_or(&due)),
-                records: Vec::new(),
-                members: BTreeSet::from([entry.proposer]),
-                detail: None,
-                known_as: BTreeSet::new(),
-                // Each review has its own id.
-                id: GapId::of(GapKind::ReviewDue, &[&entry.id.to_string(), &due]),
-            }
+            // Each review has its own id.
+            let id = GapId::of(GapKind::ReviewDue, &[&entry.id.to_string(), &entry.review_due.to_string()]);
+            let what = format!("its review was due on {}", PartialDate::of_day(entry.review_due));
+            let members = BTreeSet::from([entry.proposer]);
+            Gap { members, ..Gap::of_entry(GapKind::ReviewDue, id, &entry.id, self.name_of(entry), what) }
         })
     }
 
@@ -231,6 +265,8 @@ impl Survey<'_> {
             members: BTreeSet::from([member]),
             detail: None,
             known_as: BTreeSet::new(),
+            remedy: None,
+            since: None,
             id: GapId::of(GapKind::NoContribution, &[member.as_str()]),
         })
     }
@@ -268,6 +304,5 @@ fn about(
     what: String,
 ) -> Gap {
     let id = GapId::of(kind, &[&entry.id.to_string(), member.as_str()]);
-    let (entry, subject, members) = (Some(entry.id.clone()), group.name().to_owned(), BTreeSet::from([member]));
-    Gap { kind, entry, subject, what, records, members, detail: None, known_as: BTreeSet::new(), id }
+    Gap { records, members: BTreeSet::from([member]), ..Gap::of_entry(kind, id, &entry.id, group.name(), what) }
 }

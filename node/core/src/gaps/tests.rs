@@ -63,7 +63,9 @@ impl World {
         let (groups, whose) = (self.groups(), whose());
         let entries: Vec<&Entry> = self.entries.iter().map(|(entry, _)| entry).collect();
         let (members, now) = (self.members.as_slice(), instant(NOW));
-        let survey = Survey { groups: &groups, scope: &scope, entries: &entries, members, whose: &whose, now };
+        let (retired, partial) = (&BTreeSet::new(), &BTreeSet::new());
+        let survey =
+            Survey { groups: &groups, scope: &scope, entries: &entries, members, whose: &whose, retired, partial, now };
         let mut gaps = survey.gaps();
         for (entry, part) in &self.entries {
             let designations = self.of(&groups, &SourceRecord::of_entry(&entry.id));

@@ -4,10 +4,10 @@ use serde::Serialize;
 
 use crate::canonical;
 use crate::designation::Designation;
-use crate::edtf::DateRange;
+use crate::gaps::compared::Compared;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
-use crate::subject::{Address, Contact, CountryCode, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
+use crate::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,78 +54,37 @@ struct Keyed<T, K> {
 
 impl<'a> Union<'a> {
     fn details(&mut self, subject: &mut Subject) {
-        let is_wanted = self.is_wanted;
-        let mut found = Vec::new();
-        let mut asks = |detail, key: String, records| {
-            let new = Found { detail, key, records };
-            let wanted = is_wanted(&new);
-            found.push(new);
-            wanted
-        };
         let name = |name: &Name| {
             // The subject already has its primary name.
             let kind = if name.kind == NameKind::Primary { NameKind::Alias } else { name.kind };
             Name { kind, ..name.clone() }
         };
         // Strong names first, so that a weak name in one list does not hide a strong one in another.
-        self.add(
-            &mut subject.names,
-            |s| s.names.iter().map(name).collect(),
-            |name| words(&name.full),
-            |name, _| name.quality as u8,
-            |known, new| known == new,
-            |name, key, records| asks(MissingDetail::Name { text: name.full.clone() }, key.join(" "), records),
-        );
-        self.add(
+        self.ask(&mut subject.names, |s| s.names.iter().map(name).collect(), |name, _| name.quality as u8);
+        self.ask(
             &mut subject.birth_dates,
             |s| s.birth_dates.clone(),
-            DateRange::span,
             |_, (from, to)| (to.0 - from.0, to.1 - from.1, to.2 - from.2),
-            // A day includes the information of its year.
-            |known, new| new.0 <= known.0 && known.1 <= new.1,
-            |date, _, records| asks(MissingDetail::BirthDate { text: date.to_string() }, date.to_string(), records),
         );
-        self.add(
-            &mut subject.nationalities,
-            |s| s.nationalities.clone(),
-            |country| *country,
-            |_, _| 0,
-            |known, new| known == new,
-            |country, _, records| {
-                asks(MissingDetail::Nationality { text: country.to_string() }, country.to_string(), records)
-            },
-        );
-        self.add(
-            &mut subject.identifiers,
-            |s| s.identifiers.clone(),
-            |identifier| (identifier.kind.clone(), identifier.normal_form(), identifier.country),
-            |identifier, _| identifier.country.is_none(),
-            |known, new| {
-                let issuers_agree = known.2.is_none() || new.2.is_none() || known.2 == new.2;
-                (&known.0, &known.1) == (&new.0, &new.1) && issuers_agree
-            },
-            |identifier, key, records| {
-                let country = key.2.map(|country| format!(" ({country})")).unwrap_or_default();
-                let text = format!("{} {}{country}", identifier.kind.as_str().replace('_', " "), identifier.value);
-                let key = format!("{} {} {}", key.0, key.1, key.2.map_or("", CountryCode::as_str));
-                asks(MissingDetail::Identifier { text }, key, records)
-            },
-        );
-        self.add(
-            &mut subject.addresses,
-            |s| s.addresses.clone(),
-            address_key,
-            |_, (words, _)| std::cmp::Reverse(words.len()),
-            // `Damascus` adds nothing if there is a street in Damascus.
-            |known, new| {
-                (new.1.is_none() || known.1 == new.1) && new.0.iter().all(|word| known.0.binary_search(word).is_ok())
-            },
-            |address, key, records| {
-                let key = format!("{} {}", key.0.join(" "), key.1.map_or("", CountryCode::as_str));
-                asks(MissingDetail::Address { text: one_line(address) }, key, records)
-            },
-        );
-        self.found = found;
+        self.ask(&mut subject.nationalities, |s| s.nationalities.clone(), |_, _| 0);
+        self.ask(&mut subject.identifiers, |s| s.identifiers.clone(), |identifier, _| identifier.country.is_none());
+        self.ask(&mut subject.addresses, |s| s.addresses.clone(), |_, (words, _)| std::cmp::Reverse(words.len()));
+    }
+
+    /// Notes the missing details of a sort, and adds those that are wanted.
+    fn ask<T: Compared + Clone + Serialize, R: Ord>(
+        &mut self,
+        present: &mut Vec<T>,
+        of: impl Fn(&Subject) -> Vec<T>,
+        rank: impl Fn(&T, &T::Key) -> R,
+    ) {
+        let (is_wanted, mut found) = (self.is_wanted, Vec::new());
+        self.add(present, of, T::key, rank, T::covers, |item, records| {
+            let (detail, key) = item.described();
+            found.push(Found { detail, key, records });
+            found.last().is_some_and(is_wanted)
+        });
+        self.found.append(&mut found);
     }
 
     fn rest(&mut self, subject: &mut Subject) {
@@ -169,7 +128,7 @@ impl<'a> Union<'a> {
         of: impl Fn(&Subject) -> Vec<T>,
         key: impl Fn(&T) -> K,
     ) {
-        self.add(present, of, key, |_, _| 0, |known, new| known == new, |_, _, _| true);
+        self.add(present, of, key, |_, _| 0, |known, new| known == new, |_, _| true);
     }
 
     /// Adds the items that no present item includes, in the order of `rank`.
@@ -180,7 +139,7 @@ impl<'a> Union<'a> {
         key: impl Fn(&T) -> K,
         rank: impl Fn(&T, &K) -> R,
         covers: impl Fn(&K, &K) -> bool,
-        mut take: impl FnMut(&T, &K, Vec<SourceRecord>) -> bool,
+        mut take: impl FnMut(&T, Vec<SourceRecord>) -> bool,
     ) {
         let known: Vec<K> = present.iter().map(&key).collect();
         let mut offered: Vec<(Keyed<T, K>, &SourceRecord)> = Vec::new();
@@ -204,7 +163,7 @@ impl<'a> Union<'a> {
             let mut records: Vec<SourceRecord> = offered.iter().filter_map(says).collect();
             records.sort_unstable();
             records.dedup();
-            if take(&keyed.item, &keyed.key, records) {
+            if take(&keyed.item, records) {
                 present.push(keyed.item.clone());
             }
         }
@@ -230,24 +189,6 @@ impl Room {
         }
         fits
     }
-}
-
-fn address_key(address: &Address) -> (Vec<String>, Option<CountryCode>) {
-    let parts = [&address.street, &address.city, &address.region, &address.postal_code];
-    let mut all: Vec<String> = parts.into_iter().flatten().flat_map(|part| words(part)).collect();
-    if all.is_empty() && address.country.is_none() {
-        all = address.remark.as_deref().map(words).unwrap_or_default();
-    }
-    all.sort_unstable();
-    all.dedup();
-    (all, address.country)
-}
-
-fn one_line(address: &Address) -> String {
-    let parts = [&address.street, &address.city, &address.region, &address.postal_code];
-    let parts = parts.into_iter().flatten().map(String::as_str);
-    let line = parts.chain(address.country.map(CountryCode::as_str)).collect::<Vec<_>>().join(", ");
-    if line.is_empty() { address.remark.clone().unwrap_or_default() } else { line }
 }
 
 fn complete(craft: &mut Craft, other: &Craft) {

@@ -9,16 +9,13 @@ use crate::subject::SourceRecord;
 
 pub(super) fn of(entry: &Entry, groups: &Groups) -> Vec<Gap> {
     let own = SourceRecord::of_entry(&entry.id);
-    let gap = |kind, records: &[SourceRecord; 2], what| Gap {
-        kind,
-        entry: Some(entry.id.clone()),
-        subject: groups.of(&own).map(|group| group.name().to_owned()).unwrap_or_default(),
-        what,
-        records: records.iter().filter(|record| record.entry().is_none()).cloned().collect(),
-        members: BTreeSet::from([entry.proposer]),
-        detail: None,
-        known_as: BTreeSet::new(),
-        id: GapId::of(kind, &[&own.id, &records[0].to_string(), &records[1].to_string()]),
+    let gap = |kind, records: &[SourceRecord; 2], what| {
+        let id = GapId::of(kind, &[&own.id, &records[0].to_string(), &records[1].to_string()]);
+        Gap {
+            records: records.iter().filter(|record| record.entry().is_none()).cloned().collect(),
+            members: BTreeSet::from([entry.proposer]),
+            ..Gap::of_entry(kind, id, &entry.id, groups.of(&own).map_or("", |group| group.name()), what)
+        }
     };
     let mixed = groups.mixed_in(&own).map(|records| {
         let [a, b] = &records;
@@ -28,7 +25,8 @@ pub(super) fn of(entry: &Entry, groups: &Groups) -> Vec<Gap> {
         let ([a, b], other) = (&it.records, &it.entries[1].id);
         let what =
             format!("the decision that {a} and {b} are one subject is ignored: it would join this entry and {other}");
-        gap(GapKind::IgnoredMatch, &it.records, what)
+        let records = vec![a.clone(), b.clone(), it.entries[1].clone()];
+        Gap { records, ..gap(GapKind::IgnoredMatch, &it.records, what) }
     });
     mixed.into_iter().chain(ignored).collect()
 }
@@ -37,16 +35,12 @@ pub(super) fn of(entry: &Entry, groups: &Groups) -> Vec<Gap> {
 pub fn duplicate_entry(older: &Entry, newer: &Entry, groups: &Groups) -> Option<Gap> {
     let records = [older, newer].map(|entry| SourceRecord::of_entry(&entry.id));
     let [first, second] = records.each_ref().map(|record| groups.of(record).map_or("", |group| group.name()));
+    let id = GapId::of(GapKind::DuplicateEntry, &[&older.id.to_string(), &newer.id.to_string()]);
+    let what = format!("it seems to be about the same subject as {} ({first})", older.id);
     groups.told_apart(records.iter()).is_none().then(|| Gap {
-        kind: GapKind::DuplicateEntry,
-        entry: Some(newer.id.clone()),
-        subject: second.to_owned(),
-        what: format!("it seems to be about the same subject as {} ({first})", older.id),
         records: vec![SourceRecord::of_entry(&older.id)],
         members: BTreeSet::from([older.proposer, newer.proposer]),
-        detail: None,
-        known_as: BTreeSet::new(),
-        id: GapId::of(GapKind::DuplicateEntry, &[&older.id.to_string(), &newer.id.to_string()]),
+        ..Gap::of_entry(GapKind::DuplicateEntry, id, &newer.id, second, what)
     })
 }
 

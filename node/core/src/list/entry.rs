@@ -91,6 +91,11 @@ impl Entry {
         self.measures.iter().filter(move |attached| attached.measure.standing(attached.ended, at).is_in_force())
     }
 
+    /// Whether it has had a measure, and at an instant none is in force or begins later.
+    pub fn has_no_measure_left(&self, at: Timestamp) -> bool {
+        !self.measures.is_empty() && self.measures.iter().all(|it| it.measure.standing(it.ended, at).is_over())
+    }
+
     /// Whether it had measures and all of them have ended. Those of `except` do not count: otherwise a member could attach a measure and
     /// end it only to make the entry ready for delisting.
     pub fn all_measures_ended(&self, except: MemberId) -> bool {

@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::proposal::PublicPart;
 
 /// How many parts are named.
-const PARTS_MAX: usize = 8;
+const PARTS_MAX: usize = 100;
 /// How much of a part is quoted.
 const PART_MAX_CHARS: usize = 60;
 
@@ -48,7 +48,7 @@ fn is_kept(old: &Value, new: &Value) -> bool {
     match old {
         Value::Object(fields) => fields.iter().all(|(name, old)| new.get(name).is_some_and(|new| is_kept(old, new))),
         Value::Array(items) => items.iter().all(|old| has_item(new, old)),
-        _ => old == new,
+        _ => old == new || (old == "alias" && new == "primary"),
     }
 }
 
@@ -93,7 +93,8 @@ mod tests {
         let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."));
         lost.sort();
         assert_eq!(lost, ["Ali", "Doranek", "Homs", "Second."]);
-        let many = part(&["a", "b", "c", "d", "e", "f", "g", "h", "i"], &json!([]), "First.").lost_in(&old);
-        assert_eq!((many.len(), many[8].as_str()), (9, "…"));
+        let aliases = Vec::from_iter((0..=PARTS_MAX).map(|number| number.to_string()));
+        let many = part(&Vec::from_iter(aliases.iter().map(String::as_str)), &json!([]), "First.").lost_in(&old);
+        assert_eq!(many[PARTS_MAX..], ["…"]);
     }
 }

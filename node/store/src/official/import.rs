@@ -5,7 +5,6 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use comity_core::designation::{Designation, LostSource, has_shrunk};
-use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 use comity_core::{Timestamp, canonical, sha256};
 use tokio::sync::{Mutex, OwnedMutexGuard};
@@ -196,7 +195,7 @@ fn ensure_follows(new: &NewSnapshot, removed: u64, last: &Snapshot) -> Result<()
         return Err(ImportError::OtherProgrammes);
     }
     match (new.published, last.published) {
-        (Some(published), Some(current)) if is_before(published, current) => {
+        (Some(published), Some(current)) if published.is_earlier(current) => {
             return Err(ImportError::Older { published, current });
         }
         // It may be older than the last one.
@@ -214,13 +213,7 @@ fn ensure_follows(new: &NewSnapshot, removed: u64, last: &Snapshot) -> Result<()
 
 /// Whether a list's date shows that it follows a snapshot. One without a date may be of the day of its import.
 fn is_newer(new: &NewSnapshot, last: &Snapshot) -> bool {
-    new.published.is_some_and(|day| last.published.map_or(!day.is_before(last.at), |last| is_before(last, day)))
-}
-
-/// Whether a date is certainly before another. A date can lack its day or month.
-fn is_before(day: PartialDate, other: PartialDate) -> bool {
-    let last = (day.year(), day.month().unwrap_or(12), day.day().unwrap_or(31));
-    last < (other.year(), other.month().unwrap_or(1), other.day().unwrap_or(1))
+    new.published.is_some_and(|day| last.published.map_or(!day.is_before(last.at), |last| last.is_earlier(day)))
 }
 
 /// The list's last snapshot, its records, and whether a failed import left rows.

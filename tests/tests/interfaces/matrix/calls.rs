@@ -299,7 +299,8 @@ impl Caller<'_> {
                 v1::WithdrawBallotsRequest { ballots: vec![voted.clone()], ..Default::default() }.encode_to_vec()
             }
             "SetService/EndMeasures" => {
-                let measures = vec![v1::MeasureToEnd { entry: entry.clone(), measure: "m1".into() }];
+                let measures =
+                    vec![v1::MeasureToEnd { ended: String::new(), entry: entry.clone(), measure: "m1".into() }];
                 v1::EndMeasuresRequest { measures, ended: "2026-02-01".into(), ..Default::default() }.encode_to_vec()
             }
             "MatchService/ListMixedTexts" => v1::ListMixedTextsRequest::default().encode_to_vec(),

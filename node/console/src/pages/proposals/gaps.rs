@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft, ScopeVersion, Snapshot};
 use comity_core::Role;
-use comity_core::gaps::{GapKind, MissingDetail};
+use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 use comity_core::marking::{Marking, Tier};
 use comity_core::reason::Reason;
 use futures::try_join;
@@ -46,6 +46,13 @@ texts! { struct Words {
     identifier: "identifier: {}", "identifiant : {}";
     address: "address: {}", "adresse : {}";
     missing_reasons: "reasons: {}", "motifs : {}";
+    birth_place: "place of birth: {}", "lieu de naissance : {}";
+    remark: "remark: {}", "remarque : {}";
+    link: "link: {}", "lien : {}";
+    withdrawn: "Withdrawn by an official list", "Retiré par une liste officielle";
+    new_at_source: "New on an official list", "Nouveau sur une liste officielle";
+    see_entry: "Open the entry to amend, review or delist it",
+        "Ouvrir l’inscription pour la modifier, la réexaminer ou la radier";
     one: "{}: gap in the agreed list", "{} : lacune de la liste commune";
     lists: "Information on official lists", "Informations figurant sur les listes officielles";
     since: "listed: {}", "date d’inscription : {}";
@@ -59,7 +66,13 @@ texts! { struct Words {
 } }
 
 /// The kinds of gaps for which a proposal helps.
-const KINDS: [GapKind; 3] = [GapKind::MissingEntry, GapKind::MissingDetail, GapKind::DelistedBefore];
+const KINDS: [GapKind; 5] = [
+    GapKind::MissingEntry,
+    GapKind::MissingDetail,
+    GapKind::DelistedBefore,
+    GapKind::WithdrawnDetail,
+    GapKind::NewAtSource,
+];
 
 #[derive(Template)]
 #[template(path = "proposals/gaps.html")]
@@ -77,7 +90,7 @@ struct Gaps {
 struct One {
     words: &'static Words,
     about: Vec<Fact>,
-    /// An existing proposal for this gap.
+    /// An existing proposal for this gap, or its entry if no draft closes it.
     drafted: Option<Cell>,
     lists: Vec<(String, Vec<Fact>)>,
     ask: CompleteForm,
@@ -88,7 +101,7 @@ async fn read(visit: &Visit, filter: &GapFilter) -> Result<Vec<Gap>, Problem> {
     // Nodes before 0.5.0 refuse a kind that they do not know.
     if found.as_ref().is_err_and(|error| error.reason() == Some(Reason::FieldInvalid)) {
         let mut filter = filter.clone();
-        filter.kinds.retain(|kind| *kind != GapKind::DelistedBefore);
+        filter.kinds.retain(|kind| matches!(kind, GapKind::MissingEntry | GapKind::MissingDetail));
         found = answer::Gaps::page(visit.node(), &filter, 0, "").await;
     }
     Ok(found?.ok_or(Problem::NotMade)?.gaps)
@@ -100,7 +113,12 @@ fn missing(language: Language, gap: &Gap) -> Cell {
         return Cell::tag(words.delisted_before, Tone::Alarm).note(words.new_grounds);
     }
     if gap.kind != Some(GapKind::MissingEntry) {
-        return Cell::from(words.missing_detail).note(detail(language, gap));
+        let what = match gap.kind {
+            Some(GapKind::WithdrawnDetail) => words.withdrawn,
+            Some(GapKind::NewAtSource) => words.new_at_source,
+            _ => words.missing_detail,
+        };
+        return Cell::from(what).note(detail(language, gap));
     }
     let members = language.the_states(gap.members.iter().map(|member| member.as_str()));
     let by = if members.is_empty() { words.by_lists.to_owned() } else { fill(words.by, &[&members]) };
@@ -116,6 +134,9 @@ fn detail(language: Language, gap: &Gap) -> String {
         Some(MissingDetail::Identifier { text }) => (words.identifier, text.as_str()),
         Some(MissingDetail::Address { text }) => (words.address, text.as_str()),
         Some(MissingDetail::Reasons { text }) => (words.missing_reasons, text.as_str()),
+        Some(MissingDetail::BirthPlace { text }) => (words.birth_place, text.as_str()),
+        Some(MissingDetail::Remark { text }) => (words.remark, text.as_str()),
+        Some(MissingDetail::Link { text }) => (words.link, text.as_str()),
         None => return language.in_english(&gap.what.english),
     };
     fill(label, &[text])
@@ -191,10 +212,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     });
     let entry = gap.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
     let about = [Fact::several(words.what, [missing(language, &gap)]), Fact::several(words.entry, entry)];
+    let is_only_reported = matches!(gap.kind, Some(GapKind::WithdrawnDetail | GapKind::NewAtSource));
+    let by_hand = gap.entry.as_ref().filter(|_| is_only_reported && gap.remedy != Some(Remedy::Remove));
+    let by_hand = by_hand.map(|entry| Cell::link(words.see_entry, format!("/list/{entry}")));
     let page = One {
         words,
         about: about.into_iter().flatten().collect(),
-        drafted: gap.drafted.as_ref().map(|drafted| Cell::link(words.see_draft, address_of(drafted))),
+        drafted: gap.drafted.as_ref().map(|drafted| Cell::link(words.see_draft, address_of(drafted))).or(by_hand),
         lists: lists.collect(),
         ask: CompleteForm::new(
             visit.form(),

@@ -239,6 +239,10 @@ impl Describing<'_> {
                 (words.missing_detail, words.missing_detail_many, own_page)
             }
             GapKind::DelistedAtSource => (words.removed, words.removed_many, case),
+            GapKind::WithdrawnDetail => (words.withdrawn, words.withdrawn_many, own_page),
+            GapKind::NewAtSource => (words.new_at_source, words.new_at_source_many, own_page),
+            GapKind::MovedProgramme => (words.moved, words.moved_many, case),
+            GapKind::NoMeasureLeft => (words.no_measure, words.no_measure_many, case),
             GapKind::MixedEntry => (words.mixed, words.mixed_many, case),
             GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many, case),
             GapKind::DuplicateEntry => (words.duplicate, words.duplicate_many, case),

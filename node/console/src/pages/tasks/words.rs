@@ -83,6 +83,20 @@ texts! { pub(super) struct Words {
         "Ajouter à l’inscription de {} un élément d’une liste officielle";
     missing_detail_many: "Add {} details from official lists to entries",
         "Ajouter aux inscriptions {} éléments des listes officielles";
+    withdrawn: "An official list has withdrawn a detail on {}", "Une liste officielle a retiré un élément sur {}";
+    withdrawn_many: "Check {} details that official lists have withdrawn",
+        "Vérifier {} éléments retirés des listes officielles";
+    new_at_source: "Read what an official list has added on {}", "Lire ce qu’une liste officielle a ajouté sur {}";
+    new_at_source_many: "Read {} new remarks and links from official lists",
+        "Lire {} remarques et liens ajoutés aux listes officielles";
+    moved: "{} has moved to another programme: replace your state’s measure",
+        "{} relève désormais d’un autre programme : remplacez la mesure de votre État";
+    moved_many: "Replace your state’s measures on {} entries: their programme has changed",
+        "Remplacer les mesures de votre État au titre de {} inscriptions : leur programme a changé";
+    no_measure: "No measure is left on {}: review the entry, or propose its delisting",
+        "Plus aucune mesure ne vise {} : réexaminez l’inscription, ou proposez sa radiation";
+    no_measure_many: "Review or delist {} entries that have no measure left",
+        "Réexaminer ou radier {} inscriptions qui ne font plus l’objet d’aucune mesure";
     removed: "An official list has removed {}: end your state’s measure, or review the entry",
         "Une liste officielle a retiré {} : levez la mesure de votre État, ou réexaminez l’inscription";
     removed_many: "Removals from official lists ({}): end your state’s measures, or review the entries",

@@ -74,11 +74,6 @@ pub struct Measure {
     pub until: Option<PartialDate>,
 }
 
-/// Whether all of one date comes before the other begins.
-fn is_earlier(date: PartialDate, other: PartialDate) -> bool {
-    DateRange::single(date).span().1 < DateRange::single(other).span().0
-}
-
 /// Whether a measure is in force at an instant. Tables, files and gap reports all use this.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MeasureStanding {
@@ -219,7 +214,7 @@ impl Measure {
     }
 
     fn check_until(&self, field: &str, v: &mut Violations) {
-        if let Some(until) = self.until.filter(|until| is_earlier(*until, self.from)) {
+        if let Some(until) = self.until.filter(|until| until.is_earlier(self.from)) {
             v.push(
                 format!("{field}.until"),
                 FieldProblem::date_before(until, self.from)
@@ -231,7 +226,7 @@ impl Measure {
     /// Adds to `v` why the measure cannot have ended on this day, as of an instant. A measure that has not begun can end on any day before
     /// its first.
     pub fn check_end(&self, field: &str, ended: PartialDate, at: Timestamp, v: &mut Violations) {
-        if is_earlier(ended, self.from) && !self.from.is_after(at) {
+        if ended.is_earlier(self.from) && !self.from.is_after(at) {
             v.push(
                 field,
                 FieldProblem::date_before(ended, self.from)

@@ -1,0 +1,49 @@
+//! The entries whose subjects this member's official list has dropped.
+
+use std::collections::BTreeMap;
+
+use comity_client::Node;
+use comity_client::answer::{Gap, GapFilter, Gaps};
+use comity_core::edtf::PartialDate;
+use comity_core::gaps::{GapKind, Remedy};
+use comity_core::list::EntryId;
+use comity_core::subject::SourceRecord;
+
+use crate::failure::Failure;
+use crate::importing::lists;
+use crate::matching::Undecided;
+use crate::refusal::Asked;
+use crate::session::Session;
+
+/// Each such entry, among `entries` if any are given, with the day of its removal. Doubtful ones are only named.
+pub(super) async fn entries(
+    node: &Node,
+    entries: Vec<EntryId>,
+    session: &mut Session<'_>,
+) -> Result<BTreeMap<EntryId, PartialDate>, Failure> {
+    let (kinds, members) = (vec![GapKind::DelistedAtSource], vec![node.member()]);
+    let found = Gaps::all(node, &GapFilter { kinds, members, entries, ..GapFilter::default() }).await;
+    let found = found.map_err(|error| Asked::about("gaps", "comity import lists").refused(error))?;
+    let found = found.ok_or_else(|| Failure::error("gaps: the connection to the node was lost").next("comity gaps"))?;
+    let (undecided, lists) = (Undecided::get(node).await?, lists::snapshots(node, None).await?);
+    let owner = |record: &SourceRecord| lists.iter().find(|it| it.list == record.list && !it.is_retired())?.member;
+    let mut dropped = BTreeMap::new();
+    for gap in found.gaps.iter().filter(|gap| gap.remedy != Some(Remedy::Review)) {
+        let Gap { id, entry: Some(entry), records, .. } = gap else { continue };
+        let owners = Vec::from_iter(records.iter().filter_map(owner).chain([node.member()]));
+        let mut others = undecided.pairs_of(gap).flat_map(|(_, other)| other);
+        let other = others.find(|other| owner(other).is_some_and(|member| owners.contains(&member)));
+        let why = match (gap.remedy, gap.since, other) {
+            (_, _, Some(other)) => format!("it may still be listed, as {other}:  comity match review"),
+            (Some(Remedy::EndMeasures), Some(day), None) => {
+                dropped.insert(entry.clone(), day);
+                continue;
+            }
+            (Some(Remedy::ImportWhole), ..) => "it may be under a programme that was not imported".to_owned(),
+            (_, Some(_), _) => format!("the measure began after the removal:  comity gaps --gap {id}"),
+            (_, None, _) => "this node's version cannot tell which measure to end".to_owned(),
+        };
+        session.output.note(&format!("left out: {entry}: {why}"));
+    }
+    Ok(dropped)
+}

@@ -1,0 +1,166 @@
+//! The agreed list follows the corrections and removals of its sources.
+
+use comity_core::approval::Attention;
+use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
+use comity_core::list::EntryId;
+use comity_core::testing::member;
+use comity_core::{Marking, RecordKind, Tier};
+use comity_store::official::ListSettings;
+use serde_json::{Value, json};
+
+use crate::approvals::link_tests::{adopt, table};
+use crate::approvals::view::ApprovalView;
+use crate::official_lists::ImportOptions;
+use crate::official_lists::drafted::{Drafted, GapDrafts};
+use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::gaps::GapFilter;
+use crate::test_node::{TestNode, operator, proposal};
+
+const OFSI: &str = "uk-ofsi-conlist";
+const SUCCESSOR: &str = "uk-sanctions-list";
+
+/// Tolan Verik as record 7 of these lists, with `changes`.
+fn subject(lists: &[&str], changes: &Value) -> Value {
+    let mut subject = json!({
+        "kind": "person", "names": [{"full": "VERIK, Tolan", "kind": "primary"}], "birth_dates": ["1961-03-14"],
+        "programmes": [{"authority": "A", "code": "SYRIA"}],
+        "source_records": Vec::from_iter(lists.iter().map(|list| json!({"list": list, "id": "7"}))),
+    });
+    subject.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+    subject
+}
+
+/// Imports a list of this member that has somebody else, and Verik with these changes if there are any.
+async fn import(node: &TestNode, list: &str, changes: Option<Value>) {
+    let names = json!([{"full": "OTHER, Ann", "kind": "primary"}]);
+    let other = json!({"kind": "person", "names": names, "source_records": [{"list": list, "id": "8"}]});
+    let document = |subject: Value| json!({"record": subject["source_records"][0], "subject": subject}).to_string();
+    let subjects = changes.map(|changes| subject(&[list], &changes)).into_iter().chain([other]);
+    let documents = Vec::from_iter(subjects.map(document).map(String::into_bytes));
+    let (list, member) = (list.parse().unwrap(), Some(member("FR")));
+    let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
+    let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
+    import.put(&documents).await.unwrap();
+    import.finish(documents.len() as u64, None, Default::default()).await.unwrap();
+}
+
+/// A node whose entry names these lists, of which the first is imported and has given it a measure.
+async fn listed(lists: &[&str]) -> (TestNode, EntryId) {
+    let node = TestNode::with_rules(3).await;
+    import(&node, lists[0], Some(json!({}))).await;
+    let mut document: Value = serde_json::from_str(&proposal("A title")).unwrap();
+    document["subject"] = subject(lists, &json!({}));
+    let document = document.to_string();
+    let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    let entry = table(&node, draft.unwrap().row.id, None).await;
+    let together = Drafting::Together { marking: None, given: given("Order 1", "2020") };
+    approve(&node, drafted(&node, &[], together).await.approval).await;
+    (node, entry)
+}
+
+fn given(act: &str, from: &str) -> GivenParts {
+    let imposes = vec!["asset_freeze".parse().unwrap()];
+    GivenParts { legal_act: Some(act.to_owned()), from: from.parse().ok(), imposes, overwrite: false }
+}
+
+async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: Drafting) -> GapDrafts {
+    let filter = GapFilter { kinds: kinds.iter().copied().collect(), ..GapFilter::default() };
+    node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap()
+}
+
+async fn approve(node: &TestNode, view: Option<ApprovalView>) {
+    node.approve_with(&view.unwrap().approval.id, Default::default()).await.unwrap();
+}
+
+/// The gaps of entries.
+async fn gaps(node: &TestNode) -> Vec<Gap> {
+    let report = node.official_lists.gaps(&operator(), &GapFilter::default()).await.unwrap();
+    report.gaps.into_iter().map(|(gap, _)| gap).filter(|gap| gap.entry.is_some()).collect()
+}
+
+async fn told(node: &TestNode, kind: GapKind) -> Vec<(String, Option<Remedy>)> {
+    gaps(node).await.into_iter().filter(|gap| gap.kind == kind).map(|gap| (gap.what, gap.remedy)).collect()
+}
+
+#[tokio::test]
+async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() {
+    let (node, entry) = listed(&["us", "au"]).await;
+    let names = json!([{"full": "VERIK, Tolane", "kind": "primary"}]);
+    let official = || Drafting::Singly(Marking::originator_only(Tier::Official));
+    import(&node, "us", Some(json!({"birth_dates": ["1958-11-22"]}))).await;
+    let what = |more| vec![(format!("birth date: 1961-03-14, withdrawn by us:7; {more}"), None)];
+    assert_eq!(told(&node, GapKind::WithdrawnDetail).await, what("this node lacks au:7"));
+    assert!(drafted(&node, &[GapKind::WithdrawnDetail], official()).await.drafts.is_empty());
+    import(&node, "au", Some(json!({}))).await;
+    assert_eq!(told(&node, GapKind::WithdrawnDetail).await, what("au:7 still has it"));
+
+    for list in ["us", "au"] {
+        import(&node, list, Some(json!({"birth_dates": ["1958-11-22"], "names": names}))).await;
+    }
+    let made = drafted(&node, &[GapKind::WithdrawnDetail], official()).await;
+    let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
+    let asked = node.ballots.ask_table(&operator(), id, None, Some(entry)).await.unwrap();
+    let cautions = node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
+    let [Attention::Removes { removed, .. }] = cautions.as_slice() else { panic!("{cautions:?}") };
+    assert!(removed.len() == 2 && removed.contains(&"1961-03-14".to_owned()), "{removed:?}");
+    adopt(&node, asked).await;
+    assert_eq!(gaps(&node).await, []);
+    let subjects = node.official_lists.subjects().await.unwrap();
+    let subject = &subjects.entries[0].public_part.as_ref().unwrap().subject;
+    assert_eq!((subject.primary_name(), json!(subject.birth_dates)), ("VERIK, Tolane", json!(["1958-11-22"])));
+}
+
+#[tokio::test]
+async fn new_remarks_and_links_are_reported_and_a_removed_record_withdraws_nothing() {
+    let (node, _) = listed(&["us"]).await;
+    let links = json!([{"relation": "linked_to", "name": "Dalmari Trading"}]);
+    import(&node, "us", Some(json!({"notes": ["Deceased."], "links": links, "birth_dates": []}))).await;
+    let new = ["link: linked to Dalmari Trading", "remark: Deceased."].map(|what| (what.to_owned(), None));
+    assert_eq!(told(&node, GapKind::NewAtSource).await, new);
+    assert_eq!(told(&node, GapKind::WithdrawnDetail).await.len(), 1);
+    import(&node, "us", None).await;
+    assert_eq!(Vec::from_iter(gaps(&node).await.iter().map(|gap| gap.kind)), [GapKind::DelistedAtSource]);
+}
+
+#[tokio::test]
+async fn a_moved_measure_needs_its_new_act_and_ends_when_its_successor_begins() {
+    let (node, entry) = listed(&["us"]).await;
+    import(&node, "us", Some(json!({"programmes": [{"authority": "A", "code": "PAARSS"}]}))).await;
+    let what = "FR's measure is under SYRIA, and its list now has the subject under PAARSS";
+    assert_eq!(told(&node, GapKind::MovedProgramme).await, [(what.to_owned(), None)]);
+    let unknown = drafted(&node, &[], Drafting::Replace(GivenParts::default())).await;
+    assert!(unknown.drafts.is_empty() && unknown.incomplete[0].missing.legal_act);
+    let made = drafted(&node, &[], Drafting::Replace(given("Order 2", "2025-06-30"))).await;
+    approve(&node, made.approval).await;
+    approve(&node, made.ending).await;
+    let measures = node.agreed_list.consensus().read(|list| list.entry(&entry).unwrap().measures.clone());
+    let measures = Vec::from_iter(measures.iter().map(|it| json!([it.measure.programme, it.measure.from, it.ended])));
+    assert_eq!(measures, [json!(["SYRIA", "2020", "2025-06-30"]), json!(["PAARSS", "2025-06-30", null])]);
+    assert_eq!(gaps(&node).await, []);
+}
+
+#[tokio::test]
+async fn a_closed_list_keeps_no_measure_alive_and_a_review_keeps_an_entry_without_one() {
+    let (node, entry) = listed(&[OFSI]).await;
+    let (lists, author) = (&node.official_lists, operator());
+    let remedies = async || Vec::from_iter(gaps(&node).await.iter().map(|gap| (gap.kind, gap.remedy)));
+    let retire = async |is_retired| {
+        lists.update_list(OFSI.parse().unwrap(), ListSettings { is_retired, max_age_days: None }).await.unwrap()
+    };
+    assert!(!retire(None).await.is_retired);
+    import(&node, SUCCESSOR, None).await;
+    assert_eq!(remedies().await, [(GapKind::DelistedAtSource, Some(Remedy::EndMeasures))]);
+    let status = retire(Some(false)).await;
+    assert_eq!(remedies().await, []);
+    let after = |days| comity_core::calendar::days_after(status.imported, days);
+    assert_eq!([status.stale_since(after(13)), status.stale_since(after(15))], [None, Some(after(14))]);
+    assert_eq!(retire(Some(true)).await.stale_since(after(15)), None);
+
+    // A review while a measure is in force does not answer its end.
+    node.approve(node.ballots.ask_review(&author, entry.clone()).await.unwrap()).await;
+    let (id, day) = (format!("{OFSI}-7").parse().unwrap(), "2026-01-28".parse().unwrap());
+    node.approve(node.ballots.ask_end_measure(&author, entry.clone(), id, day).await.unwrap()).await;
+    assert_eq!(remedies().await, [(GapKind::NoMeasureLeft, Some(Remedy::Review))]);
+    node.approve(node.ballots.ask_review(&author, entry).await.unwrap()).await;
+    assert_eq!(remedies().await, []);
+}

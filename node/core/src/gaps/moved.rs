@@ -1,0 +1,67 @@
+//! Finds the measures whose list has moved the subject to another programme.
+
+use std::collections::BTreeSet;
+
+use crate::gaps::gap::{Gap, GapId, GapKind};
+use crate::gaps::history::{History, RecordText};
+use crate::list::{Entry, Measure};
+use crate::proposal::PublicPart;
+use crate::subject::{Programme, SourceRecord};
+use crate::timestamp::Timestamp;
+
+/// Whether the programme of a measure is this code, or a list of codes with it.
+pub(super) fn is_under(measure: &Measure, code: &str) -> bool {
+    format!(", {},", measure.programme).to_lowercase().contains(&format!(", {code},").to_lowercase())
+}
+
+/// The programmes of a measure that its list had for the subject, and has no more. It stands on the live `records`.
+/// A programme that a member has named in its own words is never lost.
+pub fn lost_programmes(
+    measure: &Measure,
+    part: &PublicPart,
+    records: &[SourceRecord],
+    histories: &[History],
+) -> BTreeSet<String> {
+    let present = present(records, histories);
+    if present.is_empty() {
+        return BTreeSet::new();
+    }
+    let of_list = histories.iter().filter(|it| records.iter().any(|record| record.list == it.record().list));
+    let former = of_list.flat_map(History::texts).flat_map(|text| &text.designation.subject.programmes);
+    // The entry's text knows the programmes from before this node's first import.
+    let adopted = part.subject.programmes.iter().filter(|it| present.iter().any(|now| now.authority == it.authority));
+    let is_lost =
+        |code: &&String| is_under(measure, code) && !present.iter().any(|it| it.code.eq_ignore_ascii_case(code));
+    former.chain(adopted).map(|it| &it.code).filter(is_lost).cloned().collect()
+}
+
+/// The gap of a member's measures that have lost a programme. `basis` is from
+/// [`Survey::measures_of`](crate::gaps::Survey::measures_of).
+pub fn moved_programme(
+    entry: &Entry,
+    part: &PublicPart,
+    basis: &Gap,
+    histories: &[History],
+    now: Timestamp,
+) -> Option<Gap> {
+    let member = *basis.members.first()?;
+    let own = entry.unended().filter(|it| it.member == member && !it.measure.standing(None, now).is_over());
+    let lost = BTreeSet::from_iter(own.flat_map(|it| lost_programmes(&it.measure, part, &basis.records, histories)));
+    if lost.is_empty() {
+        return None;
+    }
+    let is_moved = |text: &&RecordText| text.designation.subject.programmes.iter().all(|it| !lost.contains(&it.code));
+    let live = histories.iter().filter(|it| basis.records.contains(it.record()));
+    let since = live.filter_map(|it| Some(it.texts().rev().take_while(is_moved).last()?.day)).max();
+    let present = BTreeSet::from_iter(present(&basis.records, histories).into_iter().map(|it| it.code.clone()));
+    let [lost, present] = [lost, present].map(|codes| Vec::from_iter(codes).join(", "));
+    let what = format!("{member}'s measure is under {lost}, and its list now has the subject under {present}");
+    let id = GapId::of(GapKind::MovedProgramme, &[&entry.id.to_string(), member.as_str(), &lost, &present]);
+    let (records, members) = (basis.records.clone(), basis.members.clone());
+    Some(Gap { records, members, since, ..Gap::of_entry(GapKind::MovedProgramme, id, &entry.id, &basis.subject, what) })
+}
+
+fn present<'a>(records: &[SourceRecord], histories: &'a [History]) -> Vec<&'a Programme> {
+    let live = histories.iter().filter(|it| records.contains(it.record()));
+    live.flat_map(|it| &it.last.designation.subject.programmes).collect()
+}

@@ -1,0 +1,67 @@
+//! Finds the remarks and links that a source has added about the subject of an entry.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::gaps::gap::{Gap, GapId, GapKind};
+use crate::gaps::history::History;
+use crate::gaps::missing_detail::MissingDetail;
+use crate::gaps::normal::{letters, words};
+use crate::list::EntryId;
+use crate::member::MemberId;
+use crate::proposal::PublicPart;
+use crate::subject::{Link, Slug, Subject};
+use crate::timestamp::Timestamp;
+
+/// How much of a remark is quoted.
+const QUOTED_MAX_CHARS: usize = 300;
+
+/// What live records have gained since the entry was `tabled`, or since their first import, and its text lacks.
+pub fn new_at_source(
+    entry: &EntryId,
+    part: &PublicPart,
+    tabled: Timestamp,
+    histories: &[History],
+    whose: &BTreeMap<Slug, MemberId>,
+) -> Vec<Gap> {
+    let mut gaps = Vec::new();
+    for history in histories.iter().filter(|it| it.is_live && it.last.imported > tabled) {
+        let then = history.earlier.iter().rfind(|text| text.imported <= tabled).or(history.earlier.first());
+        let (Some(then), now) = (then.map(|text| &text.designation), &history.last.designation) else { continue };
+        let statement = std::slice::from_ref(&part.statement_of_case);
+        let known = sentences(&then.subject, &then.reasons).chain(sentences(&part.subject, statement));
+        let mut known: BTreeSet<String> = known.map(letters).chain([String::new()]).collect();
+        let links = now.subject.links.iter().filter(|link| !has(&then.subject, link) && !has(&part.subject, link));
+        let links = links.map(|link| format!("{} {}", link.relation.as_str().replace('_', " "), link.name));
+        let mut found = Vec::from_iter(links.map(|text| (text.clone(), MissingDetail::Link { text })));
+        let new = Vec::from_iter(sentences(&now.subject, &now.reasons).filter(|it| known.insert(letters(it))));
+        if !new.is_empty() {
+            let whole = new.join(". ");
+            let mut text: String = whole.chars().take(QUOTED_MAX_CHARS).collect();
+            text.extend((text.len() < whole.len()).then_some('…'));
+            found.push((whole, MissingDetail::Remark { text }));
+        }
+        gaps.extend(found.into_iter().map(|(whole, detail)| {
+            let id = GapId::of(GapKind::NewAtSource, &[&entry.to_string(), &now.record.to_string(), &letters(&whole)]);
+            let what = detail.to_string();
+            Gap {
+                records: vec![now.record.clone()],
+                members: whose.get(&now.record.list).copied().into_iter().collect(),
+                detail: Some(detail),
+                ..Gap::of_entry(GapKind::NewAtSource, id, entry, part.subject.primary_name(), what)
+            }
+        }));
+    }
+    gaps
+}
+
+fn sentences<'a>(subject: &'a Subject, more: &'a [String]) -> impl Iterator<Item = &'a str> {
+    let texts = subject.notes.iter().chain(&subject.positions).chain(more);
+    texts.flat_map(|text| text.split([';', '\n', '“', '”'])).flat_map(|text| text.split(". ")).map(str::trim)
+}
+
+/// A link to an entry has that entry's number as its name, so only its record can be compared.
+fn has(subject: &Subject, link: &Link) -> bool {
+    let is_same_end =
+        |it: &Link| it.record.is_some() && it.record == link.record || words(&it.name) == words(&link.name);
+    subject.links.iter().any(|it| it.relation == link.relation && is_same_end(it))
+}
