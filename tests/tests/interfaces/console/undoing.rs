@@ -77,6 +77,6 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
     let ballot = tabled(setup, "FR", &["proposal", "table", &again]).await;
     assert_shows(&visitor, &format!("/ballots/{ballot}"), "The states seem to have delisted this subject");
     look(&mut browser, &axe, &other.address, &format!("/ballots/{ballot}"), "delisted-before");
-    // Germany never had the proposal, and the entry had no measure.
-    assert!(setup.ballot("DE", &ballot, |_| true).await["cautions"].is_null());
+    // Germany recognises him by its own amendment.
+    setup.ballot("DE", &ballot, |ballot| ballot["cautions"].to_string().contains("have delisted")).await;
 }

@@ -93,7 +93,7 @@ impl Caller<'_> {
 
     /// The encoded request of a method about this subject.
     pub fn request(&self, method: &str, subject: &Subject) -> Vec<u8> {
-        let Fixture { entry, voted, silent, agreed, gap, .. } = self.fixture;
+        let Fixture { entry, other_entry, voted, silent, agreed, gap, .. } = self.fixture;
         let federation = self.federation().0.to_vec();
         let (record, partner) = (subject.record.clone(), self.partner());
         match method {
@@ -322,7 +322,7 @@ impl Caller<'_> {
                     .encode_to_vec()
             }
             "BallotService/TableMotion" => {
-                let motion = Motion::Delist { entry: entry.parse().unwrap(), ground: Ground::Other };
+                let motion = Motion::Delist { entry: other_entry.parse().unwrap(), ground: Ground::Other };
                 v1::TableMotionRequest {
                     motion_json: canonical::to_vec(&motion),
                     statement: "It ends.".into(),

@@ -29,6 +29,8 @@ pub struct Fixture {
     pub subject: Subject,
     /// An entry of the list, with a measure of France's.
     pub entry: String,
+    /// An entry without an open ballot.
+    pub other_entry: String,
     /// A ballot on a proposal, decided by votes.
     pub voted: String,
     /// A ballot on another text for the entry, decided by silence. Germany has placed a hold on it.
@@ -124,6 +126,7 @@ impl Fixture {
         let measure = ["measure", "attach", &entry, "--id", "m1", "--programme", "CW", "--from", "2026-01-01"];
         let measure = [&measure[..], &["--legal-act", "Act 1", "--imposes", "asset_freeze"]].concat();
         setup.approved(OWN, Operator, &measure).await;
+        let other_entry = setup.listed(OWN, &["FR", "DE"], "VERIK, Tolan").await;
         let tabled = setup.draft_of(OWN, "ROE, Rita", "The case for publication.").await;
         let voted = setup.table(OWN, &tabled).await;
         let text_of = setup.draft_of(OWN, "DOE, Ada Maria", "Another case for publication.").await;
@@ -148,7 +151,7 @@ impl Fixture {
         let agreed = agreed(&setup).await;
         let gaps = setup.ok(OWN, Operator, &["gaps", "--kind", "no_contribution", "--member", "CA"]).await;
         let gap = text(&gaps["gaps"][0], "id");
-        Self { setup, subject, entry, voted, silent, agreed, gap }
+        Self { setup, subject, entry, other_entry, voted, silent, agreed, gap }
     }
 }
 
