@@ -16,7 +16,7 @@ pub(crate) use self::files::files_at;
 use self::table::Table;
 use crate::error::ImportError;
 use crate::ofac::{self, Listed, Profile};
-use crate::sink::Sink;
+use crate::sink::{CUT_REMARKS, Sink};
 use crate::source::{Source, Spec};
 
 pub(crate) const SPEC: Spec = Spec {
@@ -135,7 +135,7 @@ impl Set {
             }
             None if remarks.chars().count() >= REMARKS_MAX_CHARS => {
                 let text = "the end of the remarks may be missing: the list came without its file of comments";
-                profile.note("remarks without their comments", text.to_owned());
+                profile.note(CUT_REMARKS, text.to_owned());
             }
             None => {}
         }

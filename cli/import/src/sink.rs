@@ -7,7 +7,7 @@ use std::fmt;
 use std::path::Path;
 
 use comity_core::canonical;
-use comity_core::designation::Designation;
+use comity_core::designation::{self, Designation};
 use comity_core::edtf::PartialDate;
 use comity_core::subject::{Slug, Subject};
 
@@ -53,6 +53,17 @@ pub struct Tally {
     /// What is hidden or struck out in a workbook. It is among the designations.
     #[serde(skip_serializing_if = "TakenOut::is_empty")]
     pub taken_out: TakenOut,
+}
+
+/// The place under which records are counted whose remarks go on in a file that was not given.
+pub(crate) const CUT_REMARKS: &str = "remarks without their comments";
+
+impl Tally {
+    /// What the list can lack although the authority has published it.
+    pub fn unread(&self) -> Option<designation::Unread> {
+        let details = self.noted.contains_key(CUT_REMARKS).then_some(designation::Unread::Details);
+        (self.left_out > 0).then_some(designation::Unread::Records).or(details)
+    }
 }
 
 /// A record or row that could not be read.

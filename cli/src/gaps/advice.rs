@@ -38,14 +38,14 @@ pub(super) fn next(gap: &Gap, own: MemberId) -> String {
             let others = Vec::from_iter(gap.members.iter().map(MemberId::as_str));
             format!("{} decides: ask it, or  {dismiss}", others.join(", "))
         }
-        GapKind::DelistedAtSource if gap.since.is_none() => format!("comity measure list {entry}"),
+        GapKind::DelistedAtSource if gap.remedy == Some(Remedy::EndMeasures) => {
+            format!("comity measure end {entry} --all --ended {}", quoted(&since))
+        }
         GapKind::DelistedAtSource => {
-            let first = if gap.remedy == Some(Remedy::ImportWhole) { "import the whole list, or  " } else { "" };
-            format!("{first}comity measure end {entry} --all --ended {}", quoted(&since))
+            let first = if gap.remedy == Some(Remedy::ImportWhole) { "import the whole list, or " } else { "" };
+            format!("{first}end those that stood on the list:  comity measure list {entry}, or  {dismiss}")
         }
-        GapKind::MovedProgramme => {
-            format!("comity gaps draft --replace --entry {entry} --legal-act TEXT --from {}", quoted(&since))
-        }
+        GapKind::MovedProgramme => format!("comity gaps draft --replace --entry {entry}"),
         GapKind::WithdrawnDetail => format!("amend the entry in the console, or if the detail stands  {dismiss}"),
         GapKind::NewAtSource => format!("{dismiss}, or if it ends the listing  {}", delist("other")),
         GapKind::MixedEntry => {

@@ -212,7 +212,7 @@ async fn store(
     }
     let sources = tally.sources.iter().map(|(name, rows)| (name.clone(), *rows)).collect();
     let asked = Asked::about(format!("list {}", what.list), "comity import lists");
-    let imported = import.finish(what.published.or(tally.published), sources).await;
+    let imported = import.finish(what.published.or(tally.published), sources, tally.unread()).await;
     Ok((tally, sent, imported.map_err(|error| asked.refused(error))?))
 }
 

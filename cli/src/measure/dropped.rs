@@ -39,8 +39,10 @@ pub(super) async fn entries(
                 dropped.insert(entry.clone(), day);
                 continue;
             }
-            (Some(Remedy::ImportWhole), ..) => "it may be under a programme that was not imported".to_owned(),
-            (_, Some(_), _) => format!("the measure began after the removal:  comity gaps --gap {id}"),
+            (Some(Remedy::ImportWhole), ..) => "it may be in a part of the list that was not imported".to_owned(),
+            (_, Some(_), _) => {
+                format!("it has several measures, or one from after the removal:  comity gaps --gap {id}")
+            }
             (_, None, _) => "this node's version cannot tell which measure to end".to_owned(),
         };
         session.output.note(&format!("left out: {entry}: {why}"));

@@ -74,7 +74,7 @@ pub(super) async fn end(
     if ended.is_none() {
         session
             .output
-            .note("each ends as of its list's date, or of the import if that has none; --ended gives another");
+            .note("each ends as of its list's date or import, or today for a closed list; --ended gives another day");
     }
     let requested = answer::Measure::end_all(&node, &measures).await.map_err(refused)?;
     let is_asked = |command: &Command| {

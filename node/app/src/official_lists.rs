@@ -30,7 +30,7 @@ use std::sync::Arc;
 
 use comity_consensus::Consensus;
 use comity_core::RecordId;
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, Unread};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::Gap;
 use comity_core::list::EntryId;
@@ -160,6 +160,7 @@ impl ListImport {
         sent: u64,
         published: Option<PartialDate>,
         sources: BTreeMap<String, u64>,
+        unread: Option<Unread>,
     ) -> Result<Imported, AppError> {
         if sent != self.taken {
             let problem = format!("{} designations arrived: the list is truncated, and is not imported", self.taken);
@@ -172,7 +173,15 @@ impl ListImport {
             );
         }
         let ImportOptions { member, programmes, anyway, .. } = self.what;
-        let new = NewSnapshot { member, published, programmes, sources, author: self.author, at: comity_system::now() };
+        let new = NewSnapshot {
+            member,
+            published,
+            programmes,
+            sources,
+            unread,
+            author: self.author,
+            at: comity_system::now(),
+        };
         Ok(self.import.finish(new, anyway).await?)
     }
 }

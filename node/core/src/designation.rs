@@ -5,7 +5,7 @@ mod shrinking;
 
 use serde::{Deserialize, Serialize};
 
-pub use self::shrinking::{LostSource, has_shrunk};
+pub use self::shrinking::{LostSource, Unread, has_shrunk};
 use crate::edtf::PartialDate;
 use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};

@@ -32,7 +32,7 @@ pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, Remedy};
 pub use self::history::{History, RecordText};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::missing_detail::MissingDetail;
-pub use self::moved::{lost_programmes, moved_programme};
+pub use self::moved::{lost_programmes, moved_on, moved_programme};
 pub use self::remarks::new_at_source;
 pub use self::reviewed::close_reviewed;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};

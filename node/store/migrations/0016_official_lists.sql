@@ -3,6 +3,8 @@ CREATE TABLE official_list (
     list         TEXT NOT NULL PRIMARY KEY,
     -- Its last import, even if that changed nothing.
     imported_at  BIGINT NOT NULL,
+    -- What that import could not read: 'records', 'details' or nothing.
+    unread       TEXT,
     -- 1 or 0. Nothing if no person has decided it.
     is_retired   BIGINT,
     -- Nothing for the default.

@@ -10,7 +10,7 @@ use comity_core::designation::Designation;
 use comity_core::subject::{Slug, SourceRecord};
 
 pub use import::Import;
-pub use types::{Change, ImportError, Imported, ListSettings, NewSnapshot, Snapshot, Version};
+pub use types::{Change, ImportError, Imported, LastImport, ListSettings, NewSnapshot, Snapshot, Version};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};

@@ -10990,6 +10990,10 @@ pub struct ImportListRequest {
     /// In the last message: the lists that the file combines, if it has several. At most 1000.
     #[prost(message, repeated, tag = "9")]
     pub sources: ::prost::alloc::vec::Vec<ListSource>,
+    /// In the last message: "records" if rows of the file could not be read, "details" if only some records are cut short.
+    /// Until the next import, what the list lacks is then only reported. Empty if all was read.
+    #[prost(string, tag = "10")]
+    pub unread: ::prost::alloc::string::String,
 }
 /// One of the lists in a file that combines several.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

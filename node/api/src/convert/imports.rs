@@ -25,7 +25,7 @@ pub(crate) fn snapshot(snapshot: Snapshot) -> v1::Snapshot {
 
 pub(crate) fn newest_snapshot(list: ListStatus) -> v1::Snapshot {
     let is_stale = list.stale_since(comity_system::now()).is_some();
-    let ListStatus { newest, imported, is_retired, max_age_days } = list;
+    let ListStatus { newest, imported, is_retired, max_age_days, .. } = list;
     let status = v1::OfficialListStatus { imported: time(imported), is_retired, max_age_days, is_stale };
     v1::Snapshot { status: Some(status), ..snapshot(newest) }
 }

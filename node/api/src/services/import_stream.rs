@@ -77,8 +77,9 @@ impl WholeList {
     /// Commits the import.
     pub(super) async fn finish(self) -> Result<v1::ImportListResponse, Status> {
         let published = parse_optional("published", &self.last.published)?;
+        let unread = parse_optional("unread", &self.last.unread)?;
         let sources = self.last.sources.into_iter().map(|source| (source.name, source.rows)).collect();
-        let imported = self.import.finish(self.last.sent, published, sources).await.map_err(status::of)?;
+        let imported = self.import.finish(self.last.sent, published, sources, unread).await.map_err(status::of)?;
         let (snapshot, unchanged) = match imported {
             Imported::New(snapshot) => (snapshot, false),
             Imported::Unchanged(snapshot) => (snapshot, true),

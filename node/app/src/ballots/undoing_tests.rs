@@ -58,7 +58,7 @@ async fn import(node: &TestNode, people: &[(&str, &str, &str)]) {
     let options = ImportOptions { list, member, programmes: Vec::new(), anyway: false };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&Vec::from_iter(people.iter().map(document))).await.unwrap();
-    import.finish(people.len() as u64, None, Default::default()).await.unwrap();
+    import.finish(people.len() as u64, None, Default::default(), None).await.unwrap();
     if node.official_lists.scope().await.unwrap().is_none() {
         let rules = people.iter().map(|(id, ..)| json!({"record": format!("fr:{id}"), "because": "ours"}));
         let scope = json!({"include": Vec::from_iter(rules)}).to_string();

@@ -1,8 +1,10 @@
 //! The gaps between an entry and the texts of its records, present and earlier.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::gaps::{Gap, History, RecordText, missing_details, moved_programme, new_at_source, withdrawn_details};
+use comity_core::gaps::{
+    Gap, GapId, History, RecordText, Remedy, missing_details, moved_programme, new_at_source, withdrawn_details,
+};
 use comity_core::list::EntryId;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, Timestamp};
@@ -17,7 +19,7 @@ impl OfficialLists {
         &self,
         subjects: &Subjects,
         measures: &[Gap],
-        whose: &BTreeMap<Slug, MemberId>,
+        (whose, unread): (&BTreeMap<Slug, MemberId>, &BTreeSet<Slug>),
         now: Timestamp,
     ) -> Result<Vec<Gap>, AppError> {
         let (mut gaps, mut bases) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
@@ -30,12 +32,26 @@ impl OfficialLists {
             let live = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
             let tabled = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.tabled_at));
             gaps.extend(missing_details(&entry.id, part, &live, whose));
-            gaps.extend(withdrawn_details(&entry.id, part, &histories, whose));
+            gaps.extend(withdrawn_details(&entry.id, part, &histories, whose, unread));
             gaps.extend(new_at_source(&entry.id, part, tabled.unwrap_or(entry.listed_at), &histories, whose));
             let bases = bases.get(&Some(&entry.id)).into_iter().flatten();
             gaps.extend(bases.filter_map(|basis| moved_programme(entry, part, basis, &histories, now)));
         }
         Ok(gaps)
+    }
+
+    /// For each removal that a review closes, when this node imported it.
+    pub(super) async fn removals_learned(&self, gaps: &[Gap]) -> Result<BTreeMap<GapId, Timestamp>, AppError> {
+        let mut learned = BTreeMap::new();
+        for gap in gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Review)) {
+            let mut last = None;
+            for record in &gap.records {
+                let versions = self.store.official_lists().versions(record).await.map_err(InternalError::Store)?;
+                last = last.max(versions.first().filter(|it| !it.is_there).map(|it| it.snapshot.at));
+            }
+            learned.extend(last.map(|at| (gap.id, at)));
+        }
+        Ok(learned)
     }
 
     /// What official lists have said of an entry's subject.

@@ -1,6 +1,7 @@
 //! The agreed list follows the corrections and removals of its sources.
 
 use comity_core::approval::Attention;
+use comity_core::designation::Unread;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;
 use comity_core::testing::member;
@@ -32,6 +33,10 @@ fn subject(lists: &[&str], changes: &Value) -> Value {
 
 /// Imports a list of this member that has somebody else, and Verik with these changes if there are any.
 async fn import(node: &TestNode, list: &str, changes: Option<Value>) {
+    import_part(node, list, changes, None).await;
+}
+
+async fn import_part(node: &TestNode, list: &str, changes: Option<Value>, unread: Option<Unread>) {
     let names = json!([{"full": "OTHER, Ann", "kind": "primary"}]);
     let other = json!({"kind": "person", "names": names, "source_records": [{"list": list, "id": "8"}]});
     let document = |subject: Value| json!({"record": subject["source_records"][0], "subject": subject}).to_string();
@@ -41,7 +46,7 @@ async fn import(node: &TestNode, list: &str, changes: Option<Value>) {
     let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&documents).await.unwrap();
-    import.finish(documents.len() as u64, None, Default::default()).await.unwrap();
+    import.finish(documents.len() as u64, None, Default::default(), unread).await.unwrap();
 }
 
 /// A node whose entry names these lists, of which the first is imported and has given it a measure.
@@ -163,4 +168,46 @@ async fn a_closed_list_keeps_no_measure_alive_and_a_review_keeps_an_entry_withou
     assert_eq!(remedies().await, [(GapKind::NoMeasureLeft, Some(Remedy::Review))]);
     node.approve(node.ballots.ask_review(&author, entry).await.unwrap()).await;
     assert_eq!(remedies().await, []);
+}
+
+#[tokio::test]
+async fn what_an_incomplete_import_lacks_is_only_reported() {
+    let (node, _) = listed(&["us"]).await;
+    let remedies = async || Vec::from_iter(gaps(&node).await.iter().map(|gap| gap.remedy));
+    for (changes, unread, remedy) in [
+        (Some(json!({"birth_dates": []})), Some(Unread::Details), None),
+        (Some(json!({"birth_dates": []})), None, Some(Remedy::Remove)),
+        (None, Some(Unread::Records), Some(Remedy::ImportWhole)),
+        (None, Some(Unread::Details), Some(Remedy::EndMeasures)),
+    ] {
+        import_part(&node, "us", changes, unread).await;
+        assert_eq!(remedies().await, [remedy], "{unread:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_removal_leaves_several_measures_to_a_person() {
+    let (node, entry) = listed(&["us"]).await;
+    let other = json!({"id": "M-2", "programme": "P", "legal_act": "Act 7", "imposes": ["travel_ban"], "from": "2021"});
+    let other = serde_json::from_value(other).unwrap();
+    node.approve(node.ballots.ask_attach_measure(&operator(), entry, other).await.unwrap()).await;
+    import(&node, "us", None).await;
+    assert_eq!(told(&node, GapKind::DelistedAtSource).await[0].1, None);
+}
+
+#[tokio::test]
+async fn a_new_name_takes_none_of_several_withdrawn_ones_along() {
+    let (node, entry) = listed(&["us"]).await;
+    let official = || Drafting::Singly(Marking::originator_only(Tier::Official));
+    let with = |aliases: &[&str]| {
+        let aliases = aliases.iter().map(|name| json!({"full": name, "kind": "alias"}));
+        let names = aliases.chain([json!({"full": "VERIK, Tolan", "kind": "primary"})]);
+        Some(json!({"names": Vec::from_iter(names)}))
+    };
+    import(&node, "us", with(&["Abu Samir", "Abu Nadim"])).await;
+    let made = drafted(&node, &[GapKind::MissingDetail], official()).await;
+    let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
+    table(&node, id, Some(entry)).await;
+    import(&node, "us", with(&["Abu Karim"])).await;
+    assert_eq!(drafted(&node, &[GapKind::MissingDetail], official()).await.drafts[0].gaps.len(), 1);
 }

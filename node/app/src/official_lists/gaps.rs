@@ -107,11 +107,12 @@ impl OfficialLists {
         let (of_lists, own) = (whose.clone(), self.members.member());
         let with_duplicates = filter.wants(GapKind::DuplicateEntry);
         let with_texts = OF_TEXTS.into_iter().any(|kind| filter.wants(kind));
+        let lists = self.statuses().await?;
+        let partial = BTreeSet::from_iter(lists.iter().filter(|it| it.is_partial()).map(|it| it.newest.list.clone()));
         let survey = move || {
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
-            let partial = subjects.snapshots.iter().filter(|it| !it.programmes.is_empty()).map(|it| it.list.clone());
-            let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial.collect());
+            let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial);
             let survey = Survey { groups, scope, entries: &entries, members: &members, whose, retired, partial, now };
             let measured = members.iter().map(|it| it.member).filter(|member| with_texts || *member == own);
             let (mut gaps, measures) = (survey.gaps(), Vec::from_iter(measured.flat_map(|it| survey.measures_of(it))));
@@ -126,9 +127,11 @@ impl OfficialLists {
         let surveyed = tokio::task::spawn_blocking(survey).await;
         let (mut gaps, measures, idle_rules, subjects) =
             surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        self.consensus.read(|list| close_reviewed(list, &mut gaps));
+        let learned = self.removals_learned(&gaps).await?;
+        self.consensus.read(|list| close_reviewed(list, &mut gaps, &learned));
         if with_texts {
-            gaps.extend(self.gaps_of_texts(&subjects, &measures, &whose, now).await?);
+            let unread = lists.into_iter().filter(|it| it.unread.is_some()).map(|it| it.newest.list).collect();
+            gaps.extend(self.gaps_of_texts(&subjects, &measures, (&whose, &unread), now).await?);
         }
         let own_measures = measures.into_iter().filter(|gap| gap.members.contains(&own)).collect();
         if filter.wants(GapKind::MissingEntry) || filter.wants(GapKind::DelistedBefore) {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::SpiffeId;
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GivenParts, ListedMeasure, lost_programmes};
+use comity_core::gaps::{GivenParts, ListedMeasure, lost_programmes, moved_on};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 
 use crate::approvals::view::ApprovalView;
@@ -27,10 +27,11 @@ struct Replaced {
 }
 
 impl Replaced {
-    /// A measure that moves to another programme ends on the day when its successor begins. A wrong one ends today.
-    fn new(entry: &EntryId, old: &Measure, new: &Measure) -> Self {
-        let is_moved = old.programme != new.programme && old.from.is_earlier(new.from);
-        let ended = if is_moved { new.from } else { PartialDate::of_day(comity_system::now()) };
+    /// A wrong measure ends today. One that has lost a programme ends when its successor begins, or, if that has the
+    /// same first day, when the list `moved` the subject.
+    fn new(entry: &EntryId, old: &Measure, new: &Measure, moved: Option<PartialDate>) -> Self {
+        let day = moved.and_then(|moved| [new.from, moved].into_iter().find(|day| old.from.is_earlier(*day)));
+        let ended = day.unwrap_or(PartialDate::of_day(comity_system::now()));
         Self { entry: entry.clone(), wrong: old.id.clone(), by: new.id.clone(), ended }
     }
 }
@@ -48,6 +49,11 @@ impl OfficialLists {
         for gap in surveyed.wanted(&surveyed.own_measures, filter) {
             let Some(view) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)) else { continue };
             let entry = &view.entry;
+            let histories = self.histories_of(&surveyed.subjects, &entry.id).await?;
+            let moved = |old: &Measure| {
+                let lost = lost_programmes(old, view.public_part.as_ref()?, &gap.records, &histories);
+                moved_on(&lost, &gap.records, &histories)
+            };
             let (current, unfinished) = self.own_measures(entry).await?;
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
@@ -57,7 +63,7 @@ impl OfficialLists {
                 (done.more, done.left) = (done.more + 1, done.left + 1);
                 continue;
             }
-            replaced.extend(unfinished);
+            replaced.extend(unfinished.into_iter().map(|(old, by)| Replaced::new(&entry.id, old, by, moved(old))));
             // Of several measures, only a person can tell which one the list means.
             let [old] = current[..] else {
                 done.ambiguous.extend((!current.is_empty()).then(|| entry.id.clone()));
@@ -68,10 +74,7 @@ impl OfficialLists {
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
             let Some(id) = listed.unused_id(is_used) else { continue };
-            let histories = self.histories_of(&surveyed.subjects, &entry.id).await?;
-            let mut lost =
-                view.public_part.iter().flat_map(|part| lost_programmes(old, part, &gap.records, &histories));
-            let measure = match lost.next() {
+            let measure = match moved(old) {
                 Some(_) => listed.successor_of(old, id, given).map(Some),
                 None => Ok(listed.correction_of(old, id)),
             };
@@ -101,7 +104,7 @@ impl OfficialLists {
             typed.extend(typed_date(&item, &measure, &listed));
             attached.push(item);
             ids.insert(measure.id.clone());
-            replaced.push(Replaced::new(&entry.id, old, &measure));
+            replaced.push(Replaced::new(&entry.id, old, &measure, moved(old)));
             let what = Drafted::Measure {
                 is_from_typed: listed.is_typed(measure.from),
                 measure: Box::new(measure),
@@ -121,7 +124,10 @@ impl OfficialLists {
     }
 
     /// This member's measures on an entry that are not over, and apart from them those whose replacement is attached already.
-    async fn own_measures<'a>(&self, entry: &'a Entry) -> Result<(Vec<&'a Measure>, Vec<Replaced>), AppError> {
+    async fn own_measures<'a>(
+        &self,
+        entry: &'a Entry,
+    ) -> Result<(Vec<&'a Measure>, Vec<(&'a Measure, &'a Measure)>), AppError> {
         let (member, now) = (self.members.member(), comity_system::now());
         let own = entry.unended().filter(|it| it.member == member).map(|it| &it.measure);
         let own: Vec<&Measure> = own.filter(|it| !matches!(it.standing(None, now), MeasureStanding::Over(_))).collect();
@@ -129,7 +135,7 @@ impl OfficialLists {
         for measure in own.iter().copied() {
             let attempts = self.ballots.replacements(&measure.id).await?;
             match attempts.iter().find_map(|attempt| own.iter().find(|other| other.id == attempt.by)) {
-                Some(by) => replaced.push(Replaced::new(&entry.id, measure, by)),
+                Some(by) => replaced.push((measure, *by)),
                 None => current.push(measure),
             }
         }

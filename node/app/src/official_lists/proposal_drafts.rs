@@ -119,17 +119,21 @@ fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<Joined
     (!pairs.is_empty()).then_some(JoinedByName { pairs })
 }
 
-/// Adds the other half of each correction: a new date of birth takes the withdrawn one along, and the reverse.
+/// Adds the other half of each correction: a withdrawn detail takes along what its record has instead, and a new one
+/// the withdrawn one, if the record has withdrawn only one of that sort.
 fn with_corrections<'a>(surveyed: &'a SurveyResult, requested: &[&'a Gap]) -> Vec<&'a Gap> {
-    let half = |gap: &'a Gap| {
+    let halves = |gap: &'a Gap| {
         let is_removed = gap.remedy == Some(Remedy::Remove);
-        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail)?;
-        Some((gap.entry.as_ref()?, detail.code(), is_removed))
+        let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail);
+        gap.records.iter().filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code()), is_removed)))
     };
-    let others = requested.iter().filter_map(|gap| half(gap));
-    let others = BTreeSet::from_iter(others.map(|(entry, sort, is_removed)| (entry, sort, !is_removed)));
-    let others = surveyed.report.gaps.iter().filter(|gap| half(gap).is_some_and(|half| others.contains(&half)));
-    requested.iter().copied().chain(others).collect()
+    let mut all = BTreeMap::<_, Vec<&Gap>>::new();
+    for gap in &surveyed.report.gaps {
+        halves(gap).for_each(|half| all.entry(half).or_default().push(gap));
+    }
+    let others = BTreeSet::from_iter(requested.iter().flat_map(|gap| halves(gap))).into_iter();
+    let others = others.filter_map(|(of, removed)| all.get(&(of, !removed)).filter(|it| removed || it.len() == 1));
+    requested.iter().chain(others.flatten()).copied().collect()
 }
 
 /// For each proposal, its first gap and the ids of all its gaps. One amendment has all details of its entry.

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 
 use comity_core::calendar::days_after;
+use comity_core::designation::Unread;
 use comity_core::subject::Slug;
 use comity_core::warning::Warning;
 use comity_core::{FieldProblem, Timestamp, Violations};
-use comity_store::official::{ListSettings, Snapshot};
+use comity_store::official::{LastImport, ListSettings, Snapshot};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -23,12 +24,18 @@ pub struct ListStatus {
     pub newest: Snapshot,
     /// Its last import, even if that changed nothing.
     pub imported: Timestamp,
+    pub unread: Option<Unread>,
     /// A retired list asks for no entry, measure or detail, keeps no measure alive, and is not screened against.
     pub is_retired: bool,
     pub max_age_days: u32,
 }
 
 impl ListStatus {
+    /// Whether a subject can be on the authority's list and not in the newest snapshot.
+    pub(super) fn is_partial(&self) -> bool {
+        !self.newest.programmes.is_empty() || self.unread == Some(Unread::Records)
+    }
+
     /// When its next import was due, if that has passed.
     pub fn stale_since(&self, now: Timestamp) -> Option<Timestamp> {
         Some(days_after(self.imported, self.max_age_days)).filter(|due| !self.is_retired && *due <= now)
@@ -45,10 +52,11 @@ impl OfficialLists {
         let newest = self.snapshots(None, None).await?;
         let stored = self.store.official_lists().settings().await.map_err(InternalError::Store)?;
         let status = |snapshot: &Snapshot| {
-            let (imported, set) = stored.get(&snapshot.list).copied().unwrap_or((snapshot.at, ListSettings::default()));
+            let unknown = (LastImport { at: snapshot.at, unread: None }, ListSettings::default());
+            let (LastImport { at: imported, unread }, set) = stored.get(&snapshot.list).copied().unwrap_or(unknown);
             let is_retired = set.is_retired.unwrap_or_else(|| newest.iter().any(|other| succeeds(other, snapshot)));
             let max_age_days = set.max_age_days.unwrap_or(DEFAULT_MAX_AGE_DAYS);
-            ListStatus { newest: snapshot.clone(), imported, is_retired, max_age_days }
+            ListStatus { newest: snapshot.clone(), imported, unread, is_retired, max_age_days }
         };
         Ok(newest.iter().map(status).collect())
     }

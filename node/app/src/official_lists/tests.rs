@@ -28,7 +28,7 @@ async fn import(node: &TestNode) -> ListImport {
 /// A node that has both records, and only `us:1` in its scope.
 async fn node_with_a_gap() -> TestNode {
     let node = TestNode::new().await;
-    import(&node).await.finish(2, None, BTreeMap::new()).await.unwrap();
+    import(&node).await.finish(2, None, BTreeMap::new(), None).await.unwrap();
     let scope = br#"{"include":[{"record":"us:1","because":"an inquiry names her"}]}"#;
     node.official_lists.apply_scope(&operator(), scope, 0).await.unwrap();
     node
@@ -45,7 +45,7 @@ async fn report(node: &TestNode) -> GapReport {
 #[tokio::test]
 async fn an_incomplete_import_makes_no_snapshot() {
     let node = TestNode::new().await;
-    let refused = import(&node).await.finish(3, None, BTreeMap::new()).await.unwrap_err();
+    let refused = import(&node).await.finish(3, None, BTreeMap::new(), None).await.unwrap_err();
     assert!(refused.to_string().contains("truncated"), "{refused}");
     assert!(node.official_lists.snapshots(None, None).await.unwrap().is_empty());
 }
@@ -84,7 +84,7 @@ async fn import_namesakes(node: &TestNode, people: &[(&str, Option<&str>, Option
     let options = ImportOptions { list: "us".parse().unwrap(), member: None, programmes: Vec::new(), anyway: false };
     let mut import = node.official_lists.begin_import(&operator(), options).await.unwrap();
     import.put(&people.iter().map(document).collect::<Vec<_>>()).await.unwrap();
-    import.finish(people.len() as u64, None, BTreeMap::new()).await.unwrap();
+    import.finish(people.len() as u64, None, BTreeMap::new(), None).await.unwrap();
 }
 
 #[tokio::test]

@@ -247,7 +247,7 @@ async fn the_gaps_of_a_kind_are_one_task_and_each_new_one_is_notified() {
         let options = ImportOptions { list, member, programmes: Vec::new(), anyway: true };
         let mut import = node.official_lists.begin_import(&author, options).await.unwrap();
         import.put(&Vec::from_iter(documents)).await.unwrap();
-        import.finish(names.len() as u64, None, Default::default()).await.unwrap();
+        import.finish(names.len() as u64, None, Default::default(), None).await.unwrap();
     };
     let names = ["Orlo", "Vek", "Tamsin"];
     for name in names {

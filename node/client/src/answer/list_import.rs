@@ -1,6 +1,6 @@
 //! Sends an official list to the node while it is being read.
 
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, Unread};
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 use comity_core::{MemberId, canonical};
@@ -90,10 +90,12 @@ impl ListImport {
         self,
         published: Option<PartialDate>,
         sources: Vec<(String, u64)>,
+        unread: Option<Unread>,
     ) -> Result<Imported, CallError> {
         let Self { sender, call, mut message, count, .. } = self;
         message.sent = count;
         message.published = published.map(|published| published.to_string()).unwrap_or_default();
+        message.unread = unread.map(|unread| unread.to_string()).unwrap_or_default();
         message.sources = sources.into_iter().map(|(name, rows)| v1::ListSource { name, rows }).collect();
         // If the node has stopped reading, its answer has the reason.
         let _ = sender.send(message).await;

@@ -7,6 +7,16 @@ const SHRINK_FROM: u64 = 50;
 /// A source with fewer rows can become empty by ordinary delistings.
 const SOURCE_FROM: u64 = 5;
 
+crate::words! {
+    /// What an import could not read. That the list lacks it then does not show that the authority has removed it.
+    pub enum Unread {
+        /// Some records are cut short.
+        Details = "details",
+        /// Some rows were left out, so records and details can be missing.
+        Records = "records",
+    }
+}
+
 /// One of the lists that a consolidated list is made of, and that a newer file has lost.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LostSource {

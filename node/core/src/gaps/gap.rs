@@ -42,9 +42,9 @@ crate::words! {
     pub enum Remedy {
         /// A drafted amendment removes the detail.
         Remove = "remove",
-        /// The member ends its measures.
+        /// The member ends its only measure.
         EndMeasures = "end_measures",
-        /// Only some programmes of the list were imported, so the subject may still be on it.
+        /// Only a part of the list was imported, so the subject may still be on it.
         ImportWhole = "import_whole",
         /// Any member reviews the entry, or the members delist it.
         Review = "review",

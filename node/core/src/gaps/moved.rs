@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::gaps::history::{History, RecordText};
 use crate::list::{Entry, Measure};
@@ -50,15 +51,20 @@ pub fn moved_programme(
     if lost.is_empty() {
         return None;
     }
-    let is_moved = |text: &&RecordText| text.designation.subject.programmes.iter().all(|it| !lost.contains(&it.code));
-    let live = histories.iter().filter(|it| basis.records.contains(it.record()));
-    let since = live.filter_map(|it| Some(it.texts().rev().take_while(is_moved).last()?.day)).max();
+    let since = moved_on(&lost, &basis.records, histories);
     let present = BTreeSet::from_iter(present(&basis.records, histories).into_iter().map(|it| it.code.clone()));
     let [lost, present] = [lost, present].map(|codes| Vec::from_iter(codes).join(", "));
     let what = format!("{member}'s measure is under {lost}, and its list now has the subject under {present}");
     let id = GapId::of(GapKind::MovedProgramme, &[&entry.id.to_string(), member.as_str(), &lost, &present]);
     let (records, members) = (basis.records.clone(), basis.members.clone());
     Some(Gap { records, members, since, ..Gap::of_entry(GapKind::MovedProgramme, id, &entry.id, &basis.subject, what) })
+}
+
+/// The date of the snapshot since which the live `records` have none of the `lost` programmes.
+pub fn moved_on(lost: &BTreeSet<String>, records: &[SourceRecord], histories: &[History]) -> Option<PartialDate> {
+    let is_moved = |text: &&RecordText| text.designation.subject.programmes.iter().all(|it| !lost.contains(&it.code));
+    let live = histories.iter().filter(|it| !lost.is_empty() && records.contains(it.record()));
+    live.filter_map(|it| Some(it.texts().rev().take_while(is_moved).last()?.day)).max()
 }
 
 fn present<'a>(records: &[SourceRecord], histories: &'a [History]) -> Vec<&'a Programme> {

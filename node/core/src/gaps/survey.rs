@@ -28,7 +28,7 @@ pub struct Survey<'a> {
     pub whose: &'a BTreeMap<Slug, MemberId>,
     /// The lists that no longer count.
     pub retired: &'a BTreeSet<Slug>,
-    /// The lists of which only some programmes were imported.
+    /// The lists of which only some programmes were imported, or some rows could not be read.
     pub partial: &'a BTreeSet<Slug>,
     /// The present list time.
     pub now: Timestamp,
@@ -177,10 +177,12 @@ impl Survey<'_> {
         let was_on = |list: &Slug| closed.is_some() || own().any(|p| p.record().list == *list);
         let is_partial = lists.any(|list| self.partial.contains(list) && was_on(list));
         let last = last.unwrap_or(PartialDate::of_day(self.now));
-        let begun = entry.in_force(self.now).filter(|it| it.member == member).map(|it| it.measure.from);
-        let later = begun.filter(|from| last.is_earlier(*from)).max();
-        let remedy =
-            if is_partial { Some(Remedy::ImportWhole) } else { later.is_none().then_some(Remedy::EndMeasures) };
+        let unended = entry.unended().filter(|it| it.member == member).map(|it| &it.measure);
+        let unended = Vec::from_iter(unended.filter(|it| !it.standing(None, self.now).is_over()));
+        let later = unended.iter().map(|it| it.from).filter(|from| last.is_earlier(*from)).max();
+        // Of several measures, only a person can tell which ones stood on the list.
+        let is_clear = later.is_none() && unended.len() == 1;
+        let remedy = if is_partial { Some(Remedy::ImportWhole) } else { is_clear.then_some(Remedy::EndMeasures) };
         let (gone, what) = (own().map(|p| p.record().clone()), format!("{member}'s measure is {standing}, and {why}"));
         let gap = about(entry, group, GapKind::DelistedAtSource, member, gone.collect(), what);
         Some(Gap { remedy, since: later.or(Some(last)), ..gap })

@@ -265,6 +265,7 @@ fn a_measure_that_begins_later_is_neither_missing_nor_in_force() {
     let what =
         "US's measure is not in force before 2099, and the list that it stood on has it no more since 2025-06-30";
     assert_eq!(told(&world, GapKind::DelistedAtSource, "US"), [what]);
+    assert!(world.report(&BTreeSet::new()).gaps.iter().all(|gap| gap.remedy != Some(crate::gaps::Remedy::EndMeasures)));
 }
 
 #[test]

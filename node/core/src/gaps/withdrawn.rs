@@ -16,13 +16,15 @@ use crate::subject::{NameKind, Slug, SourceRecord, Subject};
 const REMOVALS_MAX: usize = 50;
 
 /// The details that a live record had and has no more. `histories` are those of all records of the entry's subject.
+/// `unread` are the lists whose last import could not read everything.
 pub fn withdrawn_details(
     entry: &EntryId,
     part: &PublicPart,
     histories: &[History],
     whose: &BTreeMap<Slug, MemberId>,
+    unread: &BTreeSet<Slug>,
 ) -> Vec<Gap> {
-    let search = Search { entry, subject: &part.subject, histories, whose };
+    let search = Search { entry, subject: &part.subject, histories, whose, unread };
     let mut gaps = [
         search.among(|it| &it.names),
         search.among(|it| &it.birth_dates),
@@ -68,6 +70,7 @@ struct Search<'a> {
     subject: &'a Subject,
     histories: &'a [History],
     whose: &'a BTreeMap<Slug, MemberId>,
+    unread: &'a BTreeSet<Slug>,
 }
 
 impl Search<'_> {
@@ -91,12 +94,14 @@ impl Search<'_> {
         of(self.subject).iter().filter_map(gap).collect()
     }
 
-    /// INVARIANT: a detail is removed only if every source record of the entry is known, and none has it.
+    /// INVARIANT: a detail is removed only if every source record of the entry is known in full, and none has it.
     fn gap(&self, detail: &impl Compared, records: Vec<SourceRecord>, keeping: &[&SourceRecord]) -> Gap {
         let is_known = |record: &SourceRecord| self.histories.iter().any(|it| it.record() == record);
         let unknown = self.subject.source_records.iter().filter(|it| it.entry().is_none() && !is_known(it));
         let obstacles = keeping.iter().map(|record| format!("; {record} still has it"));
-        let obstacles: String = obstacles.chain(unknown.map(|record| format!("; this node lacks {record}"))).collect();
+        let obstacles = obstacles.chain(unknown.map(|record| format!("; this node lacks {record}")));
+        let unread = self.unread.iter().filter(|list| self.histories.iter().any(|it| it.record().list == **list));
+        let obstacles: String = obstacles.chain(unread.map(|list| format!("; {list} was not read in full"))).collect();
         let (by, described) = (Vec::from_iter(records.iter().map(ToString::to_string)), detail.described().0);
         let what = format!("{described}, withdrawn by {}{obstacles}", by.join(", "));
         let (id, name) = (id_of(self.entry, detail), self.subject.primary_name());

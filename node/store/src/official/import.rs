@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_core::designation::{Designation, LostSource, has_shrunk};
 use comity_core::subject::Slug;
-use comity_core::{Timestamp, canonical, sha256};
+use comity_core::{canonical, sha256};
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::boxed::boxed;
@@ -14,7 +14,7 @@ use crate::columns::{self, sql_int};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::official::changes::changes;
-use crate::official::types::{ImportError, Imported, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
+use crate::official::types::{ImportError, Imported, LastImport, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
 use crate::sql::{Value, insert_rows, query};
 
 /// How many rows are read at a time.
@@ -120,6 +120,7 @@ impl Import {
         if records == 0 {
             return Err(ImportError::Empty);
         }
+        let import = LastImport { at: new.at, unread: new.unread };
         // The member may have been wrong in the last import, and the date or the sources may have been missing.
         if let Some(last) = &self.last
             && (self.added, self.changed, removed) == (0, 0, 0)
@@ -127,8 +128,8 @@ impl Import {
             && (new.published.is_none() || last.published.is_some())
             && (new.sources.is_empty() || !last.sources.is_empty())
         {
-            let (list, at) = (self.list.clone(), new.at);
-            self.database.write(move |connection| Box::pin(note_import(connection, list, at))).await?;
+            let list = self.list.clone();
+            self.database.write(move |connection| Box::pin(note_import(connection, list, import))).await?;
             return Ok(Imported::Unchanged(last.clone()));
         }
         if let Some(last) = self.last.as_ref().filter(|_| !anyway) {
@@ -141,7 +142,7 @@ impl Import {
         {
             return Err(ImportError::Earlier { number });
         }
-        let NewSnapshot { member, published, programmes, sources, author, at } = new;
+        let NewSnapshot { member, published, programmes, sources, author, at, .. } = new;
         let (list, number, added, changed) = (self.list.clone(), self.number(), self.added, self.changed);
         let snapshot = Snapshot {
             list,
@@ -159,7 +160,7 @@ impl Import {
         };
         let made = snapshot.clone();
         // INVARIANT: storing this one row puts the whole snapshot into effect.
-        self.database.write(move |connection| Box::pin(insert_snapshot(connection, snapshot))).await?;
+        self.database.write(move |connection| Box::pin(insert_snapshot(connection, snapshot, import))).await?;
         Ok(Imported::New(made))
     }
 
@@ -257,7 +258,7 @@ async fn read_last(
     }
 }
 
-async fn insert_snapshot(connection: &mut Connection, new: Snapshot) -> Result<(), StoreError> {
+async fn insert_snapshot(connection: &mut Connection, new: Snapshot, import: LastImport) -> Result<(), StoreError> {
     query(
         "INSERT INTO list_snapshot
              (list, number, member, published, programmes, records, added, changed, removed, author, at, sources)
@@ -277,12 +278,13 @@ async fn insert_snapshot(connection: &mut Connection, new: Snapshot) -> Result<(
     .bind(canonical::to_vec(&new.sources))
     .execute(&mut *connection)
     .await?;
-    note_import(connection, new.list, new.at).await
+    note_import(connection, new.list, import).await
 }
 
-async fn note_import(connection: &mut Connection, list: Slug, at: Timestamp) -> Result<(), StoreError> {
-    let upsert = "INSERT INTO official_list (list, imported_at) VALUES ($1, $2)
-                  ON CONFLICT (list) DO UPDATE SET imported_at = excluded.imported_at";
-    query(upsert).bind(list.as_str()).bind(at.as_micros()).execute(connection).await?;
+async fn note_import(connection: &mut Connection, list: Slug, import: LastImport) -> Result<(), StoreError> {
+    let upsert = "INSERT INTO official_list (list, imported_at, unread) VALUES ($1, $2, $3)
+                  ON CONFLICT (list) DO UPDATE SET imported_at = excluded.imported_at, unread = excluded.unread";
+    let unread = import.unread.map(|unread| unread.to_string());
+    query(upsert).bind(list.as_str()).bind(import.at.as_micros()).bind(unread).execute(connection).await?;
     Ok(())
 }

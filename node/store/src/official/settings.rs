@@ -2,25 +2,25 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::Timestamp;
 use comity_core::subject::Slug;
 
 use crate::boxed::boxed;
 use crate::columns;
 use crate::error::StoreError;
 use crate::official::OfficialLists;
-use crate::official::types::ListSettings;
+use crate::official::types::{LastImport, ListSettings};
 use crate::sql::{Row, query};
 
 impl OfficialLists {
-    /// The time of each list's last import, even if that changed nothing, and its settings.
+    /// Each list's last import and its settings.
     #[boxed]
-    pub async fn settings(&self) -> Result<BTreeMap<Slug, (Timestamp, ListSettings)>, StoreError> {
+    pub async fn settings(&self) -> Result<BTreeMap<Slug, (LastImport, ListSettings)>, StoreError> {
         let read = |row: &Row| {
             let (retired, days): (Option<i64>, Option<i64>) = (row.get("is_retired")?, row.get("max_age_days")?);
             let max_age_days = days.and_then(|days| u32::try_from(days).ok());
             let settings = ListSettings { is_retired: retired.map(|flag| flag == 1), max_age_days };
-            Ok((columns::parsed(row, "list")?, (columns::instant(row, "imported_at")?, settings)))
+            let (at, unread) = (columns::instant(row, "imported_at")?, columns::parsed_if_any(row, "unread")?);
+            Ok((columns::parsed(row, "list")?, (LastImport { at, unread }, settings)))
         };
         query("SELECT * FROM official_list")
             .fetch_all(&mut self.database.read().await?)

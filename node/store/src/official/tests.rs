@@ -29,6 +29,7 @@ fn new(published: Option<&str>, second: i64) -> NewSnapshot {
         published: published.map(|date| date.parse().unwrap()),
         programmes: Vec::new(),
         sources: BTreeMap::new(),
+        unread: None,
         author: person("operator", "desk-7"),
         at: at(second),
     }
@@ -159,12 +160,15 @@ async fn earlier_contents_need_a_newer_date_and_an_import_without_changes_counts
     for published in [None, Some("1969")] {
         assert!(matches!(imported(&first, published, 3).await, Err(ImportError::Earlier { number: 1 })));
     }
-    assert_eq!(lists.settings().await.unwrap()[&list()].0, at(2));
+    assert_eq!(lists.settings().await.unwrap()[&list()].0.at, at(2));
     let settings = ListSettings { is_retired: Some(true), max_age_days: Some(30) };
     lists.set(list(), settings).await.unwrap();
     lists.set(list(), ListSettings::default()).await.unwrap();
     assert!(matches!(imported(&second, None, 4).await, Ok(Imported::Unchanged(_))));
-    assert_eq!(lists.settings().await.unwrap()[&list()], (at(4), settings));
+    assert_eq!(
+        lists.settings().await.unwrap()[&list()],
+        (crate::official::LastImport { at: at(4), unread: None }, settings)
+    );
     imported(&first, Some("2099-01-01"), 5).await.unwrap();
     assert!(matches!(imported(&second, Some("2099-01-01"), 6).await, Err(ImportError::Earlier { number: 2 })));
     imported(&second, Some("2099-01-02"), 7).await.unwrap();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, Unread};
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
 use comity_core::{MemberId, SpiffeId, Timestamp};
@@ -51,8 +51,16 @@ pub struct NewSnapshot {
     pub programmes: Vec<String>,
     /// If the file combines several lists: their names, and how many rows each has.
     pub sources: BTreeMap<String, u64>,
+    pub unread: Option<Unread>,
     pub author: SpiffeId,
     pub at: Timestamp,
+}
+
+/// The last import of a list, even if it changed nothing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LastImport {
+    pub at: Timestamp,
+    pub unread: Option<Unread>,
 }
 
 /// What people have set for a list. `None` where they have set nothing.
