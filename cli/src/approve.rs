@@ -30,7 +30,7 @@ use serde::Serialize;
 
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::note_returning;
-pub(crate) use self::set_signing::deferred_set;
+pub(crate) use self::set_signing::{deferred_set, deferred_set_with_texts};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::links;

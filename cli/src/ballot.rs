@@ -59,10 +59,10 @@ pub(crate) enum BallotCommand {
     /// Cast this member's vote; another person must approve
     ///
     /// Under the silence procedure, a no is an objection and ends the ballot. The same vote on up to 1,000 listings and
-    /// amendments needs one approval.
+    /// amendments, or delistings, needs one approval. On a delisting, yes delists and no keeps the entry.
     #[command(
-        override_usage = "comity ballot vote [OPTIONS] <BALLOT>... <yes|no|abstain>\n       comity ballot vote [OPTIONS] <--all-open|--file <FILE>> <yes|no|abstain>",
-        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct\n  comity ballot vote --all-open yes --from FR --except 3f9a01,77c2e0\n  comity ballot vote --file agreed.txt yes"
+        override_usage = "comity ballot vote [OPTIONS] <BALLOT>... <yes|no|abstain>\n       comity ballot vote [OPTIONS] <--all-open|--delistings|--file <FILE>> <yes|no|abstain>",
+        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct\n  comity ballot vote --all-open yes --from FR --except 3f9a01,77c2e0\n  comity ballot vote --file agreed.txt yes\n  comity ballot vote --delistings yes --from FR"
     )]
     Vote {
         /// The ballot's id, or its first digits
@@ -84,7 +84,7 @@ pub(crate) enum BallotCommand {
     /// Confirm that a person of this member has read a ballot
     ///
     /// This needs no approval, because it decides nothing. Under the silence procedure, a member that does not
-    /// acknowledge in time is absent and is not counted. Up to 1,000 listings and amendments can be acknowledged at once.
+    /// acknowledge in time is absent and is not counted. Up to 1,000 ballots can be acknowledged at once.
     #[command(
         after_long_help = "Examples:\n  comity ballot acknowledge 3f9a01\n  comity ballot acknowledge --all-open --from FR"
     )]
@@ -132,14 +132,17 @@ pub(crate) enum BallotCommand {
         #[arg(value_parser = typed::ballot)]
         ballot: String,
     },
-    /// Object to a ballot, which ends it; another person must approve
+    /// Object to a ballot, or to up to 1000 delistings, which ends them; another person must approve
     #[command(
-        after_long_help = "Examples:\n  comity ballot object 3f9a01 --reason 'the statement of case names the wrong unit'"
+        after_long_help = "Examples:\n  comity ballot object 3f9a01 --reason 'the statement of case names the wrong unit'\n  \
+            comity ballot object --delistings --from DE --reason 'the grounds still hold'"
     )]
     Object {
-        /// The ballot's id, or its first digits
+        /// The ballots' ids, or their first digits
         #[arg(value_parser = typed::ballot)]
-        ballot: String,
+        ballot: Vec<String>,
+        #[command(flatten)]
+        many: ManyBallots,
         /// The reason, which the other members see
         #[arg(long, value_name = "TEXT")]
         reason: String,
@@ -147,7 +150,7 @@ pub(crate) enum BallotCommand {
         #[arg(long)]
         yes: bool,
     },
-    /// Withdraw this member's motion, or up to 1000 of its listings and amendments; another person must approve
+    /// Withdraw this member's motion, or up to 1000 of its listings or delistings; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity ballot withdraw 3f9a01\n  comity ballot withdraw --all-open --except 3f9a01"
     )]
@@ -197,9 +200,10 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
             ask(session, &ballot, BallotAction::ExtendHold { holder }, false).await
         }
         BallotCommand::Lift { ballot } => ask(session, &ballot, BallotAction::LiftHold, false).await,
-        BallotCommand::Object { ballot, reason, yes } => {
-            ask(session, &ballot, BallotAction::Object { reason }, yes).await
-        }
+        BallotCommand::Object { ballot, many, reason, yes } => match many.with(ballot)? {
+            Named::One(ballot) => ask(session, &ballot, BallotAction::Object { reason }, yes).await,
+            Named::Many(chosen) => many::object(session, &chosen, reason, yes).await,
+        },
         BallotCommand::Withdraw { ballot, many, yes } => match many.with(ballot)? {
             Named::One(ballot) => ask(session, &ballot, BallotAction::Withdraw, yes).await,
             Named::Many(chosen) => many::withdraw(session, chosen, yes).await,

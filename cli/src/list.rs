@@ -1,6 +1,8 @@
 //! `comity list`: the agreed list, its history, and its proof.
 
 mod catalog;
+mod chosen;
+mod delist;
 mod diff;
 mod editions;
 mod entries;
@@ -11,6 +13,7 @@ mod network;
 mod proven;
 mod publication;
 mod publish;
+mod review;
 mod serve;
 mod verify;
 mod watch;
@@ -18,8 +21,8 @@ mod watch;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use comity_client::answer::{Entry, EntryFilter, ListStatus};
-use comity_core::list::{Command, EntryId, Ground, Motion};
+use comity_client::answer::{EntryFilter, ListStatus};
+use comity_core::list::{EntryId, Motion};
 
 pub(crate) use self::entries::get as entry;
 pub(crate) use self::proven::{ProvenEntries, proven, proven_file, proven_folder};
@@ -32,7 +35,7 @@ use crate::member_codes::joined;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{approve, motions, when};
+use crate::{motions, when};
 
 /// The verbs of `comity list`.
 #[derive(Debug, Clone, Subcommand)]
@@ -122,25 +125,17 @@ pub(crate) enum ListCommand {
         #[arg(long, alias = "patience-s", default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
         reconnect_timeout_s: u64,
     },
-    /// Table a motion to delist an entry; another person must approve
+    /// Table a motion to delist an entry, or up to 1000 on one ground; another person must approve
     ///
     /// If this member proposed the entry, or every measure on it has ended, the motion is adopted after a waiting
     /// period unless all other voting members vote to keep the entry. Otherwise the members vote. The grounds
     /// court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the statement, so
-    /// leave the subject's name out of it.
+    /// leave the subject's name out of it. Each of those annulments is tabled by itself.
     #[command(
-        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, according to the registry of Homs.'"
+        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, according to the registry of Homs.'\n  \
+            comity list delist --no-measure-left --ground criteria_no_longer_met --statement 'All measures ended.'"
     )]
-    Delist {
-        /// The entry, such as CW-2026-0001
-        entry: EntryId,
-        /// The ground: court_annulment, death, mistaken_identity, criteria_no_longer_met or other
-        #[arg(long, value_name = "GROUND")]
-        ground: Ground,
-        /// The statement of reasons, which is published
-        #[arg(long, value_name = "TEXT")]
-        statement: String,
-    },
+    Delist(delist::DelistOptions),
     /// Table a motion to merge two entries about the same subject; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity list merge CW-2026-0007 --into CW-2026-0001 --statement 'The same man under another transliteration.'"
@@ -155,12 +150,13 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Record that this member has reviewed an entry and keeps it; another person must approve
-    #[command(after_long_help = "Examples:\n  comity list review CW-2026-0001")]
-    Review {
-        /// The entry, such as CW-2026-0001
-        entry: EntryId,
-    },
+    /// Record that this member has reviewed and keeps an entry, or up to 1000; another person must approve
+    ///
+    /// --due and --all leave out entries that have no measure left, or that name the subject of an annulment, because a
+    /// review ends those tasks for every member. Name such an entry to review it.
+    #[command(after_long_help = "Examples:\n  comity list review CW-2026-0001\n  \
+        comity list review --due --except CW-2026-0007")]
+    Review(review::ReviewOptions),
     /// Write the agreed list and its proof to one file
     #[command(
         after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # with every command, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json"
@@ -258,21 +254,12 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {
             watch::run(session, watch::Wanted { from, agreed_only: agreed, limit, reconnect_timeout_s }).await
         }
-        ListCommand::Delist { entry, ground, statement } => {
-            let look = format!("comity list show {entry}");
-            motions::table(session, &Motion::Delist { entry, ground }, statement, &look).await
-        }
+        ListCommand::Delist(options) => delist::run(session, options).await,
         ListCommand::Merge { entry, into, statement } => {
             let look = format!("comity list show {entry}");
             motions::table(session, &Motion::Merge { entry, into }, statement, &look).await
         }
-        ListCommand::Review { entry } => {
-            let node = session.node().await?;
-            let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
-            let approval = Entry::review(&node, &entry).await.map_err(|error| asked.refused(error))?;
-            let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == entry);
-            approve::deferred(session, &node, approval, is_asked).await
-        }
+        ListCommand::Review(options) => review::run(session, &options).await,
         ListCommand::Export { commands, out, force } => export::run(session, commands, out, force).await,
         ListCommand::Publish(options) => publish::run(session, options).await,
         ListCommand::Serve { dir, listen } => serve::run(session, &dir, listen).await,

@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::{change, outcome};
 use crate::page::{Page, one_line};
-use crate::{documents, member_codes, wire};
+use crate::{consequences, documents, member_codes, wire};
 
 pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));
@@ -21,6 +21,7 @@ pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&
     if item.state != ItemState::Waiting {
         page.field("result", result(item));
     }
+    page.field("if approved", consequences::in_words(&item.consequences));
     page.field("to be signed", to_sign.map(ToSign::in_words).unwrap_or_default());
     // What is signed is shown from the command's own text, which was checked against its digest.
     let signed = to_sign.and_then(|it| it.tabled.as_ref()).map(Tabled::text);
@@ -50,8 +51,13 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
                 format!("{choice}{}", if replaces.is_some() { ", replacing the current vote" } else { "" }),
             );
             page.field("reason", reason.as_deref().unwrap_or_default());
-            page.field("decides", details.motion.as_ref().map(ToString::to_string).unwrap_or_default());
         }
+        [CommandAction::Object { reason, .. }] => page.field("objection", reason),
+        [CommandAction::Motion { motion, statement, .. }] => {
+            page.field("tables", motion.to_string());
+            return page.field("statement", statement);
+        }
+        [CommandAction::Review { .. }] => page.field("review", "the entry is kept, with this text"),
         // The entry's text is not decided here.
         [CommandAction::AttachMeasure { measure, .. }] => return page.json(&json!({ "measure": measure })),
         [CommandAction::EndMeasure { ended, .. }] => {
@@ -60,6 +66,10 @@ fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>,
         }
         [CommandAction::Withdraw { ballot, .. }] => page.field("withdraws", ballot.to_string()),
         _ => page.json(&json!(details.action)),
+    }
+    page.field("decides", details.motion.as_ref().map(ToString::to_string).unwrap_or_default());
+    if let Some(statement) = &details.statement {
+        return page.field("statement", statement);
     }
     if let Some(changed) = details.change.clone().filter(|change| change.before.is_some()) {
         change::show_change(page, changed, is_open);

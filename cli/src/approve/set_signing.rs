@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Approval, RequestedSet, SetItem};
-use comity_client::signing::{self, ItemSignature};
+use comity_client::signing::{self, ItemSignature, ToSign};
 use comity_client::{Node, SetToSign};
 use comity_core::counted;
 use comity_core::list::Command;
@@ -22,8 +22,18 @@ use crate::sets::left_out_table;
 pub(crate) async fn deferred_set(
     session: &mut Session<'_>,
     node: &Node,
-    mut requested: RequestedSet,
+    requested: RequestedSet,
     is_asked: impl Fn(&Command) -> bool,
+) -> Result<(), Failure> {
+    Box::pin(deferred_set_with_texts(session, node, requested, |it| is_asked(&it.command))).await
+}
+
+/// Like [`deferred_set`], where the texts that are tabled were part of the request.
+pub(crate) async fn deferred_set_with_texts(
+    session: &mut Session<'_>,
+    node: &Node,
+    mut requested: RequestedSet,
+    is_asked: impl Fn(&ToSign) -> bool,
 ) -> Result<(), Failure> {
     let is_table = session.output.format() == Format::Table;
     if is_table && !requested.left_out.is_empty() {
@@ -58,7 +68,7 @@ async fn sign_requested(
     session: &mut Session<'_>,
     node: &Node,
     approval: Approval,
-    is_asked: impl Fn(&Command) -> bool,
+    is_asked: impl Fn(&ToSign) -> bool,
 ) -> Result<Approval, Failure> {
     if !approval.needs_signature() {
         return Ok(approval);
@@ -68,7 +78,7 @@ async fn sign_requested(
         return Ok(approval);
     }
     let to_sign = checked(session, node, &approval).await?;
-    if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(&it.command)) {
+    if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(it)) {
         return Err(status::not_requested(&approval.id, &other.in_words()));
     }
     if to_sign.commands().is_empty() {

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
-use comity_client::answer::{Ballot, OpenBallots};
+use comity_client::answer::{Ballot, BallotKind, OpenBallots};
 use comity_core::MemberId;
+use comity_core::tabled_together::BallotClass;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -20,6 +21,9 @@ pub(crate) struct ManyBallots {
     /// All open listings and amendments; ballots of other kinds are named and left out
     #[arg(long)]
     all_open: bool,
+    /// Delistings instead of listings and amendments; without ids or --file, all open ones. Annulments are left out
+    #[arg(long)]
+    delistings: bool,
     /// Only the ballots in this file, one id on each line; `-` reads stdin
     #[arg(short, long, value_name = "FILE")]
     file: Option<String>,
@@ -42,14 +46,17 @@ pub(super) enum Named {
 pub(super) struct Chosen {
     /// Empty for all open ballots.
     ids: Vec<String>,
+    pub(super) class: BallotClass,
     from: Vec<MemberId>,
     except: Vec<String>,
 }
 
 impl ManyBallots {
     pub(super) fn with(self, typed: Vec<String>) -> Result<Named, Failure> {
-        let Self { all_open, file, from, except } = self;
-        if let ([one], false, None, [], []) = (typed.as_slice(), all_open, &file, from.as_slice(), except.as_slice()) {
+        let Self { all_open, delistings, file, from, except } = self;
+        if let ([one], false, None, [], []) =
+            (typed.as_slice(), all_open || delistings, &file, from.as_slice(), except.as_slice())
+        {
             return Ok(Named::One(one.clone()));
         }
         if let Some(first) = typed.first().filter(|_| all_open || file.is_some()) {
@@ -67,13 +74,13 @@ impl ManyBallots {
             Some(file) => {
                 id_file::read(&file, "a ballot's id", |cell| typed::ballot(cell).ok().filter(|it| is_ballot(it)))?
             }
-            None if typed.is_empty() && !all_open => {
+            None if typed.is_empty() && !all_open && !delistings => {
                 return Err(Failure::usage("name a BALLOT or several, or use --all-open or --file FILE")
                     .next("comity ballot list --open"));
             }
             None => typed,
         };
-        Ok(Named::Many(Chosen { ids, from, except }))
+        Ok(Named::Many(Chosen { ids, class: BallotClass::new(delistings), from, except }))
     }
 }
 
@@ -89,7 +96,7 @@ impl Chosen {
     }
 
     /// The ids, or their first digits, each once. The node says why it leaves one out. Only if there are too many for a set, those
-    /// for which `is_needless` holds are dropped here, and their number is returned.
+    /// of another class, and those for which `is_needless` holds, are dropped here, and their number is returned.
     pub(super) fn ids(
         &self,
         open: &OpenBallots,
@@ -97,7 +104,8 @@ impl Chosen {
     ) -> Result<(Vec<String>, usize), Failure> {
         let mut ids = self.ids.clone();
         if ids.is_empty() {
-            ids = open.all().iter().map(|ballot| ballot.id.to_string()).collect();
+            let is_meant = |it: &&Ballot| self.class == BallotClass::Listings || it.kind == BallotKind::Delist;
+            ids = open.all().iter().filter(is_meant).map(|ballot| ballot.id.to_string()).collect();
         }
         let whole = |digits: &str| open.find(digits).map_or_else(|| digits.to_owned(), |ballot| ballot.id.to_string());
         let mut ids = without(ids, &self.except, whole)?;
@@ -107,7 +115,7 @@ impl Chosen {
         let before = ids.len();
         let fits = |count| sets::ensure_fits(count, "ballots", "choose fewer with --from, --except or --file");
         if fits(before).is_err() {
-            ids.retain(|id| !open.find(id).is_some_and(&is_needless));
+            ids.retain(|id| !open.find(id).is_some_and(|it| it.class() != Some(self.class) || is_needless(it)));
         }
         fits(ids.len())?;
         if ids.is_empty() {

@@ -1,4 +1,4 @@
-//! One vote on many ballots, and the acknowledgement or withdrawal of many.
+//! One vote on many ballots, and the objection to, acknowledgement or withdrawal of many.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use comity_client::{BallotAction, signing};
 use comity_core::counted;
 use comity_core::list::{BallotId, Choice, Command};
 use comity_core::reason::Reason;
-use comity_core::tabled_together::can_be_in_a_set;
+use comity_core::tabled_together::BallotClass;
 
 use super::chosen::Chosen;
 use crate::exit::Exit;
@@ -33,12 +33,14 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
     let has_voted = |ballot: &Ballot| !correct && ballot.vote_of(node.member()).is_some();
     let (ids, dropped) = chosen.ids(&open, has_voted)?;
     if dropped > 0 {
-        session
-            .output
-            .note(&format!("left out: {} on which this member has voted already", counted(dropped, "ballot")));
+        session.output.note(&format!(
+            "left out: {} on which this member has voted already, or of another kind",
+            counted(dropped, "ballot")
+        ));
     }
     let ballots: Vec<&Ballot> = ids.iter().filter_map(|id| open.find(id)).collect();
-    let ended = ballots.iter().filter(|it| it.silence.is_some() && is_listing(it) && !has_voted(it)).count();
+    let ended =
+        ballots.iter().filter(|it| it.silence.is_some() && it.class() == Some(chosen.class) && !has_voted(it)).count();
     if choice == Choice::No && ended > 0 {
         let ballots = counted(ended, "ballot");
         session.confirm(
@@ -48,7 +50,7 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
         )?;
     }
     session.output.working("checking each ballot");
-    let requested = RequestedSet::vote(&node, &ids, choice, &reason, correct).await;
+    let requested = RequestedSet::vote(&node, (&ids, chosen.class), choice, &reason, correct).await;
     let requested = requested.map_err(|error| set_refused("votes", error))?;
     let asked: BTreeSet<BallotId> = ballots.iter().map(|ballot| ballot.id).collect();
     let action = BallotAction::Vote { choice, reason, correct };
@@ -57,17 +59,52 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 
+pub(super) async fn object(
+    session: &mut Session<'_>,
+    chosen: &Chosen,
+    reason: String,
+    yes: bool,
+) -> Result<(), Failure> {
+    if chosen.class != BallotClass::Delistings {
+        return Err(Failure::usage("only delistings are objected to together: add --delistings")
+            .next("to object to many listings:  comity ballot vote --all-open no --reason TEXT"));
+    }
+    let node = session.node_for_long().await?;
+    session.output.working("reading the open ballots");
+    let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
+    let (ids, _) = chosen.ids(&open, |ballot| ballot.silence.is_none())?;
+    let ballots = ids.iter().filter_map(|id| open.find(id)).filter(|it| it.class() == Some(chosen.class));
+    let (asked, others): (Vec<&Ballot>, Vec<&Ballot>) = ballots.partition(|it| it.silence.is_some());
+    if !others.is_empty() {
+        let others = counted(others.len(), "delisting");
+        session
+            .output
+            .note(&format!("to keep the entries of {others} that take votes:  comity ballot vote --delistings no"));
+    }
+    if !asked.is_empty() {
+        let what = format!("the objections end {}, which cannot be undone", counted(asked.len(), "delisting"));
+        session.confirm(&what, "object", yes)?;
+    }
+    let requested =
+        RequestedSet::object(&node, &ids, &reason).await.map_err(|error| set_refused("objections", error))?;
+    let action = BallotAction::Object { reason };
+    let is_asked = |command: &Command| asked.iter().any(|ballot| action.matches(command, ballot.id));
+    approve::deferred_set(session, &node, requested, is_asked).await
+}
+
 pub(super) async fn withdraw(session: &mut Session<'_>, chosen: Chosen, yes: bool) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
     session.output.working("reading the open ballots");
     let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
-    let (ids, _) = chosen.by_default_from(node.member()).ids(&open, |_| false)?;
-    let what = format!(
-        "of {}, the listings and amendments will be withdrawn with their proposals, which cannot be undone",
-        counted(ids.len(), "ballot")
-    );
+    let (class, (ids, _)) = (chosen.class, chosen.by_default_from(node.member()).ids(&open, |_| false)?);
+    let what = match class {
+        BallotClass::Listings => "listings and amendments will be withdrawn with their proposals",
+        BallotClass::Delistings => "delistings will be withdrawn",
+    };
+    let what = format!("of {}, the {what}, which cannot be undone", counted(ids.len(), "ballot"));
     session.confirm(&what, "withdraw", yes)?;
-    let requested = RequestedSet::withdraw(&node, &ids).await.map_err(|error| set_refused("withdrawals", error))?;
+    let requested =
+        RequestedSet::withdraw(&node, &ids, class).await.map_err(|error| set_refused("withdrawals", error))?;
     let asked: BTreeSet<BallotId> = ids.iter().filter_map(|id| open.find(id)).map(|ballot| ballot.id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Withdraw(it) if asked.contains(&it.ballot));
     approve::deferred_set(session, &node, requested, is_asked).await
@@ -82,19 +119,20 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes:
         |ballot: &Ballot| ballot.silence.as_ref().is_none_or(|it| it.acknowledgement_of(node.member()).is_some());
     let (ids, dropped) = chosen.ids(&open, is_needless)?;
     if dropped > 0 {
-        session
-            .output
-            .note(&format!("left out: {} acknowledged already or decided by votes", counted(dropped, "ballot")));
+        session.output.note(&format!(
+            "left out: {} acknowledged already, decided by votes, or of another kind",
+            counted(dropped, "ballot")
+        ));
     }
     session.output.working("acknowledging");
-    let answer = match (Acknowledged::send(&node, &ids).await, node.signing_key()) {
+    let answer = match (Acknowledged::send(&node, &ids, chosen.class).await, node.signing_key()) {
         // Only the node knows whether the member requires personal signatures.
         (Err(error), Some(path)) if error.reason() == Some(Reason::SignatureMissing) => {
             let key = signing::load(path)?;
             let id = signing::key_id(&key);
             if session.output.can_ask() && !yes {
                 let listings: Vec<&Ballot> =
-                    ids.iter().filter_map(|id| open.find(id)).filter(|it| is_listing(it)).collect();
+                    ids.iter().filter_map(|id| open.find(id)).filter(|it| it.class() == Some(chosen.class)).collect();
                 let rows = listings.iter().map(|it| row(&it.subject, &it.id.to_string(), &open)).collect();
                 let list = table(&session.output.style(), &["NAME", "BALLOT", "KIND", "PROPOSER"], rows);
                 session.output.note(&list);
@@ -107,7 +145,7 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes:
                 session.output.note(&format!("signing with key {id}: each acknowledgement, checked against its text"));
             }
             session.output.working("acknowledging");
-            Acknowledged::send_signed(&node, &ids, &key).await.map_err(|error| match error {
+            Acknowledged::send_signed(&node, &ids, chosen.class, &key).await.map_err(|error| match error {
                 AcknowledgeError::Call(error) => refused(error),
                 AcknowledgeError::Wrong(error) => error.into(),
                 AcknowledgeError::Random(error) => error.into(),
@@ -123,10 +161,6 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes:
         .output
         .note("without a hold or an objection, this member now consents by silence\nnext:  comity ballot show BALLOT");
     Ok(())
-}
-
-fn is_listing(ballot: &Ballot) -> bool {
-    ballot.tabling().is_some_and(|it| can_be_in_a_set(it.kind))
 }
 
 fn row(name: &str, id: &str, open: &OpenBallots) -> Vec<String> {

@@ -10,6 +10,7 @@ pub(crate) mod commands;
 mod concurrent;
 pub(crate) mod consequences;
 mod duplicates;
+pub(crate) mod entry_attention;
 mod keys;
 mod left_out;
 pub(crate) mod listed_already;
@@ -22,6 +23,9 @@ mod order;
 mod pace;
 mod set_attention;
 mod set_corrections;
+mod set_entries;
+#[cfg(test)]
+mod set_entries_tests;
 pub(crate) mod set_items;
 pub(crate) mod set_requests;
 mod set_submission;

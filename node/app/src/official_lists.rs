@@ -45,6 +45,7 @@ use futures::stream::try_unfold;
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::ballots::Ballots;
+use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -109,7 +110,14 @@ enum KeptGaps {
     None,
     Failed,
     /// The gaps differ by the proposals of annulled entries that a person may know of.
-    Of(InputVersions, BTreeMap<Vec<(RecordId, EntryId)>, Arc<Vec<Gap>>>),
+    Of(InputVersions, BTreeMap<Vec<(RecordId, EntryId)>, Arc<OwnGaps>>),
+}
+
+/// The open gaps that concern this member.
+#[derive(Debug, Default)]
+struct OwnGaps {
+    tasks: Vec<Gap>,
+    for_reviews: GapsOfEntries,
 }
 
 /// The parameters of an import.

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{Action, CommandAction};
 use comity_core::approval::Details;
-use comity_core::list::{Command, Motion};
+use comity_core::list::{Command, EntryId, Ground, Motion};
+use comity_core::tabled_together::BallotClass;
 
 use crate::answer::{Approval, SetItem};
 use crate::connection::Node;
@@ -14,6 +15,16 @@ use crate::tabled::{Tabled, TabledText};
 /// The checked commands of a set, with the numbers of their items.
 #[derive(Debug, Clone)]
 pub struct SetToSign(Vec<(usize, ToSign)>);
+
+impl ToSign {
+    /// Whether it tables the delisting of one of these entries, with this ground and statement.
+    pub fn delists(&self, entries: &[EntryId], ground: Ground, statement: &str) -> bool {
+        let (Command::Table(table), Some(tabled)) = (&self.command, &self.tabled) else { return false };
+        table.motion.ground() == Some(ground)
+            && table.motion.entry().is_some_and(|entry| entries.contains(entry))
+            && matches!(tabled.text(), TabledText::Statement(text) if text.statement == statement)
+    }
+}
 
 impl SetToSign {
     /// Checks the command of each item that is open and not `struck`. `items` are all items, with their texts.
@@ -40,7 +51,7 @@ impl SetToSign {
             let Some(to_sign) = item.to_sign(node)? else { continue };
             let motion = to_sign.tabled.as_ref().map(Tabled::motion);
             let is_item = set.item(item.number).is_some_and(|action| {
-                is_command_of(action, &to_sign.command, motion)
+                is_command_of(action, &to_sign.command, motion, set.class())
                     && item.details.as_ref().is_none_or(|details| is_shown(details, action, &to_sign))
             });
             if !is_item || to_sign.ensure_text().is_err() {
@@ -68,8 +79,9 @@ impl SetToSign {
 
 /// `motion` is what the command tables, or what its ballot decides.
 ///
-/// INVARIANT: a vote on keys, an expulsion or a delisting is never signed among others.
-fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Motion>) -> bool {
+/// INVARIANT: a vote on keys, an expulsion or an annulment is never signed among others, nor a delisting among listings.
+fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Motion>, class: BallotClass) -> bool {
+    let has_class = motion.and_then(BallotClass::of) == Some(class);
     match (action, command) {
         (CommandAction::Table { proposal, amends, command_id, .. }, Command::Table(table)) => {
             let proposal = *proposal;
@@ -79,17 +91,25 @@ fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Moti
         (CommandAction::Vote { ballot, choice, reason, replaces, command_id }, Command::Vote(vote)) => {
             (ballot, choice, reason, replaces, command_id)
                 == (&vote.ballot, &vote.choice, &vote.reason, &vote.replaces, &vote.command_id)
-                && matches!(motion, Some(Motion::List { .. } | Motion::Amend { .. }))
+                && has_class
         }
         (CommandAction::AttachMeasure { entry, measure, command_id }, Command::AttachMeasure(attach)) => {
             (entry, &**measure, command_id) == (&attach.entry, &attach.measure, &attach.command_id)
         }
         (CommandAction::Withdraw { ballot, command_id, .. }, Command::Withdraw(withdraw)) => {
-            (ballot, command_id) == (&withdraw.ballot, &withdraw.command_id)
-                && matches!(motion, Some(Motion::List { .. } | Motion::Amend { .. }))
+            (ballot, command_id) == (&withdraw.ballot, &withdraw.command_id) && has_class
         }
         (CommandAction::EndMeasure { entry, measure, ended, command_id }, Command::EndMeasure(end)) => {
             (entry, measure, ended, command_id) == (&end.entry, &end.measure, &end.ended, &end.command_id)
+        }
+        (CommandAction::Review { entry, command_id }, Command::Review(review)) => {
+            (entry, command_id) == (&review.entry, &review.command_id)
+        }
+        (CommandAction::Motion { motion, command_id, .. }, Command::Table(table)) => {
+            (motion, command_id) == (&table.motion, &table.command_id) && has_class
+        }
+        (CommandAction::Object { ballot, reason, command_id }, Command::Object(object)) => {
+            (ballot, reason, command_id) == (&object.ballot, &object.reason, &object.command_id) && has_class
         }
         _ => false,
     }
@@ -99,10 +119,14 @@ fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Moti
 fn is_shown(details: &Details, action: &CommandAction, to_sign: &ToSign) -> bool {
     let has_text = match to_sign.tabled.as_ref().map(Tabled::text) {
         Some(TabledText::Subject(part)) => details.new_text().as_ref() == Some(&**part),
-        Some(TabledText::Statement(_)) => false,
+        Some(TabledText::Statement(text)) => match action {
+            CommandAction::Motion { statement, .. } => *statement == text.statement,
+            _ => details.statement.as_ref() == Some(&text.statement),
+        },
         Some(TabledText::Missing) | None => true,
     };
-    has_text && details.action.commands() == std::slice::from_ref(action)
+    let has_motion = details.motion.as_ref().is_none_or(|it| Some(it) == to_sign.tabled.as_ref().map(Tabled::motion));
+    has_text && has_motion && details.action.commands() == std::slice::from_ref(action)
 }
 
 #[cfg(test)]
@@ -113,18 +137,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_vote_of_the_item_on_a_listing_is_signed() {
+    fn only_the_vote_of_the_item_on_a_ballot_of_its_class_is_signed() {
         let (ballot, command_id) = (Hex32([9; 32]), CommandId::new([1; 16]));
         let (choice, member) = (Choice::Yes, "FR".parse().unwrap());
         let action = CommandAction::Vote { ballot, choice, reason: None, replaces: None, command_id };
         let vote =
             Vote { federation: Hex32([7; 32]), command_id, member, ballot, choice, replaces: None, reason: None };
         let listing = Motion::List { proposal: "FR-P-0000000000000000".parse().unwrap() };
-        let is_signed = |vote: Vote, motion| is_command_of(&action, &Command::Vote(vote), Some(motion));
+        let is_signed =
+            |vote: Vote, motion| is_command_of(&action, &Command::Vote(vote), Some(motion), BallotClass::Listings);
         assert!(is_signed(vote.clone(), &listing));
         assert!(!is_signed(Vote { choice: Choice::No, ..vote.clone() }, &listing));
         assert!(!is_signed(Vote { ballot: Hex32([8; 32]), ..vote.clone() }, &listing));
         assert!(!is_signed(Vote { replaces: Some(command_id), ..vote.clone() }, &listing));
-        assert!(!is_command_of(&action, &Command::Vote(vote), Some(&Motion::Suspend { target: member })));
+        let delist = |ground| Motion::Delist { entry: "CW-2026-0001".parse().unwrap(), ground };
+        let motions = [
+            listing.clone(),
+            delist(Ground::Death),
+            delist(Ground::CourtAnnulment),
+            Motion::Suspend { target: member },
+        ];
+        let signed =
+            |class| motions.each_ref().map(|it| is_command_of(&action, &Command::Vote(vote.clone()), Some(it), class));
+        assert_eq!(signed(BallotClass::Listings), [true, false, false, false]);
+        assert_eq!(signed(BallotClass::Delistings), [false, true, false, false]);
     }
 }

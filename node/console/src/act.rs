@@ -61,6 +61,12 @@ texts! { struct Words {
     set_yes: "Vote yes on a set of ballots ({})", "Voter oui sur un lot de scrutins ({})";
     set_no: "Vote no on a set of ballots ({})", "Voter non sur un lot de scrutins ({})";
     set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
+    set_review: "Record a set of reviews ({})", "Consigner un lot de réexamens ({})";
+    set_delist: "Table a set of delistings ({})", "Déposer un lot de radiations ({})";
+    set_delisting_yes: "Vote to delist a set of entries ({})", "Voter pour la radiation d’un lot d’inscriptions ({})";
+    set_delisting_no: "Vote to keep a set of entries ({})", "Voter pour le maintien d’un lot d’inscriptions ({})";
+    set_delisting_abstain: "Abstain on a set of delistings ({})", "S’abstenir sur un lot de radiations ({})";
+    set_object: "Object to a set of delistings ({})", "Faire objection à un lot de radiations ({})";
     set_withdraw: "Withdraw a set of proposals ({})", "Retirer un lot de propositions ({})";
     set_end_measures: "End a set of national measures ({})", "Lever un lot de mesures nationales ({})";
     superseded: "A text has been changed since. You see the version that the request was about.",
@@ -272,6 +278,12 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
                 SetKind::Measure => words.set_measures,
                 SetKind::Withdraw => words.set_withdraw,
                 SetKind::EndMeasure => words.set_end_measures,
+                SetKind::Review => words.set_review,
+                SetKind::Delist => words.set_delist,
+                SetKind::DelistingVote(Choice::Yes) => words.set_delisting_yes,
+                SetKind::DelistingVote(Choice::No) => words.set_delisting_no,
+                SetKind::DelistingVote(Choice::Abstain) => words.set_delisting_abstain,
+                SetKind::Object => words.set_object,
             };
             fill(text, &[&act.records.to_string()])
         }

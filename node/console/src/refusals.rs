@@ -66,7 +66,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::ApprovalDecided => ["This request has already been decided.", "Il a déjà été statué sur cette demande."],
         Reason::ApprovalExpired => ["This request for approval has expired. It must be submitted again.", "Cette demande d’approbation a expiré. Elle doit être présentée de nouveau."],
         Reason::ApprovalIsASet => ["This request has several parts, which this console cannot show. Ask your administrator to upgrade the console.", "Cette demande comporte plusieurs parties, que cette console ne peut pas afficher. Demandez à votre administrateur de mettre la console à jour."],
-        Reason::NotAListing => ["Only designations and amendments can be in a set. Answer this ballot on its own page.", "Un lot ne peut contenir que des désignations et des modifications. Répondez à ce scrutin sur sa propre page."],
+        Reason::NotAListing => [
+            "This ballot cannot be in this set. Answer it on its own page.",
+            "Ce scrutin ne peut pas faire partie de ce lot. Répondez-y sur sa propre page.",
+        ],
         Reason::ApprovalUnderway => ["This request is being carried out.", "Cette demande est en cours d’exécution."],
         Reason::SamePerson => ["You cannot decide your own request. A colleague must do so.", "Vous ne pouvez pas statuer sur votre propre demande. Il revient à un collègue de le faire."],
         Reason::OwnRights => ["This change would extend your own rights, so another approver must approve it.", "Cette modification étendrait vos propres droits : un autre approbateur doit l’approuver."],

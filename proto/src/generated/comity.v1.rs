@@ -4121,6 +4121,9 @@ pub struct Ballot {
     /// Its entry was annulled since.
     #[prost(bool, tag = "32")]
     pub annulled: bool,
+    /// The ground of a delisting, for example death. Since 0.5.0.
+    #[prost(string, tag = "33")]
+    pub ground: ::prost::alloc::string::String,
 }
 /// What the rules would do with an answer now.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -20634,6 +20637,9 @@ pub struct CastVotesRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "5")]
     pub request_id: ::prost::alloc::string::String,
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    #[prost(bool, tag = "6")]
+    pub delistings: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AttachMeasuresRequest {
@@ -20658,6 +20664,9 @@ pub struct AcknowledgeBallotsRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    #[prost(bool, tag = "3")]
+    pub delistings: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BallotToAcknowledge {
@@ -20751,6 +20760,9 @@ pub struct ApprovalItem {
     pub banner: ::prost::alloc::string::String,
     #[prost(string, tag = "14")]
     pub author: ::prost::alloc::string::String,
+    /// In a waiting set about delistings: what the rules would do with it now. Not without texts.
+    #[prost(message, repeated, tag = "15")]
+    pub consequences: ::prost::alloc::vec::Vec<Consequence>,
 }
 /// Why an approver should look at an item.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -20759,6 +20771,8 @@ pub struct ItemAttention {
     /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
     /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
+    /// For reviews: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
+    /// For delistings: OWN_MEASURE (legal_act).
     /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]
@@ -20775,6 +20789,9 @@ pub struct WithdrawBallotsRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
+    /// The ballots are delistings, and not listings and amendments. Annulments are left out. Nodes before 0.5.0 ignore it.
+    #[prost(bool, tag = "3")]
+    pub delistings: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct EndMeasuresRequest {
@@ -20797,6 +20814,40 @@ pub struct MeasureToEnd {
     /// If it did not end on the request's day. Nodes before 0.5.0 ignore it.
     #[prost(string, tag = "3")]
     pub ended: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewEntriesRequest {
+    #[prost(string, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TableDelistingsRequest {
+    #[prost(string, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// death, criteria_no_longer_met or other. An annulment is tabled by itself.
+    #[prost(string, tag = "2")]
+    pub ground: ::prost::alloc::string::String,
+    /// The statement of reasons, which is published with each.
+    #[prost(string, tag = "3")]
+    pub statement: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ObjectToDelistingsRequest {
+    /// Ids, or their first digits.
+    #[prost(string, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The reason of each objection.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -20848,8 +20899,8 @@ pub mod set_service_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// Up to 1,000 tablings, votes, measures or acknowledgements at once. Each item is checked as the call for one item checks it, and
-    /// becomes a command of its own. Duplicates count once. Operator port.
+    /// Up to 1,000 tablings, votes, measures, reviews or acknowledgements at once. Each item is checked as the call for one
+    /// item checks it, and becomes a command of its own. Duplicates count once. Operator port.
     #[derive(Debug, Clone)]
     pub struct SetServiceClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -20952,7 +21003,7 @@ pub mod set_service_client {
                 .insert(GrpcMethod::new("comity.v1.SetService", "TableProposals"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Asks that this member vote on listings and amendments. Other ballots are left out. Waits for another person.
+        /// Asks that this member vote on listings and amendments, or on delistings. Others are left out. Waits for another person.
         pub async fn cast_votes(
             &mut self,
             request: impl tonic::IntoRequest<super::CastVotesRequest>,
@@ -20996,7 +21047,7 @@ pub mod set_service_client {
                 .insert(GrpcMethod::new("comity.v1.SetService", "AttachMeasures"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Asks that this member's open listings and amendments be withdrawn, with their proposals. Waits for another person.
+        /// Asks that this member's listings and amendments, or its delistings, be withdrawn. Waits for another person.
         pub async fn withdraw_ballots(
             &mut self,
             request: impl tonic::IntoRequest<super::WithdrawBallotsRequest>,
@@ -21040,7 +21091,73 @@ pub mod set_service_client {
                 .insert(GrpcMethod::new("comity.v1.SetService", "EndMeasures"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
+        /// Asks that reviews of entries be recorded. Waits for another person.
+        pub async fn review_entries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReviewEntriesRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/ReviewEntries",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "ReviewEntries"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that the delisting of entries be tabled, on one ground. Waits for another person.
+        pub async fn table_delistings(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TableDelistingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/TableDelistings",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "TableDelistings"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that this member object to delistings that silence decides. Waits for another person.
+        pub async fn object_to_delistings(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ObjectToDelistingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/ObjectToDelistings",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "ObjectToDelistings"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Acknowledges listings and amendments, or delistings. Other ballots are left out. Done immediately.
         pub async fn acknowledge_ballots(
             &mut self,
             request: impl tonic::IntoRequest<super::AcknowledgeBallotsRequest>,
@@ -21110,7 +21227,7 @@ pub mod set_service_server {
             &self,
             request: tonic::Request<super::TableProposalsRequest>,
         ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
-        /// Asks that this member vote on listings and amendments. Other ballots are left out. Waits for another person.
+        /// Asks that this member vote on listings and amendments, or on delistings. Others are left out. Waits for another person.
         async fn cast_votes(
             &self,
             request: tonic::Request<super::CastVotesRequest>,
@@ -21120,7 +21237,7 @@ pub mod set_service_server {
             &self,
             request: tonic::Request<super::AttachMeasuresRequest>,
         ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
-        /// Asks that this member's open listings and amendments be withdrawn, with their proposals. Waits for another person.
+        /// Asks that this member's listings and amendments, or its delistings, be withdrawn. Waits for another person.
         async fn withdraw_ballots(
             &self,
             request: tonic::Request<super::WithdrawBallotsRequest>,
@@ -21130,7 +21247,22 @@ pub mod set_service_server {
             &self,
             request: tonic::Request<super::EndMeasuresRequest>,
         ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
-        /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
+        /// Asks that reviews of entries be recorded. Waits for another person.
+        async fn review_entries(
+            &self,
+            request: tonic::Request<super::ReviewEntriesRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that the delisting of entries be tabled, on one ground. Waits for another person.
+        async fn table_delistings(
+            &self,
+            request: tonic::Request<super::TableDelistingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that this member object to delistings that silence decides. Waits for another person.
+        async fn object_to_delistings(
+            &self,
+            request: tonic::Request<super::ObjectToDelistingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Acknowledges listings and amendments, or delistings. Other ballots are left out. Done immediately.
         async fn acknowledge_ballots(
             &self,
             request: tonic::Request<super::AcknowledgeBallotsRequest>,
@@ -21147,8 +21279,8 @@ pub mod set_service_server {
             tonic::Status,
         >;
     }
-    /// Up to 1,000 tablings, votes, measures or acknowledgements at once. Each item is checked as the call for one item checks it, and
-    /// becomes a command of its own. Duplicates count once. Operator port.
+    /// Up to 1,000 tablings, votes, measures, reviews or acknowledgements at once. Each item is checked as the call for one
+    /// item checks it, and becomes a command of its own. Duplicates count once. Operator port.
     #[derive(Debug)]
     pub struct SetServiceServer<T> {
         inner: Arc<T>,
@@ -21435,6 +21567,142 @@ pub mod set_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndMeasuresSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/ReviewEntries" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReviewEntriesSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::ReviewEntriesRequest>
+                    for ReviewEntriesSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReviewEntriesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::review_entries(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReviewEntriesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/TableDelistings" => {
+                    #[allow(non_camel_case_types)]
+                    struct TableDelistingsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::TableDelistingsRequest>
+                    for TableDelistingsSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TableDelistingsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::table_delistings(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TableDelistingsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/ObjectToDelistings" => {
+                    #[allow(non_camel_case_types)]
+                    struct ObjectToDelistingsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::ObjectToDelistingsRequest>
+                    for ObjectToDelistingsSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ObjectToDelistingsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::object_to_delistings(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ObjectToDelistingsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -9,22 +9,23 @@ use serde_json::{Value, json};
 use crate::set_filters::{import, list_file, texts};
 use crate::support::{PATIENCE, Setup};
 
-const PEOPLE: [(&str, &str); 3] = [("Mira ORLANTE", "1962"), ("Karim DAHAN", "1971"), ("Yusuf QUIBELL", "1980")];
+pub(crate) const PEOPLE: [(&str, &str); 3] =
+    [("Mira ORLANTE", "1962"), ("Karim DAHAN", "1971"), ("Yusuf QUIBELL", "1980")];
 
-fn words(line: &str) -> Vec<&str> {
+pub(crate) fn words(line: &str) -> Vec<&str> {
     line.split(' ').collect()
 }
 
-async fn ok(setup: &Setup, line: &str) -> Value {
+pub(crate) async fn ok(setup: &Setup, line: &str) -> Value {
     setup.ok("FR", Operator, &words(line)).await
 }
 
-async fn as_approver(setup: &Setup, verb: &str, id: &Value) -> Value {
+pub(crate) async fn as_approver(setup: &Setup, verb: &str, id: &Value) -> Value {
     setup.ok("FR", Approver, &words(&format!("approve {verb} {}", id.as_str().unwrap()))).await
 }
 
 /// France has the three people on its list `own`, which has no dates, and in its scope.
-async fn with_a_list() -> Setup {
+pub(crate) async fn with_a_list() -> Setup {
     let setup = Setup::start(&["FR"], "unanimity").await;
     ok(&setup, &format!("import un-xml {} --list own --member FR", list_file(&setup, &PEOPLE))).await;
     for id in 1..=PEOPLE.len() {
@@ -33,12 +34,12 @@ async fn with_a_list() -> Setup {
     setup
 }
 
-async fn draft_all(setup: &Setup) {
+pub(crate) async fn draft_all(setup: &Setup) {
     ok(setup, "gaps draft --kind missing_entry --tier official").await;
     ok(setup, "proposal complete --incomplete --statement Agreed. --involvement produces").await;
 }
 
-async fn list_all(setup: &Setup) {
+pub(crate) async fn list_all(setup: &Setup) {
     for line in ["proposal table --all-drafts", "ballot vote --all-open yes"] {
         setup.approved("FR", Operator, &words(line)).await;
     }

@@ -73,6 +73,7 @@ mod restored;
 mod restored_with_partners;
 mod revocation;
 mod running;
+mod second_year;
 mod served_site;
 mod set_filters;
 mod sets;

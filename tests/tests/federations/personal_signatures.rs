@@ -1,5 +1,6 @@
 //! A member requires personal signatures: each decision needs two people, and nobody can sign for another person.
 
+use crate::corrections::words;
 use crate::support::{Setup, flat};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
@@ -73,19 +74,11 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
         Signer::new(&setup, Approver, "desk-2", "desk-2").await,
     );
     let ops_1 = Signer::new(&setup, Admin, "ops-1", "ops-1").await;
-    let fr = |name: &str| setup.federation.host("FR").unwrap().folder.join(name).display().to_string();
 
     // Nobody is enrolled yet, so signatures cannot be required.
     let require = ["member", "require-signatures", "on"];
     setup.refused(Exit::Conflict, "FR", Admin, &require, &["TOO_FEW_PEOPLE"]).await;
-    for (name, role, key) in [
-        ("desk-1", "operator", fr("desk-1.key")),
-        ("desk-2", "approver", fr("desk-2.key")),
-        ("ops-1", "admin", fr("ops-1.key")),
-    ] {
-        setup.approved("FR", Admin, &["member", "enroll", name, "--role", role, "--key", &key]).await;
-    }
-    setup.approved("FR", Admin, &require).await;
+    enroll_and_require(&setup).await;
     let shown = setup.read("DE", Operator, &["member", "show", "FR"]).await;
     assert!(flat(&shown).contains("two enrolled people") && shown.contains("desk-1, operator"), "{shown}");
 
@@ -164,6 +157,45 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let last = ["approve", "yes", revoke["id"].as_str().unwrap()];
     desk_2.is_refused(&setup, Exit::Conflict, &last, &["TOO_FEW_PEOPLE"]).await;
     setup.verified("DE").await;
+}
+
+/// Enrols the three people whose keys [`Signer::new`] has made.
+async fn enroll_and_require(setup: &Setup) {
+    for (name, role) in [("desk-1", "operator"), ("desk-2", "approver"), ("ops-1", "admin")] {
+        let key = setup.federation.host("FR").unwrap().folder.join(format!("{name}.key")).display().to_string();
+        setup.approved("FR", Admin, &["member", "enroll", name, "--role", role, "--key", &key]).await;
+    }
+    setup.approved("FR", Admin, &["member", "require-signatures", "on"]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn sets_of_reviews_and_delistings_and_their_answers_are_signed() {
+    let (members, silence) = (["FR", "DE"], [(BallotKind::Delist, "no_objection(period=10,notice=5)")]);
+    let setup = &Setup::start_by(&members, "unanimity", &silence).await;
+    let (a, b) = (setup.listed("FR", &members, "DOE, Ada").await, setup.listed("FR", &members, "ROE, Rita").await);
+    let desk_1 = Signer::new(setup, Operator, "desk-1", "desk-1").await;
+    let desk_2 = Signer::new(setup, Approver, "desk-2", "desk-2").await;
+    Signer::new(setup, Admin, "ops-1", "ops-1").await;
+    enroll_and_require(setup).await;
+    let signed = async |line: &str| {
+        let asked = desk_1.asks(setup, &words(line)).await;
+        let done = desk_2.asks(setup, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+        assert_eq!(done["set"]["done"], 2, "{line}: {done}");
+    };
+    let delist = format!("list delist {a} {b} --ground other --statement Ended.");
+    for line in ["list review --all", &delist, "ballot vote --delistings yes", "ballot withdraw --delistings --yes"] {
+        signed(line).await;
+    }
+    let has_none = |open: &Value| open["ballots"] == serde_json::json!([]);
+    setup.runner.until("the withdrawals", &setup.context("DE", Operator), &words("ballot list --open"), has_none).await;
+    setup.approved("DE", Operator, &words(&delist)).await;
+    for ballot in setup.ok("DE", Operator, &words("ballot list --open")).await["ballots"].as_array().unwrap() {
+        setup.ballot("FR", ballot["id"].as_str().unwrap(), |it| it["public_part"].is_object()).await;
+    }
+    let acknowledged = desk_1.asks(setup, &words("ballot acknowledge --delistings")).await;
+    assert_eq!(acknowledged["acknowledged"].as_array().unwrap().len(), 2, "{acknowledged}");
+    signed("ballot object --delistings --reason No. --yes").await;
 }
 
 /// Every node checks the personal signatures of each command, so an item that is done had them.

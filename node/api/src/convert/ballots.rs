@@ -72,6 +72,7 @@ pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
         table_time: time(b.tabled_at),
         subject: view.subject,
         annulled: view.is_annulled,
+        ground: b.motion.ground().map(|ground| ground.to_string()).unwrap_or_default(),
         cautions: Vec::new(),
         public_part: if whole { view.text } else { Vec::new() },
         kind: b.motion.kind().to_string(),

@@ -10,6 +10,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::convert::ballots::consequences;
 use crate::convert::codes::{code, raw_code};
 use crate::convert::fields::{item_count, signature, tabled};
 use crate::status;
@@ -44,6 +45,7 @@ pub(crate) fn approval_item(item: ItemView) -> v1::ApprovalItem {
     let draft = item.draft.map(|(title, marking, author)| (title, marking.to_string(), author.to_string()));
     let (title, banner, author) = draft.unwrap_or_default();
     v1::ApprovalItem {
+        consequences: consequences(&item.consequences),
         title,
         banner,
         author,

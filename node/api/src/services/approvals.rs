@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
 use comity_core::FieldProblem;
+use comity_core::SpiffeId;
 use comity_core::access::Touched;
 use comity_core::action::{Action, PolicyAction};
 use comity_core::approval::{ApprovalId, ApprovalKind};
@@ -60,6 +61,12 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
     resources.into_iter().map(|resource| Touched::resource(resource).by(state)).collect()
 }
 
+/// How many items of a set need attention.
+pub(super) async fn attention_count(node: &Node, person: &SpiffeId, view: &ApprovalView) -> Result<usize, Status> {
+    let gaps = node.official_lists.gaps_under_review(person, view).await.map_err(status::of)?;
+    node.approvals.attention_count(person, view, &gaps).await.map_err(status::of)
+}
+
 #[tonic::async_trait]
 impl v1::approval_service_server::ApprovalService for Approvals {
     async fn list_approvals(
@@ -91,7 +98,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         // The documents of a set come with its items, and are recorded then.
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
         scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
-        let attention = self.node.approvals.attention_count(&caller.peer.id, &found).await.map_err(status::of)?;
+        let attention = attention_count(&self.node, &caller.peer.id, &found).await?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
         let tabled =

@@ -102,6 +102,8 @@ impl v1::list_service_server::ListService for Lists {
                     ..Default::default()
                 }));
             }
+        } else if !ids.is_empty() {
+            naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
         }
         let among = &EntriesAmong {
             listed: matches!(request.status.as_str(), "" | "listed"),

@@ -7,14 +7,16 @@ use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable
 use comity_core::FieldProblem;
 use comity_core::access::{NOTHING_SHOWN, Touched};
 use comity_core::action::SetAction;
+use comity_core::list::EntryId;
 use comity_core::reason::Reason;
+use comity_core::tabled_together::BallotClass;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
-use crate::services::approvals::approval_id;
+use crate::services::approvals::{approval_id, attention_count};
 use crate::services::service::service;
 use crate::status;
 
@@ -36,8 +38,7 @@ impl Sets {
         if let Some(view) = view {
             scope.touch(Touched::resource(&view.approval.id));
             scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
-            let attention =
-                self.node.approvals.attention_count(&view.approval.author, &view).await.map_err(status::of)?;
+            let attention = attention_count(&self.node, &view.approval.author, &view).await?;
             let now = comity_system::now();
             approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
         }
@@ -73,10 +74,14 @@ impl v1::set_service_server::SetService for Sets {
     async fn cast_votes(&self, request: Request<v1::CastVotesRequest>) -> Result<Response<v1::RequestedSet>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::CastVotesRequest { ballots, choice, reason, correct, .. } = request.into_inner();
+        let v1::CastVotesRequest { ballots, choice, reason, correct, delistings, .. } = request.into_inner();
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|reason| !reason.is_empty());
-        let set = self.node.ballots.ask_votes(&caller.peer.id, ballots, choice, reason, correct).await;
+        let set = self
+            .node
+            .ballots
+            .ask_votes(&caller.peer.id, (ballots, BallotClass::new(delistings)), choice, reason, correct)
+            .await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -86,7 +91,8 @@ impl v1::set_service_server::SetService for Sets {
     ) -> Result<Response<v1::RequestedSet>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let set = self.node.ballots.ask_withdraw_all(&caller.peer.id, request.into_inner().ballots).await;
+        let v1::WithdrawBallotsRequest { ballots, delistings, .. } = request.into_inner();
+        let set = self.node.ballots.ask_withdraw_all(&caller.peer.id, ballots, BallotClass::new(delistings)).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -126,13 +132,46 @@ impl v1::set_service_server::SetService for Sets {
         self.requested(call, set, &scope).await
     }
 
+    async fn review_entries(
+        &self,
+        request: Request<v1::ReviewEntriesRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let set = self.node.ballots.ask_reviews(&caller.peer.id, entry_ids(&request.get_ref().entries)?);
+        self.requested(call, set.await.map_err(status::of)?, &scope).await
+    }
+
+    async fn table_delistings(
+        &self,
+        request: Request<v1::TableDelistingsRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::TableDelistingsRequest { entries, ground, statement, .. } = request.into_inner();
+        let (entries, ground) = (entry_ids(&entries)?, parse("ground", &ground)?);
+        let set = self.node.ballots.ask_delistings(&caller.peer.id, entries, ground, statement);
+        self.requested(call, set.await.map_err(status::of)?, &scope).await
+    }
+
+    async fn object_to_delistings(
+        &self,
+        request: Request<v1::ObjectToDelistingsRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::ObjectToDelistingsRequest { ballots, reason, .. } = request.into_inner();
+        let set = self.node.ballots.ask_objections(&caller.peer.id, ballots, reason);
+        self.requested(call, set.await.map_err(status::of)?, &scope).await
+    }
+
     async fn acknowledge_ballots(
         &self,
         request: Request<v1::AcknowledgeBallotsRequest>,
     ) -> Result<Response<v1::AcknowledgeBallotsResponse>, Status> {
         let (_, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let mut ballots = Vec::new();
+        let (mut ballots, class) = (Vec::new(), BallotClass::new(request.get_ref().delistings));
         for (index, item) in request.into_inner().ballots.into_iter().enumerate() {
             let signed = match item.signature {
                 None => None,
@@ -147,7 +186,7 @@ impl v1::set_service_server::SetService for Sets {
         let named: BTreeSet<_> = ballots.iter().filter_map(|it| self.node.ballots.ballot_id(&it.ballot)).collect();
         scope.touch_all(named.into_iter().map(|id| Touched::resource(id.to_string())));
         let acknowledge = move |node: Arc<Node>, author| async move {
-            let done = node.ballots.acknowledge_ballots(&author, ballots).await.map_err(status::of)?;
+            let done = node.ballots.acknowledge_ballots(&author, ballots, class).await.map_err(status::of)?;
             Ok(v1::AcknowledgeBallotsResponse {
                 acknowledged: done
                     .acknowledged
@@ -167,13 +206,16 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let v1::ListApprovalItemsRequest { id, page_size, page_token, without_texts, numbers } = request.into_inner();
         let most = if without_texts { SetAction::ITEMS_MAX } else { PAGE_MAX_ITEMS_WITH_TEXTS };
-        let query = ItemQuery {
+        let mut query = ItemQuery {
+            gaps: Default::default(),
             size: convert::limit("page_size", page_size, 50, most)?,
             token: page_token,
             without_texts,
             numbers: numbers.into_iter().map(|number| number as usize).collect(),
         };
         let id = approval_id(&id, &scope)?;
+        let set = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
+        query.gaps = self.node.official_lists.gaps_under_review(&caller.peer.id, &set).await.map_err(status::of)?;
         let found = self.node.approvals.approval_items(&caller.peer.id, &id, &query).await;
         let (items, next_page_token) = found.map_err(status::of)?;
         let view = if without_texts { "name" } else { "approval" };
@@ -184,4 +226,8 @@ impl v1::set_service_server::SetService for Sets {
         let items = items.into_iter().map(convert::approval_item).collect();
         Ok(Response::new(v1::ListApprovalItemsResponse { items, next_page_token }))
     }
+}
+
+fn entry_ids(entries: &[String]) -> Result<Vec<EntryId>, Status> {
+    entries.iter().enumerate().map(|(index, entry)| parse(&format!("entries[{index}]"), entry)).collect()
 }

@@ -266,7 +266,9 @@ impl Approvals {
             Action::Command(CommandAction::Table { .. } | CommandAction::Motion { .. }) => {
                 self.members.others_with_list()
             }
-            Action::Set(set) if set.kind() == SetKind::Table => self.members.others_with_list(),
+            Action::Set(set) if matches!(set.kind(), SetKind::Table | SetKind::Delist) => {
+                self.members.others_with_list()
+            }
             _ => Vec::new(),
         })
     }

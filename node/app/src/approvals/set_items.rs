@@ -7,6 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{Attention, ItemState};
 use comity_core::document::Document;
+use comity_core::list::Consequence;
+use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
@@ -14,6 +16,7 @@ use crate::approvals::Approvals;
 use crate::approvals::set_signing::ensure_items_exist;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
+use crate::ballots::entry_attention::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::VisibleSets;
@@ -31,6 +34,8 @@ pub struct ItemQuery {
     pub without_texts: bool,
     /// Empty for all.
     pub numbers: BTreeSet<usize>,
+    /// For a set of reviews. They come from a room that this one cannot use.
+    pub gaps: GapsOfEntries,
 }
 
 #[derive(Debug, Clone)]
@@ -49,6 +54,8 @@ pub struct ItemView {
     /// The proposal of the ballot whose text is in `details`.
     pub tabled_proposal: Option<RecordId>,
     pub attention: Vec<Attention>,
+    /// Only in a waiting set about delistings.
+    pub consequences: Vec<Consequence>,
     pub to_sign: Option<ToSign>,
     pub signed_by: Vec<String>,
     pub outcome: Option<StoredOutcome>,
@@ -122,7 +129,7 @@ impl Approvals {
         let mut items =
             self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
         let mut attention = if is_pending {
-            self.ballots.attention((person, &view.approval.author), &items).await?
+            self.ballots.attention((person, &view.approval.author), &items, &query.gaps).await?
         } else {
             BTreeMap::new()
         };
@@ -171,7 +178,10 @@ impl Approvals {
                 None => None,
             };
             bytes += ITEM_BYTES + details.len() + to_sign.as_ref().map_or(0, size_of_command);
+            let has_effect =
+                set.class() == BallotClass::Delistings && item.prepared().is_some() && !query.without_texts;
             page.push(ItemView {
+                consequences: if has_effect { self.ballots.consequences_of_command(&item.action) } else { Vec::new() },
                 number: item.number,
                 name: item.name().to_owned(),
                 id: item.action.about().resource,

@@ -6,6 +6,7 @@ use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
 use comity_core::marking::Caveat;
 use comity_core::proposal::Proposal;
+use comity_core::tabled_together::BallotClass;
 use comity_core::testing::proposal_id;
 use comity_core::{RecordId, RecordKind};
 use comity_store::records::RecordState;
@@ -176,7 +177,8 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
     let action = ask_table(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
     let Action::Set(set) = &action else { panic!("{action:?}") };
     let items = node.ballots.set_items(set, &BTreeMap::new(), &[1], |_| true).await.unwrap();
-    let attention = node.ballots.attention((&operator(), &policy_officer()), &items).await.unwrap();
+    let attention =
+        node.ballots.attention((&operator(), &policy_officer()), &items, &Default::default()).await.unwrap();
     assert_eq!(attention[&1], [Attention::OtherAuthor { author: operator().to_string() }]);
 }
 
@@ -203,10 +205,14 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     ballots.push(ballots[0][..10].to_owned());
     let to_acknowledge =
         ballots[2..4].iter().map(|id| BallotToAcknowledge { ballot: id.clone(), signed: None }).collect();
-    let left = node.ballots.acknowledge_ballots(&author, to_acknowledge).await.unwrap().left_out;
+    let left = node.ballots.acknowledge_ballots(&author, to_acknowledge, BallotClass::Listings).await.unwrap().left_out;
     assert_eq!((left[0].reason, left[1].reason), (Reason::NoSilence, Reason::NotAListing));
 
-    let set = node.ballots.ask_votes(&author, ballots.clone(), Choice::Yes, None, false).await.unwrap();
+    let set = node
+        .ballots
+        .ask_votes(&author, (ballots.clone(), BallotClass::Listings), Choice::Yes, None, false)
+        .await
+        .unwrap();
     assert_eq!(reasons(&set), [Reason::NotAListing]);
     let id = store(&node, set).await;
     assert_eq!(node.approvals.approvals(&author, false, Some(&ballots[1]), "", 10).await.unwrap().0.len(), 1);
@@ -230,8 +236,15 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
 async fn a_measure_id_is_used_once_in_a_set() {
     let (node, author) = (TestNode::new().await, operator());
     let ballots = tabled(&node, &NAMES[..2]).await;
-    node.approve(node.ballots.ask_votes(&author, ballots, Choice::Yes, None, false).await.unwrap().asked.unwrap())
-        .await;
+    node.approve(
+        node.ballots
+            .ask_votes(&author, (ballots, BallotClass::Listings), Choice::Yes, None, false)
+            .await
+            .unwrap()
+            .asked
+            .unwrap(),
+    )
+    .await;
     let entries = node.agreed_list.entries(None, false, 10).await.unwrap();
     let measure = |entry: usize, id: &str| -> (EntryId, Measure) {
         let json = format!(

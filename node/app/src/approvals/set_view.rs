@@ -9,6 +9,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, SetView};
+use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::set_items::SetItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -37,10 +38,15 @@ impl Approvals {
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn attention_count(&self, person: &SpiffeId, view: &ApprovalView) -> Result<usize, AppError> {
+    pub async fn attention_count(
+        &self,
+        person: &SpiffeId,
+        view: &ApprovalView,
+        gaps: &GapsOfEntries,
+    ) -> Result<usize, AppError> {
         let (ApprovalState::Pending, Action::Set(set)) = (view.approval.state, &view.action) else { return Ok(0) };
         let items = self.all_items(&view.approval.id, set).await?;
-        Ok(self.ballots.attention((person, &view.approval.author), &items).await?.len())
+        Ok(self.ballots.attention((person, &view.approval.author), &items, gaps).await?.len())
     }
 
     pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {

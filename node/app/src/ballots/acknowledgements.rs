@@ -5,9 +5,10 @@ use comity_core::approval::LeftOut;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{CommandId, Refusal};
 use comity_core::reason::Reason;
+use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::commands::Prepared;
-use crate::ballots::left_out::{distinct, ensure_can_be_in_a_set, left_out};
+use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::named::NamedBallot;
 use crate::ballots::{Ballots, text_missing};
 use crate::boxed::boxed;
@@ -28,7 +29,7 @@ pub struct Acknowledgements {
 }
 
 impl Ballots {
-    /// Acknowledges listings and amendments. Doing so twice changes nothing.
+    /// Acknowledges ballots of one class. Doing so twice changes nothing.
     ///
     /// # Errors
     /// They are none or too many, a signature is invalid, or all are missing: then nothing is done. Too few nodes answer: then some may be
@@ -38,6 +39,7 @@ impl Ballots {
         &self,
         who: &SpiffeId,
         ballots: Vec<BallotToAcknowledge>,
+        class: BallotClass,
     ) -> Result<Acknowledgements, AppError> {
         let ballots = distinct("ballots", ballots, |it| self.full_id(&it.ballot))?;
         self.agreed_list.read_barrier().await?;
@@ -47,7 +49,7 @@ impl Ballots {
         for (named, signed) in self.named_ballots(&ids).await?.into_iter().zip(signatures) {
             let NamedBallot { id, name, has_text, ballot } = named;
             let mut lacking = ballot.and_then(|ballot| {
-                ensure_can_be_in_a_set(&ballot)?;
+                ensure_class(&ballot, class)?;
                 match self.lacks_acknowledgement(&ballot)? {
                     true if !has_text => Err(text_missing()),
                     lacks => Ok(lacks.then_some(ballot)),

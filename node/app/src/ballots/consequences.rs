@@ -68,14 +68,15 @@ impl Ballots {
             // A set of 1,000 must not block the runtime.
             tokio::task::yield_now().await;
         }
-        if matches!(action, Action::Set(set) if matches!(set.kind(), SetKind::Vote(_))) {
+        let is_counted = |kind| matches!(kind, SetKind::Vote(_) | SetKind::DelistingVote(_) | SetKind::Object);
+        if matches!(action, Action::Set(set) if is_counted(set.kind())) {
             return vec![Consequence::of_votes(each.iter().filter_map(|found| found.first()))];
         }
         each.dedup();
         each.pop().filter(|_| each.is_empty()).unwrap_or_default()
     }
 
-    fn consequences_of_command(&self, action: &CommandAction) -> Vec<Consequence> {
+    pub(crate) fn consequences_of_command(&self, action: &CommandAction) -> Vec<Consequence> {
         let (Some(hypothesis), member) = (action.hypothesis(), self.members.member()) else { return Vec::new() };
         self.consensus.read(|list| {
             // An earlier attempt has taken effect, so approving it again changes nothing.

@@ -6,7 +6,7 @@ use comity_core::action::SetAction;
 use comity_core::approval::LeftOut;
 use comity_core::list::Ballot;
 use comity_core::reason::Reason;
-use comity_core::tabled_together::can_be_in_a_set;
+use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, Violations};
 
 use crate::error::AppError;
@@ -40,11 +40,14 @@ pub(super) fn left_out(id: &str, name: String, error: AppError) -> Result<LeftOu
     Ok(LeftOut { id: id.chars().take(ID_MAX_CHARS).collect(), name, reason: error.reason(), problem, message })
 }
 
-/// INVARIANT: a set of ballots has only listings and amendments, so that nobody consents to a change of keys or members unawares.
-pub(super) fn ensure_can_be_in_a_set(ballot: &Ballot) -> Result<(), AppError> {
-    if can_be_in_a_set(ballot.motion.kind()) {
-        return Ok(());
-    }
-    let problem = format!("it is not a listing or an amendment, and is decided by itself: {}", ballot.motion);
-    Err(AppError::Precondition { reason: Reason::NotAListing, problem })
+/// INVARIANT: a set has only ballots of the class that was asked for, so that nobody consents unawares to a delisting,
+/// an annulment, or a change of keys or members.
+pub(super) fn ensure_class(ballot: &Ballot, class: BallotClass) -> Result<(), AppError> {
+    let why = match (BallotClass::of(&ballot.motion), class) {
+        (Some(own), _) if own == class => return Ok(()),
+        (Some(BallotClass::Delistings), _) => "it is a delisting, and those have sets of their own (--delistings)",
+        (Some(BallotClass::Listings), _) => "it is not a delisting",
+        (None, _) => "it is decided by itself",
+    };
+    Err(AppError::Precondition { reason: Reason::NotAListing, problem: format!("{why}: {}", ballot.motion) })
 }

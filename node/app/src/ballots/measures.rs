@@ -16,7 +16,7 @@ impl Ballots {
         self.consensus.read(|list| list.entry(id).cloned()).ok_or(AppError::NotFound("entry"))
     }
 
-    fn listed_entry(&self, id: &EntryId) -> Result<Entry, AppError> {
+    pub(super) fn listed_entry(&self, id: &EntryId) -> Result<Entry, AppError> {
         let entry = self.known_entry(id)?;
         let status = match &entry.status {
             EntryStatus::Listed => return Ok(entry),

@@ -17,6 +17,7 @@ use comity_core::{SpiffeId, sha256};
 
 use crate::ballots::Ballots;
 use crate::ballots::duplicates::{Duplicates, duplicates};
+use crate::ballots::entry_attention::GapsOfEntries;
 use crate::ballots::listed_already::record;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
@@ -31,7 +32,9 @@ impl Ballots {
         &self,
         (reader, requester): (&SpiffeId, &SpiffeId),
         items: &[SetItem],
+        gaps: &GapsOfEntries,
     ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
+        let mut reviews = self.against_reviews(reader, items, gaps).await?;
         let duplicates = self.duplicates_among(items).await?;
         let usual = UsualMarking::of(items.iter().filter_map(|item| Some(&item.proposal.as_ref()?.marking)));
         let submitted = items.iter().filter(|item| item.prepared().is_some());
@@ -46,6 +49,8 @@ impl Ballots {
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
                     let (by_mistake, notes) = (taken_along(item, requester, &usual), self.notes_on(item).await?);
                     let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
+                    let found = found.chain(reviews.remove(&item.number).into_iter().flatten());
+                    let found = found.chain(self.own_measure_left(&item.action));
                     cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],

@@ -3,22 +3,28 @@
 use comity_core::action::CommandAction;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{EntryId, MeasureId};
+use comity_core::tabled_together::BallotClass;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;
-use crate::ballots::left_out::{distinct, ensure_can_be_in_a_set, left_out};
+use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::set_items::ROWS_PER_STEP;
 use crate::ballots::set_requests::AskedSet;
 use crate::boxed::boxed;
 use crate::error::AppError;
 
 impl Ballots {
-    /// Asks that this member's listings and amendments be withdrawn, with their proposals.
+    /// Asks that this member's ballots of one class be withdrawn, with their proposals.
     ///
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn ask_withdraw_all(&self, author: &SpiffeId, ballots: Vec<String>) -> Result<AskedSet, AppError> {
+    pub async fn ask_withdraw_all(
+        &self,
+        author: &SpiffeId,
+        ballots: Vec<String>,
+        class: BallotClass,
+    ) -> Result<AskedSet, AppError> {
         let ballots = distinct("ballots", ballots, |digits| self.full_id(digits))?;
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for step in ballots.chunks(ROWS_PER_STEP) {
@@ -28,9 +34,9 @@ impl Ballots {
             for named in found {
                 let checked = named.ballot.and_then(|ballot| {
                     let item = self.check_withdrawal(&ballot)?;
-                    ensure_can_be_in_a_set(&ballot)?;
+                    ensure_class(&ballot, class)?;
                     // Only who may see all of its proposals sees a set.
-                    let is_visible = ballot.proposal().is_some_and(|id| visible.contains_key(&id));
+                    let is_visible = ballot.proposal().is_none_or(|id| visible.contains_key(&id));
                     is_visible.then_some(item).ok_or(AppError::NotFound("proposal"))
                 });
                 match checked {

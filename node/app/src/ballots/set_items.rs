@@ -28,7 +28,7 @@ pub(crate) struct SetItem {
     pub(crate) proposal: Option<Proposal>,
     /// Who drafted that proposal.
     pub(crate) author: Option<SpiffeId>,
-    /// The ballot that it votes on or withdraws.
+    /// The ballot that it answers or withdraws.
     pub(super) ballot: Option<Ballot>,
     /// The text of the proposal, the ballot or the entry.
     pub(crate) part: Option<PublicPart>,
@@ -186,6 +186,19 @@ impl Ballots {
             CommandAction::EndMeasure { entry, measure, ended, command_id } => {
                 self.check_end(entry, measure, *ended)?;
                 self.ensure_replaced(entry, measure, *command_id).await?;
+                self.prepare(&item.action).await?
+            }
+            CommandAction::Review { entry, .. } => {
+                self.listed_entry(entry)?;
+                self.prepare(&item.action).await?
+            }
+            CommandAction::Motion { motion, .. } => {
+                self.consensus.read(|list| list.enactable(motion))?;
+                self.ensure_way_is_free(motion)?;
+                self.prepare(&item.action).await?
+            }
+            CommandAction::Object { ballot, .. } => {
+                self.silent_ballot(&ballot.to_string())?;
                 self.prepare(&item.action).await?
             }
             other => self.prepare(other).await?,

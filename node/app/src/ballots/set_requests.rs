@@ -6,14 +6,15 @@ use comity_core::action::{CommandAction, SetAction, SetKind};
 use comity_core::approval::LeftOut;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::reason::Reason;
+use comity_core::tabled_together::BallotClass;
 use comity_core::view::Views;
 use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
-use crate::ballots::left_out::{distinct, ensure_can_be_in_a_set, left_out};
+use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::set_items::{ROWS_PER_STEP, entry_of};
-use crate::ballots::tabling::proposal_of;
+use crate::ballots::tabling::{proposal_of, tabled_by};
 use crate::ballots::{Ballots, subject_name, text_missing};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -47,21 +48,32 @@ impl Ballots {
             let entries = items.iter().filter_map(|item| entry_of(list, item));
             entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
         });
-        let set = SetAction::new(items, entry_texts);
+        let class = items.first().and_then(|item| self.class_of(item)).unwrap_or(BallotClass::Listings);
+        let set = SetAction::new(items, entry_texts, class);
         let set = set.map_err(|error| Violations::one("items", FieldProblem::invalid(error.to_string())))?;
         let bytes = canonical::to_vec(&set).len();
         if bytes > SetAction::MAX_BYTES {
             return Err(Violations::one("items", FieldProblem::TooLarge { bytes, max: SetAction::MAX_BYTES }).into());
         }
         let count = set.items().len();
+        let ballots = counted(count, if class == BallotClass::Delistings { "delisting" } else { "ballot" });
         let summary = match set.kind() {
             SetKind::Table => format!("table {}", counted(count, "proposal")),
-            SetKind::Vote(choice) => format!("vote {choice} on {}", counted(count, "ballot")),
+            SetKind::Vote(choice) | SetKind::DelistingVote(choice) => format!("vote {choice} on {ballots}"),
+            SetKind::Object => format!("object to {ballots}"),
+            SetKind::Delist => format!("table {ballots}"),
+            SetKind::Review => format!("record {}", counted(count, "review")),
             SetKind::Measure => format!("attach {}", counted(count, "measure")),
-            SetKind::Withdraw => format!("withdraw {}", counted(count, "ballot")),
+            SetKind::Withdraw => format!("withdraw {ballots}"),
             SetKind::EndMeasure => format!("end {}", counted(count, "measure")),
         };
         Ok(Asked::new(author, set, summary, None))
+    }
+
+    /// The class of the ballot that a command tables or answers.
+    pub(super) fn class_of(&self, item: &CommandAction) -> Option<BallotClass> {
+        let answered = || self.consensus.read(|list| Some(list.ballot(&item.about().ballot?)?.motion.clone()));
+        BallotClass::of(&tabled_by(item).or_else(answered)?)
     }
 
     pub(super) fn asked_set(
@@ -137,7 +149,7 @@ impl Ballots {
         Ok(CommandAction::Table { proposal: row.id, version: row.version, amends, command_id, salt })
     }
 
-    /// Asks that this member vote on listings and amendments.
+    /// Asks that this member vote on ballots of one class.
     ///
     /// # Errors
     /// They are none or too many, or the reason is invalid.
@@ -145,7 +157,7 @@ impl Ballots {
     pub async fn ask_votes(
         &self,
         author: &SpiffeId,
-        ballots: Vec<String>,
+        (ballots, class): (Vec<String>, BallotClass),
         choice: Choice,
         reason: Option<String>,
         correct: bool,
@@ -156,7 +168,7 @@ impl Ballots {
         for named in found {
             match named
                 .ballot
-                .and_then(|ballot| self.vote_item(&ballot, named.has_text, (choice, reason.clone()), correct))
+                .and_then(|ballot| self.vote_item((&ballot, class), named.has_text, (choice, reason.clone()), correct))
             {
                 Ok(item) => items.push(item),
                 Err(error) => left.push(left_out(&named.id, named.name, error)?),
@@ -171,12 +183,12 @@ impl Ballots {
 
     fn vote_item(
         &self,
-        ballot: &Ballot,
+        (ballot, class): (&Ballot, BallotClass),
         has_text: bool,
         (choice, reason): (Choice, Option<String>),
         correct: bool,
     ) -> Result<CommandAction, AppError> {
-        ensure_can_be_in_a_set(ballot)?;
+        ensure_class(ballot, class)?;
         let replaces = self.vote_to_replace(ballot, correct)?;
         if choice != Choice::No && !has_text {
             return Err(text_missing());

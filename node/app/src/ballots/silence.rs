@@ -15,7 +15,7 @@ use crate::fresh;
 
 impl Ballots {
     /// An open ballot under the silence procedure, with this member in its electorate.
-    fn silent_ballot(&self, digits: &str) -> Result<Ballot, AppError> {
+    pub(super) fn silent_ballot(&self, digits: &str) -> Result<Ballot, AppError> {
         let ballot = self.open_ballot(digits)?;
         self.ensure_elector(&ballot)?;
         silence(&ballot)?;

@@ -127,7 +127,7 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let flagged = [Attention::DelistedBefore { entry, ground: former }];
     let set = vec![ProposalToTable { id: again, expected: None, amends: None }];
     let set = node.approvals.ask(node.ballots.ask_table_all(&author, set).await.unwrap().asked.unwrap()).await.unwrap();
-    assert_eq!(node.approvals.attention_count(&approver(), &set).await.unwrap(), 1);
+    assert_eq!(node.approvals.attention_count(&approver(), &set, &Default::default()).await.unwrap(), 1);
     let (approval, cautions) = request(&node, node.ballots.ask_table(&author, again, None, None).await).await;
     assert_eq!(cautions, flagged);
     node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();

@@ -3,14 +3,19 @@
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::gaps::Gap;
+use comity_core::action::{Action, SetKind};
+use comity_core::gaps::{Gap, GapKind};
 use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_store::approvals::ApprovalState;
 
+use crate::approvals::view::ApprovalView;
+use crate::ballots::entry_attention::GapsOfEntries;
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;
-use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, gaps, matches, scopes};
+use crate::official_lists::{InputVersions, KeptGaps, OfficialLists, OwnGaps, gaps, matches, scopes};
 
 /// How long every caller waits for a comparison that needs no new index of the official lists.
 const SHORT_WAIT: Duration = Duration::from_millis(250);
@@ -20,14 +25,27 @@ impl OfficialLists {
     /// `patience`: it goes on, and a later call has the result.
     pub(crate) async fn own_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Vec<Gap>>, AppError> {
         let Some(gaps) = self.current_gaps(person, patience).await? else { return Ok(None) };
-        if gaps.is_empty() {
+        if gaps.tasks.is_empty() {
             return Ok(Some(Vec::new()));
         }
         let drafted = self.open_drafts(person).await?;
-        Ok(Some(gaps.iter().filter(|gap| drafted.of(gap).is_none()).cloned().collect()))
+        Ok(Some(gaps.tasks.iter().filter(|gap| drafted.of(gap).is_none()).cloned().collect()))
     }
 
-    async fn current_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Arc<Vec<Gap>>>, AppError> {
+    /// The gaps that the approver of a waiting set of reviews is shown. Empty for any other approval.
+    ///
+    /// # Errors
+    /// The lists cannot be compared.
+    #[boxed]
+    pub async fn gaps_under_review(&self, person: &SpiffeId, view: &ApprovalView) -> Result<GapsOfEntries, AppError> {
+        let is_reviews = matches!(&view.action, Action::Set(set) if set.kind() == SetKind::Review);
+        if !is_reviews || view.approval.state != ApprovalState::Pending {
+            return Ok(GapsOfEntries::new());
+        }
+        Ok(self.compare(person).await?.for_reviews.clone())
+    }
+
+    async fn current_gaps(&self, person: &SpiffeId, patience: Duration) -> Result<Option<Arc<OwnGaps>>, AppError> {
         let versions = self.input_versions().await?;
         let has_bare_entry = |list: &ListState| {
             list.entries_after(None).any(|entry| entry.is_listed() && entry.has_no_measure_left(list.list_time()))
@@ -53,7 +71,7 @@ impl OfficialLists {
         }
     }
 
-    async fn compare(&self, person: &SpiffeId) -> Result<Arc<Vec<Gap>>, AppError> {
+    async fn compare(&self, person: &SpiffeId) -> Result<Arc<OwnGaps>, AppError> {
         let _comparing = self.comparing.lock().await;
         // INVARIANT: the versions are read before the lists, so a change in between is seen by the next call.
         let versions = self.input_versions().await?;
@@ -73,7 +91,7 @@ impl OfficialLists {
         found
     }
 
-    fn kept_for(&self, versions: &InputVersions, known: &[(RecordId, EntryId)]) -> Option<Arc<Vec<Gap>>> {
+    fn kept_for(&self, versions: &InputVersions, known: &[(RecordId, EntryId)]) -> Option<Arc<OwnGaps>> {
         let KeptGaps::Of(of, kept) = &*self.kept_gaps() else { return None };
         kept.get(known).filter(|_| of == versions).cloned()
     }
@@ -99,11 +117,25 @@ impl OfficialLists {
 }
 
 /// Anybody may propose a missing entry. A gap that no member's list shows is left to the entry's proposer.
-fn of_member(surveyed: &SurveyResult, member: MemberId) -> Vec<Gap> {
+fn of_member(surveyed: &SurveyResult, member: MemberId) -> OwnGaps {
     let is_own = |gap: &&Gap| match &gap.entry {
         None => true,
         Some(entry) if gap.members.is_empty() => surveyed.entry(entry).is_some_and(|it| it.entry.proposer == member),
         Some(_) => gap.members.contains(&member),
     };
-    surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind)).filter(is_own).cloned().collect()
+    let open = || surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind));
+    let mut for_reviews = GapsOfEntries::new();
+    for gap in open() {
+        let counts = match gap.kind {
+            // The entry itself shows that.
+            GapKind::NoMeasureLeft => false,
+            // How other members record their measures says nothing about the entry.
+            GapKind::MissingMeasure | GapKind::MovedProgramme => is_own(&gap),
+            _ => true,
+        };
+        if let Some(entry) = gap.entry.clone().filter(|_| counts) {
+            for_reviews.entry(entry).or_default().insert(gap.kind);
+        }
+    }
+    OwnGaps { tasks: open().filter(is_own).cloned().collect(), for_reviews }
 }

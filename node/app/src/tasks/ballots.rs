@@ -1,7 +1,7 @@
 //! The tasks of open ballots.
 
 use comity_core::list::{Ballot, Clock, ListState, Procedure};
-use comity_core::tabled_together::{Tabling, tabled_together};
+use comity_core::tabled_together::{BallotClass, Tabling, tabled_together};
 use comity_core::task::{Deadline, TaskKind};
 
 use crate::tasks::item::{Item, Name};
@@ -11,8 +11,9 @@ impl Rooms {
     /// Ballots that were tabled together are one task for each kind.
     pub(super) fn open_ballots(&self, of: &Asking) -> Vec<Item> {
         self.agreed_list.consensus().read(|list| {
-            let tabling =
-                |it: &&Ballot| Some(Tabling { proposer: it.proposer, kind: it.motion.kind(), at: it.tabled_at });
+            let tabling = |it: &&Ballot| {
+                Some(Tabling { proposer: it.proposer, class: BallotClass::of(&it.motion)?, at: it.tabled_at })
+            };
             let mut items = Vec::new();
             for (group, ballots) in tabled_together(list.open_ballots(), tabling).into_iter().enumerate() {
                 for ballot in ballots {

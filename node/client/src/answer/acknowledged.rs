@@ -1,6 +1,7 @@
 //! One person acknowledges many ballots.
 
-use comity_core::list::{Acknowledge, BallotId, Command, Motion};
+use comity_core::list::{Acknowledge, BallotId, Command};
+use comity_core::tabled_together::BallotClass;
 use comity_proto::v1;
 use serde::Serialize;
 
@@ -40,16 +41,17 @@ pub enum AcknowledgeError {
 impl Acknowledged {
     /// Acknowledges ballots, immediately. If the member requires personal signatures, the node refuses with
     /// `Reason::SignatureMissing`: then use [`Self::send_signed`].
-    pub async fn send(node: &Node, ballots: &[impl ToString + Sync]) -> Result<Self, CallError> {
-        Self::call(node, ballots.iter().map(unsigned).collect()).await
+    pub async fn send(node: &Node, ballots: &[impl ToString + Sync], class: BallotClass) -> Result<Self, CallError> {
+        Self::call(node, ballots.iter().map(unsigned).collect(), class).await
     }
 
     /// Checks the text of each ballot against its id, and signs each acknowledgement singly.
     ///
-    /// INVARIANT: only open listings and amendments that have their text are signed. The node says why it leaves the others out.
+    /// INVARIANT: only open ballots of this class that have their text are signed. The node says why it leaves the others out.
     pub async fn send_signed(
         node: &Node,
         ballots: &[impl ToString + Sync],
+        class: BallotClass,
         key: &SigningKeyFile,
     ) -> Result<Self, AcknowledgeError> {
         let open = OpenBallots::list(node, true).await?;
@@ -58,20 +60,19 @@ impl Acknowledged {
         for item in &mut items {
             let Some(ballot) = open.find(&item.ballot) else { continue };
             let tabled = ballot.tabled(node)?;
-            if matches!(tabled.motion(), Motion::List { .. } | Motion::Amend { .. })
-                && tabled.ensure_text(ballot.id).is_ok()
-            {
+            if BallotClass::of(tabled.motion()) == Some(class) && tabled.ensure_text(ballot.id).is_ok() {
                 let command_id = signing::command_id()?;
                 let command = Command::Acknowledge(Acknowledge { federation, command_id, member, ballot: ballot.id });
                 item.command_id = command_id.to_string();
                 item.signature = Some(signing::signature_to_proto(&signing::sign(&command, key)));
             }
         }
-        Ok(Self::call(node, items).await?)
+        Ok(Self::call(node, items, class).await?)
     }
 
-    async fn call(node: &Node, ballots: Vec<v1::BallotToAcknowledge>) -> Result<Self, CallError> {
-        let request = v1::AcknowledgeBallotsRequest { ballots, request_id: node.request_id() };
+    async fn call(node: &Node, ballots: Vec<v1::BallotToAcknowledge>, class: BallotClass) -> Result<Self, CallError> {
+        let delistings = class == BallotClass::Delistings;
+        let request = v1::AcknowledgeBallotsRequest { ballots, delistings, request_id: node.request_id() };
         let answer = node.sets().acknowledge_ballots(request).await?.into_inner();
         let read = |it: v1::AcknowledgedBallot| {
             Ok(AcknowledgedBallot { id: parse("acknowledged.id", &it.id)?, name: it.name })

@@ -8,8 +8,8 @@ mod outcome;
 mod tests;
 
 use comity_core::approval::Attention;
-use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId};
-use comity_core::tabled_together::Tabling;
+use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId, Ground};
+use comity_core::tabled_together::{BallotClass, Tabling};
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -29,6 +29,9 @@ pub struct Ballot {
     /// SHA-256 of what was tabled.
     pub id: BallotId,
     pub kind: BallotKind,
+    /// The ground of a delisting. `None` from nodes before 0.5.0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ground: Option<Ground>,
     /// A description of the motion, in English.
     pub motion: String,
     /// The proposal that it comes from, if there is one.
@@ -241,6 +244,7 @@ impl Ballot {
         let mut ballot = Self {
             id: parse("id", &wire.id)?,
             kind: BallotKind::from_word(&wire.kind),
+            ground: wire.ground.parse().ok(),
             motion: wire.motion,
             proposal: parse_optional("proposal", &wire.proposal)?,
             proposer: parse("proposer", &wire.proposer)?,
@@ -292,10 +296,15 @@ impl Ballot {
         if is_described { Ok(tabled) } else { Err(WrongBallot::OtherThing { ballot: self.id }) }
     }
 
-    /// What decides whether it was tabled together with others. `None` for a kind that this client does not know.
+    /// What decides whether it was tabled together with others. `None` if it is decided by itself.
     pub fn tabling(&self) -> Option<Tabling> {
         let at = comity_core::Timestamp::from_jiff(self.table_time?);
-        Some(Tabling { proposer: self.proposer, kind: self.kind.as_str().parse().ok()?, at })
+        Some(Tabling { proposer: self.proposer, class: self.class()?, at })
+    }
+
+    /// The sets that it can be in.
+    pub fn class(&self) -> Option<BallotClass> {
+        BallotClass::of_kind(self.kind.as_str().parse().ok()?, self.ground)
     }
 
     /// What the rules would do with this answer now. `None` if they refuse it, or the node has not computed it.

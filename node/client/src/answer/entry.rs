@@ -1,5 +1,6 @@
 //! A subject on the agreed list.
 
+use comity_core::approval::Attention;
 use comity_core::list::{BallotId, EntryId, Ground};
 use comity_core::network::{End, EndStatus, Relation, Tie};
 use comity_core::proposal::PublicPart;
@@ -155,6 +156,14 @@ impl Entry {
     pub async fn review(node: &Node, id: &EntryId) -> Result<Approval, CallError> {
         let request = v1::ReviewEntryRequest { entry: id.to_string(), request_id: node.request_id() };
         Approval::try_from(node.list().review_entry(request).await?.into_inner())
+    }
+
+    /// Why a filter does not take it into a set of reviews: its review would end a task of every member. It needs an
+    /// entry from [`Self::get`] or [`Self::several`].
+    pub fn needs_own_review(&self) -> Option<Attention> {
+        let is_bare = !self.measures.is_empty() && self.measures.iter().all(|it| it.status.is_over());
+        let names = (!self.names_annulled.is_empty()).then(|| self.names_annulled.clone());
+        is_bare.then_some(Attention::NoMeasureLeft).or(names.map(|entries| Attention::NamesAnnulled { entries }))
     }
 
     pub fn is_listed(&self) -> bool {

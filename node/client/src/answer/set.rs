@@ -1,7 +1,8 @@
 //! Requests for one approval of many tablings or votes, and what the node left out of them.
 
-use comity_core::list::Choice;
+use comity_core::list::{Choice, EntryId, Ground};
 use comity_core::reason::Reason;
+use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, RecordId, VersionId};
 use comity_proto::v1;
 use serde::Serialize;
@@ -59,7 +60,7 @@ impl RequestedSet {
     /// `correct`, the votes replace this member's earlier ones.
     pub async fn vote(
         node: &Node,
-        ballots: &[impl ToString + Sync],
+        (ballots, class): (&[impl ToString + Sync], BallotClass),
         choice: Choice,
         reason: &str,
         correct: bool,
@@ -69,15 +70,42 @@ impl RequestedSet {
             choice: choice_to_proto(choice).into(),
             reason: reason.to_owned(),
             correct,
+            delistings: class == BallotClass::Delistings,
             request_id: node.request_id(),
         };
         Self::read(node.sets().cast_votes(request).await?.into_inner())
     }
 
     /// Requests approval to withdraw ballots, named by their ids or the first digits.
-    pub async fn withdraw(node: &Node, ballots: &[String]) -> Result<Self, CallError> {
-        let request = v1::WithdrawBallotsRequest { ballots: ballots.to_vec(), request_id: node.request_id() };
+    pub async fn withdraw(node: &Node, ballots: &[String], class: BallotClass) -> Result<Self, CallError> {
+        let (ballots, delistings) = (ballots.to_vec(), class == BallotClass::Delistings);
+        let request = v1::WithdrawBallotsRequest { ballots, delistings, request_id: node.request_id() };
         Self::read(node.sets().withdraw_ballots(request).await?.into_inner())
+    }
+
+    /// Requests approval to record that this member has reviewed entries and keeps them.
+    pub async fn review(node: &Node, entries: &[EntryId]) -> Result<Self, CallError> {
+        let entries = entries.iter().map(ToString::to_string).collect();
+        let request = v1::ReviewEntriesRequest { entries, request_id: node.request_id() };
+        Self::read(node.sets().review_entries(request).await?.into_inner())
+    }
+
+    /// Requests approval to table the delisting of entries.
+    pub async fn delist(node: &Node, entries: &[EntryId], ground: Ground, statement: &str) -> Result<Self, CallError> {
+        let request = v1::TableDelistingsRequest {
+            entries: entries.iter().map(ToString::to_string).collect(),
+            ground: ground.to_string(),
+            statement: statement.to_owned(),
+            request_id: node.request_id(),
+        };
+        Self::read(node.sets().table_delistings(request).await?.into_inner())
+    }
+
+    /// Requests approval to object to delistings, named by their ids or the first digits.
+    pub async fn object(node: &Node, ballots: &[String], reason: &str) -> Result<Self, CallError> {
+        let (ballots, reason) = (ballots.to_vec(), reason.to_owned());
+        let request = v1::ObjectToDelistingsRequest { ballots, reason, request_id: node.request_id() };
+        Self::read(node.sets().object_to_delistings(request).await?.into_inner())
     }
 
     pub(crate) fn read(wire: v1::RequestedSet) -> Result<Self, CallError> {

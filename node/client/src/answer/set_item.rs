@@ -9,6 +9,7 @@ use comity_proto::v1;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+use crate::answer::consequences::Consequences;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::{collect, full_page};
@@ -49,6 +50,9 @@ pub struct SetItem {
     pub outcome: Option<Coded<Outcome>>,
     /// Only while the set waits.
     pub attention: Vec<Coded<Attention>>,
+    /// What the rules would do with it now. Only with texts, in a waiting set about delistings.
+    #[serde(skip_serializing_if = "Consequences::is_empty")]
+    pub consequences: Consequences,
     /// As for an approval of this one action. `None` without texts, and if [`Self::has_unknown_details`].
     #[serde(skip)]
     pub details: Option<Details>,
@@ -132,6 +136,7 @@ impl SetItem {
             author: item.author,
             outcome: has_outcome.then(|| Coded::read(item.outcome_code, item.outcome)),
             attention: item.attention.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
+            consequences: Consequences::read(item.consequences),
             details: Details::from_json(&item.details),
             details_json: embedded(&item.details),
             command: item.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),

@@ -1,6 +1,7 @@
 //! What waits for the caller.
 
 use comity_core::SpiffeId;
+use comity_core::list::EntryId;
 use comity_core::task::{Incomplete, TaskKind, Tick};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -96,6 +97,17 @@ impl Tasks {
                 return Ok(Some(found));
             }
         }
+    }
+
+    /// The entries whose review is a task of this member. `None` from nodes before 0.5.0.
+    pub async fn reviews(node: &Node) -> Result<Option<Vec<EntryId>>, CallError> {
+        let filter = TaskFilter { kind: "review_entry".to_owned(), ..TaskFilter::default() };
+        let entry = |task: Task| match task.kind.code {
+            Some(TaskKind::ReviewEntry { entry }) => Some(entry),
+            _ => None,
+        };
+        let found = Self::list(node, &filter, usize::MAX, "").await?;
+        Ok(found.map(|found| found.tasks.into_iter().filter_map(entry).collect()))
     }
 
     /// Ticks off the tasks about up to 1,000 ids, all or none. `undo` opens them again.

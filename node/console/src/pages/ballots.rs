@@ -15,6 +15,7 @@ pub(super) mod words;
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::rpc::Rpc;
+use comity_core::tabled_together::BallotClass;
 
 use self::open::{groups, open_ballots};
 use self::words::Words;
@@ -70,7 +71,8 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         open_ballots(visit, name).await?
     };
     let marking = names::from_proposals(visit, &mut ballots).await?;
-    let unanswered = ballots.iter().filter(|ballot| together::can_answer_in_set(visit, ballot)).count();
+    let unanswered =
+        ballots.iter().filter(|ballot| together::can_answer_in_set(visit, ballot, BallotClass::Listings)).count();
     let many = (unanswered > 1).then(|| Cell::button(words.answer_many, "/sets/votes"));
     // A search or a filter shows each ballot that it finds.
     let rows = if is_all || [name, visit.asked("filter"), visit.asked("tag")].iter().any(|asked| !asked.is_empty()) {

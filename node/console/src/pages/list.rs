@@ -125,6 +125,8 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         (is_all, words.show_listed, "/list".to_owned()),
         (!is_all, words.show_all, "/list?all=yes".to_owned()),
         (visit.person.role == Role::Operator, words.several, "/sets/measures".to_owned()),
+        (visit.person.role == Role::Operator, words.review_several, "/sets/reviews".to_owned()),
+        (visit.person.role == Role::Operator, words.delist_several, "/sets/delistings".to_owned()),
     ];
     let page = List {
         search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),

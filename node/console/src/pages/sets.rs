@@ -1,5 +1,7 @@
-//! Sets: many tablings, votes or measures under one approval. Each kind has two steps at one address: choose, then check and request.
+//! Sets: many items of one kind under one approval. Each kind has two steps at one address: choose, then check and
+//! request.
 
+mod entries;
 mod measures;
 mod report;
 mod selection;
@@ -9,7 +11,9 @@ mod votes;
 use askama::Template;
 use comity_core::Role;
 use comity_core::rpc::Rpc;
+use comity_core::tabled_together::BallotClass;
 
+use self::entries::Purpose;
 use self::selection::Selection;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
@@ -24,6 +28,12 @@ texts! { struct Words {
     recipient: "Your organisation receives records but has no part in the agreed list, so it cannot table proposals, vote or add measures.", "Votre organisation reçoit des documents mais ne participe pas à la liste commune : elle ne peut ni déposer de propositions, ni voter, ni ajouter de mesures.";
     table: "Submit your ministry’s drafts to all states for decision.", "Soumettez les projets de votre ministère à la décision de tous les États.";
     votes: "Cast the same vote on several designations and amendments, or acknowledge them.", "Émettez le même vote sur plusieurs désignations et modifications, ou accusez-en réception.";
+    reviews: "Record that your state has reviewed several entries and maintains them.",
+        "Consignez que votre État a réexaminé plusieurs inscriptions et les maintient.";
+    delistings: "Propose to delist several entries on the same ground.",
+        "Proposez la radiation de plusieurs inscriptions pour un même motif.";
+    delisting_votes: "Cast the same vote on several delistings, or acknowledge them.",
+        "Émettez le même vote sur plusieurs radiations, ou accusez-en réception.";
     measures: "Record one legal act of your state against several listed persons or entities.", "Enregistrez un même acte juridique de votre État à l’encontre de plusieurs personnes ou entités inscrites.";
 } }
 
@@ -56,6 +66,27 @@ pub(super) const PAGES: &[Page] = &[
         show: |visit| Box::pin(show(visit, Kind::Measures)),
         send: Some(|visit| Box::pin(send(visit, Kind::Measures))),
     },
+    Page {
+        path: entries::REVIEWS_PATH,
+        call: Rpc::named("SetService/ReviewEntries"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Entries(Purpose::Review))),
+        send: Some(|visit| Box::pin(send(visit, Kind::Entries(Purpose::Review)))),
+    },
+    Page {
+        path: entries::DELISTINGS_PATH,
+        call: Rpc::named("SetService/TableDelistings"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Entries(Purpose::Delist))),
+        send: Some(|visit| Box::pin(send(visit, Kind::Entries(Purpose::Delist)))),
+    },
+    Page {
+        path: votes::DELISTINGS_PATH,
+        call: Rpc::named("SetService/CastVotes"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Votes)),
+        send: Some(|visit| Box::pin(send(visit, Kind::Votes))),
+    },
 ];
 
 #[derive(Debug, Clone, Copy)]
@@ -63,6 +94,7 @@ enum Kind {
     Table,
     Votes,
     Measures,
+    Entries(Purpose),
 }
 
 #[derive(Template)]
@@ -77,8 +109,12 @@ fn index(visit: &Visit) -> Result<PageContent, Problem> {
     let page = if visit.node().row().voting {
         let kinds = vec![
             Cell::link(table::title(language), table::PATH).note(words.table),
-            Cell::link(votes::title(language), votes::PATH).note(words.votes),
+            Cell::link(votes::title(language, BallotClass::Listings), votes::PATH).note(words.votes),
             Cell::link(measures::title(language), measures::PATH).note(words.measures),
+            Cell::link(Purpose::Review.title(language), entries::REVIEWS_PATH).note(words.reviews),
+            Cell::link(Purpose::Delist.title(language), entries::DELISTINGS_PATH).note(words.delistings),
+            Cell::link(votes::title(language, BallotClass::Delistings), votes::DELISTINGS_PATH)
+                .note(words.delisting_votes),
         ];
         Index { intro: words.intro, kinds }
     } else {
@@ -102,6 +138,7 @@ async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
         Kind::Table => Box::pin(table::choose(visit)).await,
         Kind::Votes => Box::pin(votes::choose(visit)).await,
         Kind::Measures => Box::pin(measures::choose(visit)).await,
+        Kind::Entries(purpose) => Box::pin(entries::choose(visit, purpose)).await,
     }
 }
 
@@ -110,6 +147,7 @@ async fn check(visit: &Visit, kind: Kind, selection: &Selection<'_>) -> Result<P
         Kind::Table => Box::pin(table::check(visit, selection)).await,
         Kind::Votes => Box::pin(votes::check(visit, selection)).await,
         Kind::Measures => Box::pin(measures::check(visit, selection)).await,
+        Kind::Entries(purpose) => Box::pin(entries::check(visit, purpose, selection)).await,
     }
 }
 
@@ -126,6 +164,8 @@ async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
         Kind::Table => Box::pin(table::request(visit, &selection)).await,
         Kind::Votes => Box::pin(votes::request(visit, &selection)).await,
         Kind::Measures => Box::pin(measures::request(visit, &selection)).await,
+        Kind::Entries(Purpose::Review) => Box::pin(entries::review(visit, &selection)).await,
+        Kind::Entries(Purpose::Delist) => Box::pin(entries::delist(visit, &selection)).await,
     };
     sent.map_err(|problem| report::explain_old_node(visit.language, problem))
 }

@@ -10,12 +10,14 @@ use crate::action::commands::CommandAction;
 use crate::action::set_kind::SetKind;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
+use crate::tabled_together::BallotClass;
 
 /// INVARIANT: it has 1 to [`Self::ITEMS_MAX`] items, all of one kind. It is fixed when it is requested.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Stored", into = "Stored")]
 pub struct SetAction {
     kind: SetKind,
+    class: BallotClass,
     items: Vec<CommandAction>,
     entry_texts: BTreeMap<EntryId, Hex32>,
 }
@@ -27,12 +29,15 @@ enum Stored {
         items: Vec<CommandAction>,
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         entry_texts: BTreeMap<EntryId, Hex32>,
+        /// A client that does not know this field cannot read the set, and so does not take it for one of listings.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        about_delistings: bool,
     },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "expected 1 to {} tablings, votes with one choice, withdrawals, measures, or ends of measures",
+    "expected 1 to {} items of one kind, votes with one choice, and delistings on one ground",
     SetAction::ITEMS_MAX
 )]
 pub struct InvalidSet;
@@ -42,16 +47,30 @@ impl SetAction {
     /// The limit of its JSON, which must fit into one message.
     pub const MAX_BYTES: usize = 3 * 1024 * 1024;
 
-    /// `entry_texts` has the digest of the present text of each entry that an item is about.
+    /// `entry_texts` has the digest of the present text of each entry that an item is about. `class` is that of the
+    /// ballots that the items table or answer.
     ///
     /// # Errors
     /// There are no items or too many, or they are not of one [`SetKind`].
-    pub fn new(items: Vec<CommandAction>, entry_texts: BTreeMap<EntryId, Hex32>) -> Result<Self, InvalidSet> {
-        let kind = items.first().and_then(kind_of).ok_or(InvalidSet)?;
-        if items.len() > Self::ITEMS_MAX || items.iter().any(|item| kind_of(item) != Some(kind)) {
+    pub fn new(
+        items: Vec<CommandAction>,
+        entry_texts: BTreeMap<EntryId, Hex32>,
+        class: BallotClass,
+    ) -> Result<Self, InvalidSet> {
+        let key = |item: &CommandAction| {
+            let ground = if let CommandAction::Motion { motion, .. } = item { motion.ground() } else { None };
+            Some((kind_of(item, class)?, ground))
+        };
+        let first = items.first().and_then(key).ok_or(InvalidSet)?;
+        if items.len() > Self::ITEMS_MAX || items.iter().any(|item| key(item) != Some(first)) {
             return Err(InvalidSet);
         }
-        Ok(Self { kind, items, entry_texts })
+        Ok(Self { kind: first.0, class, items, entry_texts })
+    }
+
+    /// The class of the ballots that its items table or answer.
+    pub const fn class(&self) -> BallotClass {
+        self.class
     }
 
     pub const fn kind(&self) -> SetKind {
@@ -86,13 +105,20 @@ impl SetAction {
     }
 }
 
-fn kind_of(item: &CommandAction) -> Option<SetKind> {
-    match item {
-        CommandAction::Table { .. } => Some(SetKind::Table),
-        CommandAction::Vote { choice, .. } => Some(SetKind::Vote(*choice)),
-        CommandAction::AttachMeasure { .. } => Some(SetKind::Measure),
-        CommandAction::Withdraw { .. } => Some(SetKind::Withdraw),
-        CommandAction::EndMeasure { .. } => Some(SetKind::EndMeasure),
+fn kind_of(item: &CommandAction, class: BallotClass) -> Option<SetKind> {
+    use BallotClass::{Delistings, Listings};
+    match (item, class) {
+        (CommandAction::Table { .. }, Listings) => Some(SetKind::Table),
+        (CommandAction::Vote { choice, .. }, Listings) => Some(SetKind::Vote(*choice)),
+        (CommandAction::AttachMeasure { .. }, Listings) => Some(SetKind::Measure),
+        (CommandAction::EndMeasure { .. }, Listings) => Some(SetKind::EndMeasure),
+        (CommandAction::Review { .. }, Listings) => Some(SetKind::Review),
+        (CommandAction::Withdraw { .. }, _) => Some(SetKind::Withdraw),
+        (CommandAction::Motion { motion, .. }, Delistings) if BallotClass::of(motion) == Some(class) => {
+            Some(SetKind::Delist)
+        }
+        (CommandAction::Vote { choice, .. }, Delistings) => Some(SetKind::DelistingVote(*choice)),
+        (CommandAction::Object { .. }, Delistings) => Some(SetKind::Object),
         _ => None,
     }
 }
@@ -100,14 +126,14 @@ fn kind_of(item: &CommandAction) -> Option<SetKind> {
 impl TryFrom<Stored> for SetAction {
     type Error = InvalidSet;
 
-    fn try_from(Stored::Set { items, entry_texts }: Stored) -> Result<Self, InvalidSet> {
-        Self::new(items, entry_texts)
+    fn try_from(Stored::Set { items, entry_texts, about_delistings }: Stored) -> Result<Self, InvalidSet> {
+        Self::new(items, entry_texts, BallotClass::new(about_delistings))
     }
 }
 
 impl From<SetAction> for Stored {
-    fn from(SetAction { items, entry_texts, .. }: SetAction) -> Self {
-        Self::Set { items, entry_texts }
+    fn from(SetAction { items, entry_texts, class, .. }: SetAction) -> Self {
+        Self::Set { items, entry_texts, about_delistings: class == BallotClass::Delistings }
     }
 }
 
@@ -115,7 +141,7 @@ impl From<SetAction> for Stored {
 mod tests {
     use super::*;
     use crate::canonical;
-    use crate::list::Choice;
+    use crate::list::{Choice, Ground, Motion};
     use crate::testing::command_id;
 
     fn vote(choice: Choice) -> CommandAction {
@@ -124,15 +150,36 @@ mod tests {
 
     #[test]
     fn a_set_has_up_to_a_thousand_items_of_one_kind() {
-        let set = |items| SetAction::new(items, BTreeMap::new());
+        let set = |items| SetAction::new(items, BTreeMap::new(), BallotClass::Listings);
         let full = set(vec![vote(Choice::Yes); 1_000]).unwrap();
         assert_eq!(canonical::from_slice::<SetAction>(&canonical::to_vec(&full)).unwrap(), full);
         assert_eq!((full.item(0), full.item(1_000), full.item(1_001)), (None, Some(&vote(Choice::Yes)), None));
         let lift = CommandAction::LiftHold { ballot: Hex32([1; 32]), command_id: command_id(1) };
         for items in [vec![], vec![vote(Choice::Yes); 1_001], vec![vote(Choice::Yes), vote(Choice::No)], vec![lift]] {
-            let stored = canonical::to_vec(&Stored::Set { items: items.clone(), entry_texts: BTreeMap::new() });
+            let stored = canonical::to_vec(&serde_json::json!({ "set": { "items": items } }));
             assert!(canonical::from_slice::<SetAction>(&stored).is_err());
             assert_eq!(set(items), Err(InvalidSet));
+        }
+    }
+
+    #[test]
+    fn delistings_in_a_set_have_one_ground_that_erases_nothing() {
+        let delist = |ground| {
+            let motion = Motion::Delist { entry: "CW-2026-0001".parse().unwrap(), ground };
+            CommandAction::Motion {
+                motion,
+                statement: "It ends.".into(),
+                command_id: command_id(1),
+                salt: Hex32([1; 32]),
+            }
+        };
+        let set = |items| SetAction::new(items, BTreeMap::new(), BallotClass::Delistings);
+        for items in [vec![delist(Ground::Death); 2], vec![vote(Choice::No)]] {
+            let set = set(items).unwrap();
+            assert_eq!(canonical::from_slice::<SetAction>(&canonical::to_vec(&set)).unwrap(), set);
+        }
+        for grounds in [[Ground::Death, Ground::Other], [Ground::CourtAnnulment; 2], [Ground::MistakenIdentity; 2]] {
+            assert_eq!(set(grounds.map(delist).into()), Err(InvalidSet));
         }
     }
 }

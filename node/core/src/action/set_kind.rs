@@ -11,10 +11,16 @@ pub enum SetKind {
     Measure,
     Withdraw,
     EndMeasure,
+    Review,
+    /// Tablings of delistings on one ground.
+    Delist,
+    DelistingVote(Choice),
+    /// Objections to delistings.
+    Object,
 }
 
 impl SetKind {
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 13] = [
         Self::Table,
         Self::Vote(Choice::Yes),
         Self::Vote(Choice::No),
@@ -22,12 +28,21 @@ impl SetKind {
         Self::Measure,
         Self::Withdraw,
         Self::EndMeasure,
+        Self::Review,
+        Self::Delist,
+        Self::DelistingVote(Choice::Yes),
+        Self::DelistingVote(Choice::No),
+        Self::DelistingVote(Choice::Abstain),
+        Self::Object,
     ];
 
     pub const fn approval_kind(self) -> ApprovalKind {
         match self {
             Self::Table => ApprovalKind::Table,
-            Self::Vote(_) => ApprovalKind::Vote,
+            Self::Vote(_) | Self::DelistingVote(_) => ApprovalKind::Vote,
+            Self::Review => ApprovalKind::Review,
+            Self::Delist => ApprovalKind::Motion,
+            Self::Object => ApprovalKind::Object,
             Self::Measure | Self::EndMeasure => ApprovalKind::Measure,
             Self::Withdraw => ApprovalKind::Withdraw,
         }
@@ -43,6 +58,12 @@ impl SetKind {
             Self::Measure => "measure",
             Self::Withdraw => "withdraw",
             Self::EndMeasure => "end_measure",
+            Self::Review => "review",
+            Self::Delist => "delist",
+            Self::DelistingVote(Choice::Yes) => "delisting_vote_yes",
+            Self::DelistingVote(Choice::No) => "delisting_vote_no",
+            Self::DelistingVote(Choice::Abstain) => "delisting_vote_abstain",
+            Self::Object => "object",
         }
     }
 }

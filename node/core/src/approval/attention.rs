@@ -1,6 +1,7 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
 use crate::edtf::PartialDate;
+use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::member::MemberId;
 use crate::reason::Reason;
@@ -64,6 +65,16 @@ crate::code::codes! {
         MeasureAttached = "MEASURE_ATTACHED" { measure: String },
         #[error("the same measure is also requested in {approval}")]
         MeasureRequested = "MEASURE_REQUESTED" { approval: String },
+        #[error("a request for its delisting has not been decided")]
+        DelistingRequested = "DELISTING_REQUESTED",
+        #[error("it has open gaps ({}): see comity gaps --entry {entry}", listed(.kinds))]
+        OpenGaps = "OPEN_GAPS" { entry: EntryId, kinds: Vec<GapKind> },
+        #[error("all measures on it have ended, and a review tells every member that it stays nevertheless")]
+        NoMeasureLeft = "NO_MEASURE_LEFT",
+        #[error("it names the subject of an annulment ({}), and a review ends the task to amend it", listed(.entries))]
+        NamesAnnulled = "NAMES_ANNULLED" { entries: Vec<EntryId> },
+        #[error("this member still has a measure on it ({legal_act}), which a delisting does not end")]
+        OwnMeasure = "OWN_MEASURE" { legal_act: String },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -96,4 +107,8 @@ impl Attention {
 
 fn or_none(parts: &[String]) -> String {
     if parts.is_empty() { "nothing".to_owned() } else { parts.join(", ") }
+}
+
+fn listed(items: &[impl ToString]) -> String {
+    Vec::from_iter(items.iter().map(ToString::to_string)).join(", ")
 }

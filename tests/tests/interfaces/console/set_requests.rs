@@ -185,3 +185,34 @@ async fn a_set_of_votes_has_a_limit_and_only_ballots_that_were_shown_and_are_sti
     assert_eq!(["QASRELI", "TALVERI", "OSTREVAN"].map(|name| request.contains(name)), [true, false, false]);
     approve(&visitor, "fr", &approval(&report), 1).await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn entries_are_reviewed_and_delisted_in_sets() {
+    let (setup, names) = (Setup::start(&["FR"], "unanimity").await, ["VELDT", "KORRIN"]);
+    let bare = setup.listed("FR", &["FR"], "VELDT, Ana").await;
+    setup.listed("FR", &["FR"], "KORRIN, Ivo").await;
+    let attach = "--id M --programme P --legal-act A --imposes travel_ban --from 2020 --until 2021";
+    setup
+        .approved("FR", Operator, &Vec::from_iter(["measure", "attach", &bare].into_iter().chain(attach.split(' '))))
+        .await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    assert!(!visitor.get("/sets/reviews?due=yes").text.contains("KORRIN"));
+    let check = visitor.send("/sets/reviews", "go=all").text;
+    assert_eq!(check.matches("Left out unless you tick it").count(), 1, "{check}");
+    let sent = confirm(&visitor, "/sets/reviews", &check, &["KORRIN"], "");
+    approve(&visitor, "fr", &sent.goes_on.expect(&sent.text), 1).await;
+
+    for (path, fields) in
+        [("/sets/delistings", "ground=death&statement=Died."), ("/sets/delisting-votes", "choice=yes")]
+    {
+        assert!(!visitor.get(VOTES).text.contains("KORRIN"));
+        let check = visitor.send(path, "go=all").text;
+        assert!(!check.contains("court_annulment"), "{check}");
+        let sent = confirm(&visitor, path, &check, &names, fields);
+        let approval = sent.goes_on.expect(&sent.text);
+        assert!(visitor.get(&format!("{approval}/items")).text.contains("If you approve it now: "));
+        approve(&visitor, "fr", &approval, 2).await;
+    }
+    assert_eq!(setup.ok("FR", Operator, &["list", "show", &bare]).await["status"], "delisted");
+}

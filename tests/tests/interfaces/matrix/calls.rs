@@ -298,6 +298,17 @@ impl Caller<'_> {
             "SetService/WithdrawBallots" => {
                 v1::WithdrawBallotsRequest { ballots: vec![voted.clone()], ..Default::default() }.encode_to_vec()
             }
+            "SetService/ReviewEntries" => {
+                v1::ReviewEntriesRequest { entries: vec![entry.clone()], ..Default::default() }.encode_to_vec()
+            }
+            "SetService/TableDelistings" => {
+                let (entries, ground, statement) = (vec![other_entry.clone()], "other".into(), "It ends.".into());
+                v1::TableDelistingsRequest { entries, ground, statement, ..Default::default() }.encode_to_vec()
+            }
+            "SetService/ObjectToDelistings" => {
+                let (ballots, reason) = (vec![silent.clone()], "It stays.".into());
+                v1::ObjectToDelistingsRequest { ballots, reason, ..Default::default() }.encode_to_vec()
+            }
             "SetService/EndMeasures" => {
                 let measures =
                     vec![v1::MeasureToEnd { ended: String::new(), entry: entry.clone(), measure: "m1".into() }];

@@ -179,6 +179,9 @@ fn left_out(method: &str, body: &[u8]) -> Option<String> {
         | "SetService/CastVotes"
         | "SetService/AttachMeasures"
         | "SetService/WithdrawBallots"
+        | "SetService/ReviewEntries"
+        | "SetService/TableDelistings"
+        | "SetService/ObjectToDelistings"
         | "SetService/EndMeasures" => v1::RequestedSet::decode(body).unwrap().left_out.pop()?.reason,
         "SetService/AcknowledgeBallots" => v1::AcknowledgeBallotsResponse::decode(body).unwrap().left_out.pop()?.reason,
         "RecordService/SaveDrafts" => v1::SaveDraftsResponse::decode(body).unwrap().drafts.pop()?.refusal,

@@ -41,6 +41,13 @@ texts! { struct Words {
         "Son libellé contient le nom, qui resterait consigné même après une annulation";
     attached: "Your state already has the same measure", "Votre État a déjà pris la même mesure";
     requested: "The same measure has been requested twice", "La même mesure a été demandée deux fois";
+    delisting_requested: "A request for its delisting has not been decided", "Une demande de radiation est en instance";
+    gaps: "Differs from the official lists", "Diffère des listes officielles";
+    see_entry: "See what is to be done on {}", "Voir ce qui reste à faire pour {}";
+    no_measure: "All measures on it have ended", "Toutes les mesures la visant ont pris fin";
+    names_annulled: "Still names the subject of an annulment", "Nomme encore le sujet d’une inscription annulée";
+    own_measure: "Your state still has a measure, which a delisting does not end",
+        "Votre État a encore une mesure, qu’une radiation ne lève pas";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -81,7 +88,7 @@ pub(in crate::pages) fn address_of(id: &str) -> String {
 }
 
 /// The kind of attention, the same for all items.
-pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static str {
+pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -> &'static str {
     let words = Words::of(language);
     match &attention.code {
         Some(Attention::ListedAlready { .. }) => words.listed,
@@ -101,6 +108,11 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::NamesSubject) => words.names_subject,
         Some(Attention::MeasureAttached { .. }) => words.attached,
         Some(Attention::MeasureRequested { .. }) => words.requested,
+        Some(Attention::DelistingRequested) => words.delisting_requested,
+        Some(Attention::OpenGaps { .. }) => words.gaps,
+        Some(Attention::NoMeasureLeft) => words.no_measure,
+        Some(Attention::NamesAnnulled { .. }) => words.names_annulled,
+        Some(Attention::OwnMeasure { .. }) => words.own_measure,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -140,7 +152,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             let arguments = [what.as_str(), language.member(proposer.as_str())];
             Cell::link(fill(Words::of(language).make_way, &arguments), format!("/ballots/{ballot}"))
         }
-        Some(Attention::MeasureAttached { measure }) => measure.into(),
+        Some(Attention::MeasureAttached { measure: text } | Attention::OwnMeasure { legal_act: text }) => text.into(),
+        Some(Attention::OpenGaps { entry, .. }) => {
+            Cell::link(fill(Words::of(language).see_entry, &[&entry.to_string()]), format!("/list/{entry}"))
+        }
         Some(Attention::StruckBefore { approval } | Attention::MeasureRequested { approval }) => {
             Cell::link(approval, format!("/approvals/{approval}"))
         }
@@ -158,6 +173,9 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             Attention::OtherAuthor { .. }
             | Attention::Struck
             | Attention::NamesSubject
+            | Attention::DelistingRequested
+            | Attention::NoMeasureLeft
+            | Attention::NamesAnnulled { .. }
             | Attention::NoOwnReasons
             | Attention::VoteAdopts
             | Attention::VoteRejects

@@ -36,7 +36,11 @@ texts! { struct Words {
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
     set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
     set_vote: "if you approve, your state’s vote is cast immediately on every item that is not struck out. It cannot be changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
-    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal. This cannot be undone.", "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition. Cette décision est irrévocable.";
+    set_review: "if you approve, every review that is not struck out is published immediately. This cannot be undone.",
+        "si vous approuvez, chaque réexamen non écarté est publié immédiatement. Cette décision est irrévocable.";
+    set_object: "if you approve, your state objects to every delisting that is not struck out. This cannot be undone.",
+        "si vous approuvez, votre État fait objection à chaque radiation non écartée. Cette décision est irrévocable.";
+    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal if it has one. This cannot be undone.", "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition s’il en a une. Cette décision est irrévocable.";
     set_end_measures: "if you approve, the end of every measure that is not struck out is published immediately. This cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. Cette décision est irrévocable.";
     set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
     people: "if you approve, your colleagues’ new rights apply immediately. They can be changed again, but records may have been read in the meantime.", "si vous approuvez, les nouveaux droits de vos collègues s’appliquent immédiatement. Ils pourront être modifiés, mais des documents auront pu être lus entre-temps.";
@@ -85,8 +89,10 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Recall | ActKind::RecallLost => words.recall.to_owned(),
         ActKind::Policy => fill(words.policy, &[&language.the_states(codes(&act.parties))]),
         ActKind::Policies => fill(words.policies, &[&language.the_states(codes(&act.parties))]),
-        ActKind::Set(SetKind::Table) => words.set_table.to_owned(),
-        ActKind::Set(SetKind::Vote(_)) => words.set_vote.to_owned(),
+        ActKind::Set(SetKind::Table | SetKind::Delist) => words.set_table.to_owned(),
+        ActKind::Set(SetKind::Review) => words.set_review.to_owned(),
+        ActKind::Set(SetKind::Object) => words.set_object.to_owned(),
+        ActKind::Set(SetKind::Vote(_) | SetKind::DelistingVote(_)) => words.set_vote.to_owned(),
         ActKind::Set(SetKind::Measure) => words.set_measures.to_owned(),
         ActKind::Set(SetKind::Withdraw) => words.set_withdraw.to_owned(),
         ActKind::Set(SetKind::EndMeasure) => words.set_end_measures.to_owned(),

@@ -9,6 +9,7 @@ use comity_core::approval::ApprovalId;
 
 use super::attention;
 use super::content::{Content, Source};
+use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -21,6 +22,7 @@ texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";
     hint: "Tick an item to strike it out of the set. To keep your ticks, leave this page using the buttons at the bottom.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Pour conserver vos choix, quittez cette page par les boutons situés en bas.";
     draft: "Title: {}. Drafted by {}.", "Titre : {}. Rédigé par {}.";
+    effect: "If you approve it now: {}", "Si vous l’approuvez maintenant : {}";
     strike: "Strike out this item", "Écarter cet élément";
     pages: "Pages of this set", "Pages de ce lot";
     next: "Next page", "Page suivante";
@@ -53,6 +55,8 @@ struct ItemText {
     /// The kind of each, and what else there is to say.
     attention: Vec<(&'static str, Option<Cell>)>,
     result: Option<Cell>,
+    /// What the rules would do with it. Empty unless it is about a delisting.
+    effect: String,
     content: Content,
     can_strike: bool,
     is_struck: bool,
@@ -178,6 +182,11 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
             .map(|it| (attention::kind(language, it), attention::detail(language, it)))
             .collect(),
         result: (!is_waiting).then(|| attention::result(language, item, has_ended(approval))),
+        effect: if item.consequences.is_empty() {
+            String::new()
+        } else {
+            fill(Words::of(language).effect, &[&consequences::in_words(language, &item.consequences)])
+        },
         content: Content::new(visit, &source, 3)?,
         can_strike: is_waiting && can_strike(visit, approval),
         is_struck: struck.contains(&item.number),

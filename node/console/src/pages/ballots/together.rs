@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::answer::Ballot;
 use comity_core::Role;
+use comity_core::tabled_together::BallotClass;
 
 use super::open::{groups, open_ballots};
 use super::read::read;
@@ -73,11 +74,11 @@ pub(super) fn row_of(visit: &Visit, group: &[Ballot]) -> Option<Vec<Cell>> {
     ])
 }
 
-/// Whether it is a designation or an amendment that waits for this person's answer.
-pub(super) fn can_answer_in_set(visit: &Visit, ballot: &Ballot) -> bool {
+/// Whether it is of this class, and waits for this person's answer.
+pub(super) fn can_answer_in_set(visit: &Visit, ballot: &Ballot, class: BallotClass) -> bool {
     visit.person.role == Role::Operator
         && ballot.is_open()
-        && ballot.proposal.is_some()
+        && ballot.class() == Some(class)
         && position::is_unanswered(visit, ballot)
 }
 
@@ -95,7 +96,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words, shared) =
         (visit.language, Words::of(visit.language), super::words::Words::of(visit.language));
     let (named, _) = read(visit).await?;
-    let (id, proposer) = (named.id, named.proposer);
+    let (id, proposer, class) = (named.id, named.proposer, named.class().unwrap_or(BallotClass::Listings));
+    let path = if class == BallotClass::Delistings { "/sets/delisting-votes" } else { "/sets/votes" };
     let (mut ballots, _) = open_ballots(visit, "").await?;
     if ballots.iter().all(|ballot| ballot.id != id) {
         ballots.push(named);
@@ -103,11 +105,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut group = groups(ballots).into_iter().find(|group| group.iter().any(|it| it.id == id)).unwrap_or_default();
     group.retain(Ballot::is_open);
     group.sort_by_cached_key(|ballot| (!position::is_unanswered(visit, ballot), ballot.subject.clone()));
-    let can_answer = group.iter().any(|ballot| can_answer_in_set(visit, ballot));
+    let can_answer = group.iter().any(|ballot| can_answer_in_set(visit, ballot, class));
     let rows = group.iter().map(|ballot| row::of(visit, ballot)).collect();
     let page = Together {
         intro: fill(words.intro, &[&language.the(proposer.as_str())]),
-        answer_many: can_answer.then(|| Cell::button(shared.answer_many, format!("/sets/votes?from={proposer}"))),
+        answer_many: can_answer.then(|| Cell::button(shared.answer_many, format!("{path}?from={proposer}"))),
         ballots: visit.listing(Table::new(language, words.caption, &row::columns(language), rows)),
     };
     PageContent::new(words.title, HighestMarking::default(), &page)

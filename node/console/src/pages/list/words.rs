@@ -21,5 +21,7 @@ texts! { pub(super) struct Words {
     too_many: "Only the first {} entries have been filtered and sorted. The search covers the whole list.", "Seules les {} premières inscriptions ont été filtrées et triées. La recherche porte sur toute la liste.";
     first_part: "Go to the first part", "Revenir à la première tranche";
     next_part: "Go to the next part", "Passer à la tranche suivante";
+    review_several: "Review several entries", "Réexaminer plusieurs inscriptions";
+    delist_several: "Delist several entries", "Radier plusieurs inscriptions";
     several: "Add a measure to several entries", "Ajouter une mesure à plusieurs inscriptions";
 } }

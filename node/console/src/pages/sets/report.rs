@@ -6,8 +6,8 @@ use askama::Template;
 use comity_client::Coded;
 use comity_client::StatusCode;
 use comity_client::answer::{Acknowledged, Approval, ApprovalState, LeftOut, RequestedSet, SetItem, Titles};
+use comity_client::signing::ToSign;
 use comity_core::RecordId;
-use comity_core::list::Command;
 
 use super::selection::IDS;
 use crate::language::Language;
@@ -48,7 +48,7 @@ struct Report {
 pub(super) async fn requested(
     visit: &Visit,
     set: RequestedSet,
-    is_asked: impl Fn(&Command) -> bool + Send,
+    is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let Some(approval) = &set.approval else {
@@ -68,7 +68,7 @@ pub(super) async fn requested(
 async fn sign(
     visit: &Visit,
     approval: &Approval,
-    is_asked: impl Fn(&Command) -> bool + Send,
+    is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<String, Problem> {
     let words = Words::of(visit.language);
     if visit.is_served_by_node() || visit.node().signing_key().is_none() {
@@ -76,7 +76,7 @@ async fn sign(
     }
     let items = SetItem::all(visit.node(), &approval.id).await?;
     let to_sign = set_signatures::check(visit, approval, items, BTreeSet::new()).await?;
-    if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(&it.command)) {
+    if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(it)) {
         return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(other)])));
     }
     if to_sign.commands().is_empty() {

@@ -139,5 +139,5 @@ pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<
     let requested = RequestedSet::table(visit.node(), &proposals).await?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
-    Box::pin(report::requested(visit, requested, is_asked)).await
+    Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
 }

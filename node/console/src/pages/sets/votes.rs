@@ -7,7 +7,7 @@ use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter
 use comity_core::approval::ApprovalKind;
 use comity_core::list::{self, BallotAnswer, BallotId, Command};
 use comity_core::reason::Reason;
-use comity_core::tabled_together::can_be_in_a_set;
+use comity_core::tabled_together::BallotClass;
 
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
@@ -25,6 +25,11 @@ use crate::visit::Visit;
 texts! { struct Words {
     title: "Answer several ballots", "Répondre à plusieurs scrutins";
     intro: "Choose the designations and amendments that are to get the same answer. Other motions, holds and changes of vote are dealt with on each ballot’s own page.", "Choisissez les désignations et les modifications qui recevront la même réponse. Les autres motions, les mises en attente et les changements de vote se traitent sur la page de chaque scrutin.";
+    title_delistings: "Answer several delistings", "Répondre à plusieurs radiations";
+    intro_delistings: "Choose the delistings that are to get the same answer. A yes is for delisting, and a no for \
+        keeping the entry. Annulments are dealt with on each ballot’s own page.",
+        "Choisissez les radiations qui recevront la même réponse. Un oui va dans le sens de la radiation, un non dans \
+        celui du maintien. Les annulations se traitent sur la page de chaque scrutin.";
     check: "Choose your ministry’s answer", "Choisir la réponse de votre ministère";
     open: "Open ballots on which your state has not voted", "Scrutins ouverts sur lesquels votre État n’a pas voté";
     open_from: "Open ballots {} on which your state has not voted", "Scrutins ouverts {} sur lesquels votre État n’a pas voté";
@@ -48,11 +53,17 @@ texts! { struct Words {
 } }
 
 pub(super) const PATH: &str = "/sets/votes";
+pub(super) const DELISTINGS_PATH: &str = "/sets/delisting-votes";
 /// How many open ballots are read: as many as the first step offers.
 const OPEN_MAX: usize = 5_000;
 
-pub(super) fn title(language: Language) -> &'static str {
-    Words::of(language).title
+pub(super) fn title(language: Language, class: BallotClass) -> &'static str {
+    let words = Words::of(language);
+    if class == BallotClass::Delistings { words.title_delistings } else { words.title }
+}
+
+fn class(visit: &Visit) -> BallotClass {
+    BallotClass::new(visit.path == DELISTINGS_PATH)
 }
 
 /// Each answer with its value in the form and its label.
@@ -68,9 +79,7 @@ fn answers(words: &Words) -> [(BallotAnswer, &'static str, &'static str); 4] {
 
 fn can_be_answered(visit: &Visit, ballot: &Ballot) -> bool {
     let own = visit.person.member;
-    ballot.tabling().is_some_and(|it| can_be_in_a_set(it.kind))
-        && ballot.electorate.contains(&own)
-        && ballot.vote_of(own).is_none()
+    ballot.class() == Some(class(visit)) && ballot.electorate.contains(&own) && ballot.vote_of(own).is_none()
 }
 
 fn name(language: Language, ballot: &Ballot) -> Cell {
@@ -95,7 +104,9 @@ pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
     let caption =
         if from.is_empty() { words.open.to_owned() } else { fill(words.open_from, &[&language.of_state(from)]) };
     let table = Table::new(language, caption, &[words.ballot, words.own, words.proposer, words.due], rows.collect());
-    PageContent::new(words.title, HighestMarking::default(), &Choose::new(visit, words.intro, table, has_more))
+    let intro = if class(visit) == BallotClass::Delistings { words.intro_delistings } else { words.intro };
+    let page = Choose::new(visit, intro, table, has_more);
+    PageContent::new(title(language, class(visit)), HighestMarking::default(), &page)
 }
 
 pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
@@ -138,24 +149,26 @@ pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<
         Some(_) => return Box::pin(acknowledge(visit, &ballots)).await,
         None => return Err(Problem::field("choice", words.choose)),
     };
-    let requested = RequestedSet::vote(visit.node(), &ballots, choice, reason, false).await?;
+    let requested = RequestedSet::vote(visit.node(), (&ballots, class(visit)), choice, reason, false).await?;
     let action = BallotAction::Vote { choice, reason: reason.to_owned(), correct: false };
     let is_asked =
         |command: &Command| command.ballot().is_some_and(|id| ballots.contains(&id) && action.matches(command, id));
-    Box::pin(report::requested(visit, requested, is_asked)).await
+    Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
 }
 
 async fn acknowledge(visit: &Visit, ballots: &[BallotId]) -> Result<Done, Problem> {
-    let answer = match Acknowledged::send(visit.node(), ballots).await {
+    let answer = match Acknowledged::send(visit.node(), ballots, class(visit)).await {
         // Only the node knows whether the person must sign.
         Err(error) if error.reason() == Some(Reason::SignatureMissing) => {
             // The form's request id belongs to the unsigned call. The node accepts ballots that are acknowledged already.
             let (node, key) = (visit.node().with_request_id(visit.shared.secrets.fresh()), signatures::key(visit)?);
-            Box::pin(Acknowledged::send_signed(&node, ballots, &key)).await.map_err(|error| match error {
-                AcknowledgeError::Call(error) => Problem::from(error),
-                AcknowledgeError::Wrong(error) => Problem::from(error),
-                AcknowledgeError::Random(error) => Problem::Key(error.to_string()),
-            })?
+            Box::pin(Acknowledged::send_signed(&node, ballots, class(visit), &key)).await.map_err(
+                |error| match error {
+                    AcknowledgeError::Call(error) => Problem::from(error),
+                    AcknowledgeError::Wrong(error) => Problem::from(error),
+                    AcknowledgeError::Random(error) => Problem::Key(error.to_string()),
+                },
+            )?
         }
         answer => answer?,
     };

@@ -171,7 +171,9 @@ impl Describing<'_> {
             TaskKind::MeasureExpires { entry, measures } => {
                 self.say(words.expires, &[name], format!("/list/{entry}/measure")).note(language.measures(measures))
             }
-            TaskKind::ReviewEntry { .. } if is_many => self.many(words.review_many),
+            TaskKind::ReviewEntry { .. } if is_many => {
+                Sentence { to: "/sets/reviews?due=yes".to_owned(), ..self.many(words.review_many) }
+            }
             TaskKind::ReviewEntry { entry } => self.say(words.review, &[name], format!("/list/{entry}/review")),
             TaskKind::CloseGap { kind, entry, lists } => self.gap(*kind, entry.as_ref(), lists),
             TaskKind::FinishDraft { .. } if is_many => self.many(words.draft_many),

@@ -127,6 +127,11 @@ impl std::str::FromStr for Ground {
 }
 
 impl Motion {
+    /// The ground of a delisting.
+    pub const fn ground(&self) -> Option<Ground> {
+        if let Self::Delist { ground, .. } = self { Some(*ground) } else { None }
+    }
+
     /// The kind of ballot, which decides the rule.
     pub fn kind(&self) -> BallotKind {
         match self {

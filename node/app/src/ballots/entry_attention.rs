@@ -1,0 +1,64 @@
+//! What an approver should know of an entry before a set keeps or delists it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::SpiffeId;
+use comity_core::action::CommandAction;
+use comity_core::approval::Attention;
+use comity_core::gaps::GapKind;
+use comity_core::list::EntryId;
+use comity_core::tabled_together::BallotClass;
+
+use crate::ballots::Ballots;
+use crate::ballots::set_items::{SetItem, entry_of};
+use crate::error::AppError;
+use crate::records::delistings::DelistingState;
+
+/// The kinds of the open gaps that a review of each entry should consider.
+pub type GapsOfEntries = BTreeMap<EntryId, BTreeSet<GapKind>>;
+
+impl Ballots {
+    /// What speaks against the review that each item records, by its number.
+    pub(super) async fn against_reviews(
+        &self,
+        reader: &SpiffeId,
+        items: &[SetItem],
+        gaps: &GapsOfEntries,
+    ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
+        let reviews = Vec::from_iter(items.iter().filter_map(|item| match &item.action {
+            CommandAction::Review { entry, .. } => Some((item.number, entry)),
+            _ => None,
+        }));
+        if reviews.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        let requests = self.records.delisting_requests(reader).await?.into_iter();
+        let requests = requests.filter(|it| !matches!(it.state, DelistingState::Refused(_)));
+        let requested = BTreeSet::from_iter(requests.map(|it| it.request.entry));
+        let naming = self.naming_annulled(false).await?;
+        let against = |entry: &EntryId| {
+            let is_bare = self
+                .consensus
+                .read(|list| list.entry(entry).is_some_and(|it| it.has_no_measure_left(list.list_time())));
+            let found = [
+                requested.contains(entry).then_some(Attention::DelistingRequested),
+                is_bare.then_some(Attention::NoMeasureLeft),
+                naming.get(entry).map(|it| Attention::NamesAnnulled { entries: it.iter().cloned().collect() }),
+                gaps.get(entry)
+                    .map(|it| Attention::OpenGaps { entry: entry.clone(), kinds: it.iter().copied().collect() }),
+            ];
+            found.into_iter().flatten().collect()
+        };
+        Ok(reviews.into_iter().map(|(number, entry)| (number, against(entry))).collect())
+    }
+
+    /// This member's measure on the entry whose delisting a command tables or answers.
+    pub(super) fn own_measure_left(&self, action: &CommandAction) -> Option<Attention> {
+        self.class_of(action).filter(|class| *class == BallotClass::Delistings)?;
+        self.consensus.read(|list| {
+            let mut own = entry_of(list, action)?.unended().filter(|it| it.member == self.members.member());
+            let left = own.find(|it| !it.measure.standing(None, list.list_time()).is_over())?;
+            Some(Attention::OwnMeasure { legal_act: left.measure.legal_act.clone() })
+        })
+    }
+}
