@@ -55,6 +55,7 @@ fn the_example_scope_finds_the_network_of_the_ssrc() {
     let is_us =
         |d: &Designation, ids: &[&str]| d.record.list.as_str() == "us-ofac-sdn" && ids.contains(&d.record.id.as_str());
     assert!(found("Amr Armanazi", &|d| is_called(d, "armanazi")) >= 3);
+    assert_eq!(found("Bassam Al-Hassan", &|d| is_called(d, "bassam") && is_called(d, "hassan")), 4);
     assert_eq!(found("the SSRC", &|d| is_us(d, &["9352"])), 1);
     assert_eq!(
         found("its employees", &|d| d.subject.positions.iter().any(|text| text.ends_with("Research Center Employee"))),
