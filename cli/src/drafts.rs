@@ -1,5 +1,6 @@
 //! The verbs of `comity proposal` for many drafts: `export`, `import` and `complete`.
 
+mod amendments;
 mod cell;
 mod columns;
 mod complete;
@@ -10,6 +11,7 @@ mod fields;
 mod import;
 mod missing;
 mod moved;
+mod new_link;
 mod own_rows;
 mod report;
 mod saving;
@@ -42,22 +44,23 @@ pub(crate) enum DraftsCommand {
         after_long_help = "Examples:\n  comity proposal import drafts.xlsx --dry-run\n  comity proposal import drafts.xlsx\n  comity proposal import our-list.xlsx --map map.toml --tier restricted"
     )]
     Import(Box<import::ImportOptions>),
-    /// Give many drafts one statement of case and involvement, so that they can be tabled
+    /// Give many drafts one statement of case, involvement or link; or draft amendments that add a link to entries
     ///
     /// The statement comes first, and each draft keeps its own reasons after it. Repeating the command replaces the
     /// statement. A draft that could still not be tabled is refused. Other people's drafts, struck ones, and those
     /// with a higher marking than most must be named by their ids.
     #[command(
-        after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the SSRC.\" --involvement associated"
+        after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the SSRC.\" --involvement associated\n  \
+            comity proposal complete --listed --text \"Center Employee\" --link employed_by=CW-2026-0001 --tier official"
     )]
-    Complete(complete::CompleteOptions),
+    Complete(Box<complete::CompleteOptions>),
 }
 
 pub(crate) async fn run(command: DraftsCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         DraftsCommand::Export(options) => export::run(&options, session).await,
         DraftsCommand::Import(options) => import::run(*options, session).await,
-        DraftsCommand::Complete(options) => complete::run(&options, session).await,
+        DraftsCommand::Complete(options) => complete::run(*options, session).await,
     }
 }
 

@@ -1,17 +1,29 @@
 //! Leaves out, and names, the drafts that a filter does not take along.
 
+use comity_client::Node;
 use comity_client::answer::{Draft, Filtered, NeedsItsId};
 
+use crate::failure::Failure;
 use crate::page::one_line;
+use crate::refusal::Asked;
 use crate::session::Session;
 
-/// `drafts` are all that fit the filter.
-pub(crate) fn leave_out(drafts: &mut Vec<Draft>, session: &mut Session<'_>) {
-    let filtered = Filtered::drafts(drafts);
+/// `drafts` are all that fit the filter. In a dry run, the node does not remember what is left out.
+pub(crate) async fn leave_out(
+    node: &Node,
+    drafts: &mut Vec<Draft>,
+    is_dry_run: bool,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    let (filtered, mut higher) = (Filtered::drafts(drafts), Vec::new());
     drafts.retain(|draft| {
         let why = match filtered.draft(draft) {
             None => return true,
-            Some(NeedsItsId::HigherMarking) => format!("{} is a higher marking than most have", draft.proposal.marking),
+            Some(NeedsItsId::HigherMarking) => {
+                higher.extend((!is_dry_run).then_some(draft.id));
+                format!("{} is a higher marking than most have", draft.proposal.marking)
+            }
+            Some(NeedsItsId::LeftOutBefore) => format!("an earlier filter left it out as {}", draft.proposal.marking),
             Some(NeedsItsId::Struck(None)) => "an approver struck it".to_owned(),
             Some(NeedsItsId::Struck(Some(approval))) => format!("an approver struck it from {approval}"),
         };
@@ -19,4 +31,6 @@ pub(crate) fn leave_out(drafts: &mut Vec<Draft>, session: &mut Session<'_>) {
         session.output.note(&format!("left out: {id} ({title}): {why}. To include it, name it by its id"));
         false
     });
+    let remembered = Filtered::remember(node, &higher).await;
+    remembered.map_err(|error| Asked::about("the drafts", "comity proposal list").refused(error))
 }

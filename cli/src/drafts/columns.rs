@@ -67,6 +67,7 @@ pub(super) const COLUMNS: &[Column] = &[
         "/subject",
         Shape::Items(&["street", "city", "region", "postal_code", "country", "remark"]),
     ),
+    column("links", 40, "/subject", Shape::Items(&["relation", "name", "record"])),
 ];
 
 impl Column {

@@ -1,4 +1,4 @@
-//! `comity proposal complete`: one statement of case and involvement for many drafts.
+//! `comity proposal complete`: one statement of case, involvement or link for many drafts.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -8,21 +8,28 @@ use clap::{ArgGroup, Args};
 use comity_client::answer::Draft;
 use comity_client::read_bounded;
 use comity_core::gaps::{common_grounds, with_statement};
+use comity_core::list::EntryId;
 use comity_core::proposal::{Involvement, Proposal};
 
+use super::amendments;
 use super::missing::MissingRows;
+use super::new_link::{NewLink, TypedLink};
 use super::report::Row;
 use super::saving::{self, SaveOptions};
 use super::selection::{Selection, Whose};
 use crate::failure::Failure;
+use crate::marking::MarkingOptions;
 use crate::page::clean;
 use crate::session::Session;
 
 /// A larger file has more characters than a statement can have.
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
+/// An entry's case is amended one entry at a time.
+const NOT_FOR_ENTRIES: [&str; 5] = ["ids", "incomplete", "statement", "statement_file", "involvement"];
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("case").required(true).multiple(true)))]
+#[command(group(ArgGroup::new("entries").multiple(true).requires("tier").conflicts_with_all(NOT_FOR_ENTRIES)))]
 pub(crate) struct CompleteOptions {
     #[command(flatten)]
     selection: Selection,
@@ -36,12 +43,27 @@ pub(crate) struct CompleteOptions {
     /// assists or associated; it replaces what the drafts say
     #[arg(long, value_name = "WORD", value_delimiter = ',', group = "case")]
     involvement: Vec<Involvement>,
+    /// A link to add, such as employed_by=CW-2026-0001, or front_for=us-ofac-sdn:9352 if the other end has no entry
+    /// yet; can be repeated
+    #[arg(long, value_name = "RELATION=TARGET", value_parser = TypedLink::parse, group = "case")]
+    link: Vec<TypedLink>,
+    /// Select listed entries instead of drafts, and draft an amendment with the link for each; needs --tier
+    #[arg(long, group = "entries")]
+    listed: bool,
+    /// The same, for these entries
+    #[arg(long, value_name = "ENTRY", value_delimiter = ',', group = "entries")]
+    entry: Vec<EntryId>,
+    #[command(flatten)]
+    marking: MarkingOptions,
     #[command(flatten)]
     save: SaveOptions,
 }
 
-pub(super) async fn run(options: &CompleteOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    if !options.selection.is_given() {
+pub(super) async fn run(options: CompleteOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    if options.marking.is_given() && !options.listed && options.entry.is_empty() {
+        return Err(Failure::usage("--tier marks the amendments of --listed or --entry; drafts keep their markings"));
+    }
+    if !options.selection.is_given() && options.entry.is_empty() {
         return Err(Failure::usage("select the drafts: ids, --file, --all, --incomplete, --programme or --text"));
     }
     let from_file = options.statement_file.as_deref().map(read_text).transpose()?;
@@ -53,9 +75,25 @@ pub(super) async fn run(options: &CompleteOptions, session: &mut Session<'_>) ->
         return Err(Failure::usage(format!("the statement has more than {} characters", Proposal::PROSE_MAX_CHARS)));
     }
     let node = session.node_for_long().await?;
+    let mut links = Vec::new();
+    for link in options.link {
+        links.push(NewLink::find(&node, link).await?);
+    }
+    if let Some(marking) = options.marking.marking(session).await? {
+        session.output.working("reading the entries");
+        let named = [options.entry, options.selection.entries()?].concat();
+        let rows = amendments::rows(&node, (named, &options.selection), &links, &marking).await?;
+        saving::save(&node, rows, MissingRows::default(), options.save, session).await?;
+        session.output.note(if options.save.dry_run {
+            "next:  repeat this without --dry-run"
+        } else {
+            "next:  comity proposal table --all-drafts"
+        });
+        return Ok(());
+    }
     session.output.working("reading the drafts");
-    let drafts = options.selection.drafts(&node, Whose::Own, session).await?;
-    let (rows, replaced) = rows(&drafts, statement.as_deref(), &options.involvement);
+    let drafts = options.selection.drafts(&node, Whose::Own, options.save.dry_run, session).await?;
+    let (rows, replaced) = rows(&drafts, statement.as_deref(), &options.involvement, &links);
     if let Some(replaced) = replaced {
         session.output.note(&format!("the statement replaces this text:\n{}", clean(&replaced)));
     }
@@ -67,6 +105,7 @@ pub(super) fn rows(
     drafts: &[Draft],
     statement: Option<&str>,
     involvement: &[Involvement],
+    links: &[NewLink],
 ) -> (Vec<Row>, Option<String>) {
     let new = statement.map(|statement| with_statement("", statement));
     let earlier = |draft: &Draft| {
@@ -85,7 +124,11 @@ pub(super) fn rows(
                            move its own text to a new paragraph, or select this draft separately";
             return Row::of(draft, Err(problem.to_owned()));
         }
-        Row::of(draft, completed(&draft.proposal, statement, involvement))
+        let mut linked = draft.proposal.clone();
+        links.iter().for_each(|link| link.add_to(&mut linked.subject, None));
+        // A link alone can come before the case.
+        let has_case = statement.is_some() || !involvement.is_empty();
+        Row::of(draft, if has_case { completed(&linked, statement, involvement) } else { Ok(linked) })
     };
     let rows = drafts.iter().map(row).collect();
     (rows, usual.filter(|usual| Some(usual) != new.as_ref()))

@@ -59,7 +59,7 @@ pub(super) async fn run(options: &ExportOptions, session: &mut Session<'_>) -> R
     let mut part = NewFile::beside(path, PRIVATE).map_err(Failure::unwritable(path))?;
     let node = session.node_for_long().await?;
     session.output.working("reading the drafts");
-    let selected = options.selection.drafts(&node, Whose::Anybodys, session).await?;
+    let selected = options.selection.drafts(&node, Whose::Anybodys, false, session).await?;
     if let Some(draft) = selected.iter().find(|draft| !draft.can_be_edited()) {
         let message = format!("{} is {}, so it cannot be edited: leave it out", draft.id, draft.state);
         return Err(Failure::new(Exit::Conflict, message));

@@ -2,14 +2,15 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::proposal::Proposal;
-use comity_core::subject::CountryCode;
-use comity_core::subject::NameKind;
+use comity_core::subject::{CountryCode, NameKind, SourceRecord};
 use comity_import::spreadsheet::known;
 use comity_import::{Unclear, looks_like_date};
-use serde_json::{Map, Value};
+use serde::Deserialize as _;
+use serde_json::{Map, Value, json};
 
 use super::cell::{self, ReadDate, TOO_LONG};
 use super::columns::{Column, Shape};
+use crate::typed;
 
 /// A proposal as JSON, with the primary name in `name` and the other names in `aliases`.
 #[derive(Debug, Clone)]
@@ -122,8 +123,16 @@ fn items(list: Option<&Value>) -> &[Value] {
 /// An item in one line. A `|` within a part is written `\|`.
 fn line(item: &Value, shape: Shape) -> String {
     let Shape::Items(parts) = shape else { return item.as_str().unwrap_or_default().to_owned() };
-    let part =
-        |name: &&str| item.get(name).and_then(Value::as_str).unwrap_or_default().replace('|', "\\|").replace('\n', " ");
+    let part = |name: &&str| {
+        let text = match item.get(name) {
+            // A link to an entry has the number as its name, too.
+            Some(record) if *name == "record" => {
+                SourceRecord::deserialize(record).ok().filter(|it| it.entry().is_none()).map(|it| it.to_string())
+            }
+            text => text.and_then(Value::as_str).map(str::to_owned),
+        };
+        text.unwrap_or_default().replace('|', "\\|").replace('\n', " ")
+    };
     let mut parts: Vec<String> = parts.iter().map(part).collect();
     while parts.pop_if(|part| part.is_empty()).is_some() {}
     let padded = parts.iter().map(|part| if part.is_empty() { " ".to_owned() } else { format!(" {part} ") });
@@ -154,14 +163,16 @@ fn item(line: &str, shape: Shape) -> Result<Value, String> {
         return Err(format!("a line has too many parts: expected {}", names.join(" | ")));
     }
     let field = |(name, text): (&&str, String)| {
-        let text = match *name {
-            "country" => country(&text).unwrap_or(text),
-            "kind" | "quality" => word(&text),
-            _ => text,
+        let value = match *name {
+            "country" => country(&text).unwrap_or(text).into(),
+            "kind" | "quality" | "relation" => word(&text).into(),
+            "record" => json!(typed::source_record(&text).map_err(|error| format!("`{text}`: {error}"))?),
+            _ => text.into(),
         };
-        ((*name).to_owned(), Value::from(text))
+        Ok(((*name).to_owned(), value))
     };
-    Ok(names.iter().zip(parts).filter(|(_, text)| known(text).is_some()).map(field).collect::<Map<_, _>>().into())
+    let fields = names.iter().zip(parts).filter(|(_, text)| known(text).is_some()).map(field);
+    fields.collect::<Result<Map<_, _>, String>>().map(Value::from)
 }
 
 /// Values that are separated by semicolons or lines, or else by commas.

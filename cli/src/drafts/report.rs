@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Draft, DraftWrite};
+use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
@@ -19,6 +20,9 @@ pub(super) struct Row {
     /// Its number in the spreadsheet.
     pub(super) row: Option<u64>,
     pub(super) id: Option<RecordId>,
+    /// The entry that a new draft amends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) entry: Option<EntryId>,
     pub(super) name: String,
     pub(super) result: RowResult,
     pub(super) is_stored: bool,
@@ -119,13 +123,15 @@ impl Row {
             [] => String::new(),
             parties => format!("; withdrawn from {}", in_cell(parties)),
         };
+        let amends = self.entry.as_ref().map(|entry| format!(", to amend {entry}")).unwrap_or_default();
         match (self.result, self.is_stored) {
             (RowResult::Changed, true) => format!("changed: {fields}{partners}"),
             (RowResult::Changed, false) => format!("would change: {fields}{partners}"),
-            (RowResult::Created, true) => "created".to_owned(),
-            (RowResult::Created, false) => "would be created".to_owned(),
+            (RowResult::Created, true) => format!("created{amends}"),
+            (RowResult::Created, false) => format!("would be created{amends}"),
             (RowResult::Unchanged, _) => "unchanged".to_owned(),
             (RowResult::Duplicate, _) => "skipped: repeats an earlier row".to_owned(),
+            (RowResult::ImportedBefore, _) if self.entry.is_some() => format!("skipped: drafted before{amends}"),
             (RowResult::ImportedBefore, _) if fields.is_empty() => "skipped: imported before".to_owned(),
             (RowResult::ImportedBefore, _) => format!("skipped: imported before, and differs: {fields}"),
             (RowResult::Refused, _) => format!("refused: {}", self.problem.as_deref().unwrap_or_default()),

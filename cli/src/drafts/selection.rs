@@ -6,13 +6,14 @@ use clap::Args;
 use comity_client::answer::Draft;
 use comity_client::{CallError, Node, StatusCode};
 use comity_core::RecordId;
+use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{filtered_drafts, id_file};
+use crate::{filtered_drafts, id_file, typed};
 
 /// Whose drafts a filter takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -51,11 +52,18 @@ impl Selection {
         self.all || has_filter || !self.ids.is_empty() || self.file_of_ids.is_some()
     }
 
+    /// The entries in the file, where entries are selected in place of drafts.
+    pub(super) fn entries(&self) -> Result<Vec<EntryId>, Failure> {
+        let read = |file| id_file::read(file, "an entry", |cell| typed::entry(cell).ok());
+        Ok(self.file_of_ids.as_deref().map(read).transpose()?.unwrap_or_default())
+    }
+
     /// 1 to 1,000 drafts, in the order of their names. Those that were named by id can be in any state, and of anybody.
     pub(super) async fn drafts(
         &self,
         node: &Node,
         whose: Whose,
+        is_dry_run: bool,
         session: &mut Session<'_>,
     ) -> Result<Vec<Draft>, Failure> {
         let mut ids: BTreeSet<RecordId> = self.ids.iter().copied().collect();
@@ -72,7 +80,7 @@ impl Selection {
         }
         drafts.retain(|draft| self.wants(&draft.proposal));
         if is_filter {
-            filtered_drafts::leave_out(&mut drafts, session);
+            filtered_drafts::leave_out(node, &mut drafts, is_dry_run, session).await?;
         }
         if is_filter && whose == Whose::Own {
             let (all, own) = (drafts.len(), node.caller().to_string());
@@ -81,7 +89,7 @@ impl Selection {
                 let others = comity_core::counted(all - drafts.len(), "draft");
                 session.output.note(&format!("left out: {others} of other people. To include one, name it by its id"));
                 // The others may have made a high marking the usual one.
-                filtered_drafts::leave_out(&mut drafts, session);
+                filtered_drafts::leave_out(node, &mut drafts, is_dry_run, session).await?;
             }
         }
         if drafts.is_empty() {
@@ -94,7 +102,7 @@ impl Selection {
         Ok(drafts)
     }
 
-    fn wants(&self, proposal: &Proposal) -> bool {
+    pub(super) fn wants(&self, proposal: &Proposal) -> bool {
         let subject = &proposal.subject;
         let has_programme =
             |code: &String| subject.programmes.iter().any(|it| it.code.to_lowercase() == code.to_lowercase());

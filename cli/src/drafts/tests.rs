@@ -42,6 +42,7 @@ fn draft(number: u8) -> Draft {
         author: String::new(),
         struck_from: None,
         is_struck: false,
+        was_left_out: false,
         shared_with: Vec::new(),
         proposal: Proposal::from_json(json.to_string().as_bytes()).unwrap(),
     }
@@ -129,6 +130,20 @@ fn what_excel_converts_is_not_an_edit() {
         let rows = import(&sheet.text().chars().map(windows_1252).collect::<Vec<u8>>(), &drafts).unwrap();
         assert_eq!(results(&rows), [RowResult::Unchanged; 2], "{rows:?}");
     }
+}
+
+#[test]
+fn links_are_edited_in_their_column_and_keep_their_records() {
+    let mut drafts = [draft(1)];
+    let to_entry =
+        json!({"relation": "owns", "name": "CW-2026-0001", "record": {"list": "agreed", "id": "CW-2026-0001"}});
+    drafts[0].proposal.subject.links = vec![serde_json::from_value(to_entry.clone()).unwrap()];
+    let mut sheet = Sheet::of(&drafts);
+    assert_eq!(sheet.cell(1, "links"), "owns | CW-2026-0001");
+    sheet.cell(1, "links").push_str("\nFront for | The Centre | us-ofac-sdn:9352");
+    let new = json!({"relation": "front_for", "name": "The Centre", "record": {"list": "us-ofac-sdn", "id": "9352"}});
+    assert_eq!(json!(written(&sheet.import(&drafts)[0]).subject.links), json!([to_entry, new]));
+    assert_eq!(results(&sheet.with(1, "links", "owns | A ship | no record").import(&drafts)), [RowResult::Refused]);
 }
 
 #[test]
@@ -347,7 +362,7 @@ fn completing_loses_no_text_that_a_person_wrote() {
     for (draft, text) in drafts.iter_mut().zip(["Common grounds: First. He signed.", "Common grounds: First.", &note]) {
         draft.proposal.statement_of_case = text.to_owned();
     }
-    let (rows, replaced) = complete::rows(&drafts, Some("Second."), &[Involvement::Associated]);
+    let (rows, replaced) = complete::rows(&drafts, Some("Second."), &[Involvement::Associated], &[]);
     assert_eq!(results(&rows), [RowResult::Refused, RowResult::Changed, RowResult::Refused]);
     assert_eq!(replaced.as_deref(), Some("Common grounds: First."));
     assert!(rows[2].problem.as_ref().unwrap().starts_with("somebody wrote text after"));

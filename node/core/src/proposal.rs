@@ -196,6 +196,14 @@ impl Proposal {
         }
     }
 
+    /// A proposal with this public part and nothing else, named after its subject.
+    pub fn of_text(part: PublicPart, marking: Marking) -> Self {
+        let PublicPart { subject, statement_of_case, measures, incidents, involvement } = part;
+        let title = subject.primary_name().chars().take(Self::TITLE_MAX_CHARS).collect();
+        let (assessment, sources) = (None, Vec::new());
+        Self { title, marking, subject, statement_of_case, measures, incidents, involvement, assessment, sources }
+    }
+
     /// The part that all members would see if it were tabled.
     pub fn public_part(&self) -> PublicPart {
         PublicPart {

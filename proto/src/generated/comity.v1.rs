@@ -1055,6 +1055,9 @@ pub struct Record {
     /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
     #[prost(message, repeated, tag = "24")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
+    /// Own proposals: whether a filter has left it out for its marking, which is not lower since. Filters should do so again.
+    #[prost(bool, tag = "25")]
+    pub was_left_out: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTitlesRequest {
@@ -1239,6 +1242,14 @@ pub struct ListDraftsResponse {
     #[prost(bool, tag = "3")]
     pub is_of_export: bool,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NoteLeftOutDraftsRequest {
+    /// At most 1,000. Those that do not exist, or that the caller may not see, are ignored.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NoteLeftOutDraftsResponse {}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveDraftsRequest {
     /// At most 1,000.
@@ -1268,6 +1279,18 @@ pub struct DraftWrite {
     /// The document replaces the assessment and the sources, too. Since 0.4.0.
     #[prost(bool, tag = "5")]
     pub is_whole: bool,
+    /// In place of `key`, for a new draft of an amendment. Nodes before 0.5.0 miss the key, and refuse the request.
+    #[prost(message, optional, tag = "6")]
+    pub amendment: ::core::option::Option<NewAmendment>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NewAmendment {
+    /// The listed entry whose present text the document replaces.
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// As `DraftWrite.key`.
+    #[prost(string, tag = "2")]
+    pub key: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveDraftsResponse {
@@ -1807,6 +1830,31 @@ pub mod record_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecordService", "SaveDrafts"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Notes that a filter has left out these drafts for their markings. Doing so twice changes nothing.
+        pub async fn note_left_out_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::NoteLeftOutDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteLeftOutDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/NoteLeftOutDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "NoteLeftOutDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
         pub async fn preview_share(
             &mut self,
@@ -2001,6 +2049,14 @@ pub mod record_service_server {
             request: tonic::Request<super::SaveDraftsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::SaveDraftsResponse>,
+            tonic::Status,
+        >;
+        /// Notes that a filter has left out these drafts for their markings. Doing so twice changes nothing.
+        async fn note_left_out_drafts(
+            &self,
+            request: tonic::Request<super::NoteLeftOutDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::NoteLeftOutDraftsResponse>,
             tonic::Status,
         >;
         /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
@@ -2504,6 +2560,52 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SaveDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/NoteLeftOutDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct NoteLeftOutDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::NoteLeftOutDraftsRequest>
+                    for NoteLeftOutDraftsSvc<T> {
+                        type Response = super::NoteLeftOutDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::NoteLeftOutDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::note_left_out_drafts(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = NoteLeftOutDraftsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -20772,7 +20874,7 @@ pub struct ItemAttention {
     /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
     /// For reviews: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
-    /// For delistings: OWN_MEASURE (legal_act).
+    /// For tablings: LEFT_OUT_BEFORE. For delistings: OWN_MEASURE (legal_act).
     /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]

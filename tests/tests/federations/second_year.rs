@@ -64,6 +64,19 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_cohort_of_entries_gets_a_link_by_amendments_that_are_drafted_once() {
+    let setup = &with_entries().await;
+    let centre = entry_of(setup, "DAHAN").await;
+    let link = format!("proposal complete --listed --text chemist --link employed_by={centre} --tier official");
+    assert_eq!(texts(&ok(setup, &link).await["rows"], "result"), ["created", "created", "unchanged"]);
+    assert_eq!(ok(setup, &link).await["is_stored"], false);
+    list_all(setup).await;
+    assert_eq!(ok(setup, "list list").await["entries"].as_array().unwrap().len(), PEOPLE.len());
+    assert_eq!(texts(&ok(setup, &format!("list show {centre}")).await["ties"], "relation"), ["employs"; 2]);
+    assert_eq!(texts(&ok(setup, &link).await["rows"], "result"), ["unchanged"; 3]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; thorough"]
 async fn hundreds_are_reviewed_and_delisted_with_one_approval_each_also_after_a_kill() {
     let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(2/2)");

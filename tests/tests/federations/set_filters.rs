@@ -108,6 +108,10 @@ async fn filters_leave_out_a_higher_marking_a_deleted_row_and_a_struck_draft() {
     let both = [&secret, "an approver struck it"];
     setup.refused(Exit::Conflict, "FR", Operator, &["proposal", "table", "--all-drafts"], &both).await;
 
+    // The secret draft is now all that the filter finds.
+    let alone = ["proposal", "table", "--all-drafts", "--except", &ids[1]];
+    setup.refused(Exit::Conflict, "FR", Operator, &alone, &[&secret, "an earlier filter left it out"]).await;
+
     let by_id = setup.ok("FR", Operator, &["proposal", "table", &ids[1], &secret]).await;
     let shown = setup.read("FR", Approver, &["approve", "show", by_id["id"].as_str().unwrap()]).await;
     assert!(shown.contains("2 to look at first") && shown.contains("The quiet title"), "{shown}");

@@ -78,7 +78,7 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
 
 pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
     let state = wire_state(own.standing());
-    let OwnRecord { row, ballot, blind, is_struck, struck_from } = own;
+    let OwnRecord { row, ballot, blind, is_struck, struck_from, was_left_out } = own;
     let marking = comity_core::canonical::to_vec(&row.document.marking());
     let share = |(party, share): (MemberId, StoredShare)| {
         let (grant, purpose) =
@@ -111,6 +111,7 @@ pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
         amends: String::new(),
         cautions: Vec::new(),
         is_struck,
+        was_left_out,
         struck_from: struck_from.unwrap_or_default(),
         marking,
     }
@@ -148,6 +149,7 @@ fn received_record(copy: ReceivedCopy, whole: bool) -> v1::Record {
         amends: String::new(),
         cautions: Vec::new(),
         is_struck: false,
+        was_left_out: false,
         struck_from: String::new(),
         marking: Vec::new(),
     }

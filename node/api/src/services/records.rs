@@ -222,6 +222,13 @@ impl v1::record_service_server::RecordService for Records {
         drafts::page(&self.node, request, true).await.map(Response::new)
     }
 
+    async fn note_left_out_drafts(
+        &self,
+        request: Request<v1::NoteLeftOutDraftsRequest>,
+    ) -> Result<Response<v1::NoteLeftOutDraftsResponse>, Status> {
+        drafts::note_left_out(&self.node, request).await.map(Response::new)
+    }
+
     async fn save_drafts(
         &self,
         request: Request<v1::SaveDraftsRequest>,

@@ -93,9 +93,14 @@ impl Ballots {
             let attention = Attention::JoinedByName { a: a.to_string(), b: b.to_string() };
             (has(a) && has(b)).then_some(attention)
         });
+        let was_left_out = match &item.proposal {
+            Some(draft) => self.records.was_left_out(*proposal, &draft.marking).await?,
+            None => false,
+        };
         Ok(struck
             .map(|Struck { approval, .. }| Attention::StruckBefore { approval })
             .into_iter()
+            .chain(was_left_out.then_some(Attention::LeftOutBefore))
             .chain(joined)
             .collect())
     }

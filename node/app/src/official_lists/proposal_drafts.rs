@@ -90,17 +90,7 @@ impl OfficialLists {
         let part = without_details(entry, part, &sources, &closed.iter().copied().collect());
         let mut part = amend(entry, &part, &sources, left_out);
         keep_links(&mut part.subject.links, adopted, network);
-        Ok(Some(Proposal {
-            title: part.subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect(),
-            marking: marking.clone(),
-            subject: part.subject,
-            statement_of_case: part.statement_of_case,
-            measures: part.measures,
-            incidents: part.incidents,
-            involvement: part.involvement,
-            assessment: None,
-            sources: Vec::new(),
-        }))
+        Ok(Some(Proposal::of_text(part, marking.clone())))
     }
 }
 

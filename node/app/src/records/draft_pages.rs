@@ -11,7 +11,7 @@ use comity_store::records::{LIST_MAX_ROWS, StoredRecord};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
-use crate::records::notes::Exported;
+use crate::records::notes::{Exported, LeftOut};
 use crate::records::view::OwnRecord;
 
 /// The name of the list in page tokens.
@@ -72,6 +72,24 @@ impl Records {
     #[boxed]
     pub async fn note_export(&self, person: &SpiffeId, name: &str, drafts: Vec<RecordId>) -> Result<(), AppError> {
         self.add_notes(person, vec![(name.to_owned(), Exported { drafts })]).await
+    }
+
+    /// Remembers that a filter has left out those of these drafts that the person may see.
+    ///
+    /// # Errors
+    /// The store cannot be used.
+    #[boxed]
+    pub async fn note_left_out(&self, person: &SpiffeId, ids: &[RecordId]) -> Result<(), AppError> {
+        let mut notes = Vec::new();
+        for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {
+            if let Document::Proposal(proposal) = &row.document
+                && self.may_see_own(person, &row)
+                && !self.was_left_out(row.id, &proposal.marking).await?
+            {
+                notes.push((row.id, LeftOut { marking: proposal.marking.clone() }));
+            }
+        }
+        self.add_notes(person, notes).await
     }
 
     /// The ids of an export's drafts, for [`Self::drafts`]. Empty if there is no such export.

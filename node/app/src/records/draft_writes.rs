@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::document::Document;
+use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::StoreError;
@@ -13,6 +14,7 @@ use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::notes::{Amends, Base};
 use crate::records::{Records, ensure_not_taken_back};
 
 /// How often a draft can be withdrawn and created again for one key.
@@ -28,7 +30,7 @@ pub struct DraftWrite {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DraftTarget {
     /// A new draft, unless the author has one for this key.
-    New { key: String },
+    New { key: String, amends: Option<EntryId> },
     /// The next version after this one. It keeps the assessment and the sources, unless `is_whole`.
     After { id: RecordId, version: VersionId, is_whole: bool },
 }
@@ -48,7 +50,8 @@ pub enum DraftWritten {
 }
 
 enum Checked {
-    New(Box<NewRecord>),
+    /// For an amendment, with the present text of its entry.
+    New(Box<NewRecord>, Option<Base>),
     Revised(Box<(RecordId, VersionId, Revision)>),
     Existing(RecordId),
 }
@@ -72,7 +75,9 @@ impl Records {
         let (mut checked, mut keys, mut ids) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
         for DraftWrite { target, document } in &drafts {
             let result = match target {
-                DraftTarget::New { key } if keys.insert(key) => self.check_new(author, key, document).await,
+                DraftTarget::New { key, amends } if keys.insert(key) => {
+                    self.check_new(author, key, amends.as_ref(), document).await
+                }
                 DraftTarget::After { id, version, is_whole } if ids.insert(id) => {
                     self.check_revision(author, *id, *version, *is_whole, document).await
                 }
@@ -85,12 +90,14 @@ impl Records {
         }
         let is_stored = !is_check_only && checked.iter().all(Result::is_ok);
         let (mut new, mut revised, mut results) = (Vec::new(), Vec::new(), Vec::new());
+        let mut bases = Vec::new();
         for result in checked {
             results.push(match result {
                 Err(error) => DraftWritten::Refused(error),
                 Ok(Checked::Existing(id)) => DraftWritten::Existing(id),
                 Ok(_) if !is_stored => DraftWritten::Valid,
-                Ok(Checked::New(record)) => {
+                Ok(Checked::New(record, base)) => {
+                    bases.extend(base.map(|base| (record.id, base)));
                     let stored = DraftWritten::Stored { id: record.id, version: record.version };
                     new.push(*record);
                     stored
@@ -103,19 +110,38 @@ impl Records {
             });
         }
         if is_stored {
+            // INVARIANT: the notes come first, so that no amendment is stored as a new listing.
+            let amended = bases.iter().map(|(id, base)| (*id, Amends { entry: base.entry.clone() })).collect();
+            self.add_notes(author, amended).await?;
+            self.add_notes(author, bases).await?;
             self.store.records().save_all(new, revised).await?;
         }
         Ok((results, is_stored))
     }
 
-    async fn check_new(&self, author: &SpiffeId, key: &str, document: &[u8]) -> Result<Checked, AppError> {
+    async fn check_new(
+        &self,
+        author: &SpiffeId,
+        key: &str,
+        amends: Option<&EntryId>,
+        document: &[u8],
+    ) -> Result<Checked, AppError> {
+        let base = amends.map(|entry| {
+            let text = self.consensus.read(|list| Some(list.entry(entry).filter(|it| it.is_listed())?.public_part));
+            let missing = || Violations::one("amendment.entry", FieldProblem::NotListed { entry: entry.to_string() });
+            text.map(|text| Base { entry: entry.clone(), text }).ok_or_else(missing)
+        });
+        let base = base.transpose()?;
         let document = self.check_document(author, RecordKind::Proposal, document).await?;
         for number in 0..DRAFTS_OF_KEY_MAX {
             let text = format!("key/{number}/{key}");
             let before = self.store.answered_calls().find(author, RequestKind::Record, &text).await;
             let Some(before) = before.map_err(InternalError::Store)? else {
                 let request_id = Some(RequestId::of_document(text, &document));
-                return Ok(Checked::New(Box::new(NewRecord { request_id, ..self.new_record(author, document)? })));
+                return Ok(Checked::New(
+                    Box::new(NewRecord { request_id, ..self.new_record(author, document)? }),
+                    base,
+                ));
             };
             let id = std::str::from_utf8(&before.answer).ok().and_then(|id| id.parse().ok());
             let id = id.ok_or(InternalError::Store(StoreError::Corrupt { column: "answer" }))?;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
-use comity_core::{RecordId, SpiffeId, VersionId, canonical};
+use comity_core::{Marking, RecordId, SpiffeId, VersionId, canonical};
 use comity_store::judgements::Judgement;
 use comity_store::records::{RecordState, StoredRecord};
 use serde::de::DeserializeOwned;
@@ -52,6 +52,17 @@ pub(crate) struct Struck {
 
 impl Note for Struck {
     const KIND: &'static str = "struck";
+}
+
+/// A filter left a draft out, because this marking was higher than that of most others.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct LeftOut {
+    pub(crate) marking: Marking,
+}
+
+impl Note for LeftOut {
+    const KIND: &'static str = "left_out";
 }
 
 /// The official records of a draft that a person joined by name alone.
@@ -129,6 +140,17 @@ impl Records {
 
     pub(crate) async fn note<T: Note>(&self, proposal: RecordId) -> Result<Option<T>, AppError> {
         Ok(self.notes(&proposal.to_string(), 1).await?.pop())
+    }
+
+    /// Whether a filter has left a proposal out, and nobody has lowered its marking since.
+    pub(crate) async fn was_left_out(&self, proposal: RecordId, marking: &Marking) -> Result<bool, AppError> {
+        // Only what makes a filter leave it out counts: a new partner in `releasable_to` does not.
+        let is_as_high = |LeftOut { marking: then }| {
+            marking.tier >= then.tier
+                && marking.caveats.is_superset(&then.caveats)
+                && marking.compartments.is_superset(&then.compartments)
+        };
+        Ok(self.note(proposal).await?.is_some_and(is_as_high))
     }
 
     /// The set from which an approver struck a draft as it is now.

@@ -1,6 +1,7 @@
 //! Sharing records with partners, and what each partner then sees under the policies.
 
 use comity_core::action::{RecordAction, SharedVersion};
+use comity_core::document::Document;
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reached::Reached;
 use comity_core::release::Share;
@@ -202,7 +203,12 @@ impl Records {
                 Some(set) => (true, self.may_see_set(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
             };
-            own.push(OwnRecord { ballot: self.ballot_of(of), blind, is_struck, struck_from, row });
+            let ballot = self.ballot_of(of);
+            let was_left_out = match &row.document {
+                Document::Proposal(proposal) if ballot.is_none() => self.was_left_out(of, &proposal.marking).await?,
+                _ => false,
+            };
+            own.push(OwnRecord { ballot, blind, is_struck, struck_from, was_left_out, row });
         }
         Ok(own)
     }

@@ -26,6 +26,8 @@ pub struct OwnRecord {
     pub is_struck: bool,
     /// That set, if the reader may see it.
     pub struck_from: Option<String>,
+    /// Whether a filter has left it out for its marking, which is not lower since.
+    pub was_left_out: bool,
 }
 
 /// A record that this node's people may see.

@@ -97,6 +97,19 @@ impl Entry {
         Self::read(node.list().get_entry(v1::GetEntryRequest { id: id.to_string() }).await?.into_inner())
     }
 
+    /// These entries with their texts, in the same order.
+    pub async fn with_texts(node: &Node, ids: &[EntryId]) -> Result<Vec<Self>, CallError> {
+        const AT_ONCE: usize = 8;
+        let mut found = Vec::new();
+        for some in ids.chunks(AT_ONCE) {
+            let get = |(node, id): (Node, EntryId)| tokio::spawn(async move { Self::get(&node, &id).await });
+            for call in Vec::from_iter(some.iter().map(|id| get((node.clone(), id.clone())))) {
+                found.push(call.await.map_err(|error| tonic::Status::cancelled(error.to_string()))??);
+            }
+        }
+        Ok(found)
+    }
+
     /// Up to `limit` entries, and whether there are more.
     pub async fn list(node: &Node, filter: &EntryFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
         collect(limit, |size, token| list_entries(node, filter, size, token)).await

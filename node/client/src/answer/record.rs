@@ -91,6 +91,9 @@ pub struct Record {
     /// Whether an approver struck this version of a proposal from a set.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_struck: bool,
+    /// Whether a filter has left a proposal out for its marking, which is not lower since.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub was_left_out: bool,
     /// That set, if the reader may see it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub struck_from: Option<ApprovalId>,
@@ -252,6 +255,7 @@ impl Record {
             bytes: record.document,
             amends: parse_optional("amends", &record.amends)?,
             cautions: super::approval::read_cautions(record.cautions),
+            was_left_out: record.was_left_out,
             is_struck: record.is_struck || !record.struck_from.is_empty(),
             struck_from: parse_optional("struck_from", &record.struck_from)?,
             own_marking: canonical::from_slice(&record.marking).ok(),

@@ -23,6 +23,8 @@ crate::code::codes! {
         /// `marking` is the draft's, in one line.
         #[error("its marking, {marking}, is higher than that of most items")]
         HigherMarking = "HIGHER_MARKING" { marking: String },
+        #[error("a filter has left it out before, for its higher marking")]
+        LeftOutBefore = "LEFT_OUT_BEFORE",
         /// `author` is a SPIFFE id.
         #[error("it was drafted by {author}, who did not request this set")]
         OtherAuthor = "OTHER_AUTHOR" { author: String },

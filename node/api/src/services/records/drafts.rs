@@ -28,13 +28,11 @@ pub(super) async fn page(
     let (caller, scope) = context(&request)?;
     let request = request.into_inner();
     let size = convert::limit("page_size", request.page_size, PAGE_MAX, PAGE_MAX)?;
-    check_count("ids", request.ids.len())?;
+    let mut ids = distinct_ids(&request.ids)?;
     if request.export.chars().count() > KEY_MAX_CHARS || request.export.contains(char::is_control) {
         let problem = format!("has more than {KEY_MAX_CHARS} characters, or a control character");
         return Err(status::field("export", FieldProblem::invalid(problem)));
     }
-    let ids = request.ids.iter().enumerate().map(|(i, id)| parse(&format!("ids[{i}]"), id));
-    let mut ids = Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?);
     let is_of_export = !is_export && !request.export.is_empty();
     if is_of_export {
         ids = node.records.exported(&request.export).await.map_err(status::of)?;
@@ -57,6 +55,23 @@ pub(super) async fn page(
     let is_of_export = is_of_export && !drafts.is_empty();
     let drafts = drafts.into_iter().map(|own| convert::own_record(own, true)).collect();
     Ok(v1::ListDraftsResponse { drafts, next_page_token, is_of_export })
+}
+
+pub(super) async fn note_left_out(
+    node: &Node,
+    request: Request<v1::NoteLeftOutDraftsRequest>,
+) -> Result<v1::NoteLeftOutDraftsResponse, Status> {
+    let (caller, scope) = context(&request)?;
+    let ids = distinct_ids(&request.get_ref().ids)?;
+    scope.touch_all(ids.iter().map(|id| Touched::record(*id, None).by(NOTHING_SHOWN)));
+    node.records.note_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
+    Ok(v1::NoteLeftOutDraftsResponse {})
+}
+
+fn distinct_ids(ids: &[String]) -> Result<Vec<RecordId>, Status> {
+    check_count("ids", ids.len())?;
+    let ids = ids.iter().enumerate().map(|(i, id)| parse(&format!("ids[{i}]"), id));
+    Ok(Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?))
 }
 
 pub(super) async fn save(
@@ -94,18 +109,20 @@ fn check_count(field: &str, count: usize) -> Result<(), Status> {
 
 fn write((i, draft): (usize, v1::DraftWrite)) -> Result<DraftWrite, Status> {
     let field = |name: &str| format!("drafts[{i}].{name}");
+    let amends = draft.amendment.as_ref().map(|it| parse(&field("amendment.entry"), &it.entry)).transpose()?;
+    let key = draft.amendment.map_or(draft.key, |it| it.key);
     let target = if !draft.id.is_empty() {
         DraftTarget::After {
             id: parse(&field("id"), &draft.id)?,
             version: parse(&field("etag"), &draft.etag)?,
             is_whole: draft.is_whole,
         }
-    } else if draft.key.is_empty() {
+    } else if key.is_empty() {
         return Err(status::field(&field("key"), FieldProblem::Required));
-    } else if draft.key.chars().count() > KEY_MAX_CHARS {
+    } else if key.chars().count() > KEY_MAX_CHARS {
         return Err(status::field(&field("key"), FieldProblem::TooLong { max: KEY_MAX_CHARS }));
     } else {
-        DraftTarget::New { key: draft.key }
+        DraftTarget::New { key, amends }
     };
     Ok(DraftWrite { target, document: draft.document })
 }

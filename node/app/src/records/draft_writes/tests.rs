@@ -5,7 +5,10 @@ use super::*;
 use crate::test_node::{TestNode, operator, proposal};
 
 fn new(key: &str) -> DraftWrite {
-    DraftWrite { target: DraftTarget::New { key: key.to_owned() }, document: proposal("New").into_bytes() }
+    DraftWrite {
+        target: DraftTarget::New { key: key.to_owned(), amends: None },
+        document: proposal("New").into_bytes(),
+    }
 }
 
 fn stored_id(written: &DraftWritten) -> RecordId {

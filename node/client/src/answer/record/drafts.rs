@@ -1,6 +1,7 @@
 //! Many of this member's proposals, read and saved together.
 
 use comity_core::approval::ApprovalId;
+use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, VersionId, canonical};
@@ -30,6 +31,8 @@ pub struct Draft {
     pub struck_from: Option<ApprovalId>,
     /// Whether it was struck, also from a set that the reader may not see.
     pub is_struck: bool,
+    /// Whether a filter has left it out for its marking, which is not lower since.
+    pub was_left_out: bool,
     /// The parties that lose it if it is changed.
     pub shared_with: Vec<MemberId>,
     /// Without the assessment and the sources, unless it is from [`Self::whole`].
@@ -41,6 +44,8 @@ pub struct Draft {
 pub enum DraftWrite {
     /// A new draft, unless this person has one for the key.
     Create { key: String, proposal: Proposal },
+    /// The same, for a draft that amends an entry.
+    Amend { entry: EntryId, key: String, proposal: Proposal },
     /// Replaces a version. Its assessment and its sources stay.
     Replace { id: RecordId, version: VersionId, proposal: Proposal },
     /// Replaces a version with its assessment and its sources.
@@ -122,8 +127,8 @@ impl Draft {
 
     fn of(record: Record) -> Result<Self, CallError> {
         let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
-        let Record { id, etag: version, state, author, struck_from, is_struck, shared_with, .. } = record;
-        Ok(Self { id, version, state, author, struck_from, is_struck, shared_with, proposal })
+        let Record { id, etag: version, state, author, struck_from, is_struck, was_left_out, shared_with, .. } = record;
+        Ok(Self { id, version, state, author, struck_from, is_struck, was_left_out, shared_with, proposal })
     }
 }
 
@@ -153,6 +158,7 @@ impl DraftWrite {
     fn to_wire(&self) -> v1::DraftWrite {
         let (id, etag, key, proposal) = match self {
             Self::Create { key, proposal } => (String::new(), String::new(), key.clone(), proposal),
+            Self::Amend { proposal, .. } => (String::new(), String::new(), String::new(), proposal),
             Self::Replace { id, version, proposal } | Self::ReplaceWhole { id, version, proposal } => {
                 (id.to_string(), version.to_string(), String::new(), proposal)
             }
@@ -162,6 +168,10 @@ impl DraftWrite {
             etag,
             key,
             document: canonical::to_vec(proposal),
+            amendment: match self {
+                Self::Amend { entry, key, .. } => Some(v1::NewAmendment { entry: entry.to_string(), key: key.clone() }),
+                _ => None,
+            },
             is_whole: matches!(self, Self::ReplaceWhole { .. }),
         }
     }

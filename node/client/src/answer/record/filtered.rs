@@ -1,40 +1,65 @@
 //! The drafts that a filter does not take along.
 
-use comity_core::Marking;
 use comity_core::approval::ApprovalId;
+use comity_core::proposal::Proposal;
 use comity_core::usual_marking::UsualMarking;
+use comity_core::{Marking, RecordId};
+use comity_proto::v1;
+use tonic::Code;
 
 use super::Record;
 use super::drafts::Draft;
+use crate::connection::Node;
+use crate::refusal::CallError;
 
 /// Why a person must choose a draft singly.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NeedsItsId {
     /// It has a higher tier or more caveats than most that fit the filter.
     HigherMarking,
+    /// An earlier filter left it out for that, and its marking is not lower since.
+    LeftOutBefore,
     /// An approver struck it from a set, and it was not edited since. `None` if the reader may not see that set.
     Struck(Option<ApprovalId>),
 }
 
-/// All drafts that fit a filter.
+/// All drafts that fit a filter. Those that were left out before do not count, or they could make their marking the
+/// usual one.
 #[derive(Debug, Clone)]
 pub struct Filtered(UsualMarking);
 
 impl Filtered {
     pub fn drafts(drafts: &[Draft]) -> Self {
-        Self(UsualMarking::of(drafts.iter().map(|draft| &draft.proposal.marking)))
+        Self(UsualMarking::of(drafts.iter().filter(|it| !it.was_left_out).map(|draft| &draft.proposal.marking)))
     }
 
     pub fn records(records: &[Record]) -> Self {
-        Self(UsualMarking::of(&Vec::from_iter(records.iter().filter_map(Record::marking))))
+        Self(UsualMarking::of(&Vec::from_iter(
+            records.iter().filter(|it| !it.was_left_out).filter_map(Record::marking),
+        )))
     }
 
     pub fn draft(&self, draft: &Draft) -> Option<NeedsItsId> {
-        self.check(Some(&draft.proposal.marking), draft.is_struck, draft.struck_from.as_ref())
+        let before = draft.was_left_out.then_some(NeedsItsId::LeftOutBefore);
+        before.or_else(|| self.check(Some(&draft.proposal.marking), draft.is_struck, draft.struck_from.as_ref()))
     }
 
     pub fn record(&self, record: &Record) -> Option<NeedsItsId> {
-        self.check(record.marking().as_ref(), record.is_struck, record.struck_from.as_ref())
+        let before = record.was_left_out.then_some(NeedsItsId::LeftOutBefore);
+        before.or_else(|| self.check(record.marking().as_ref(), record.is_struck, record.struck_from.as_ref()))
+    }
+
+    /// Has the node remember the drafts that were left out for a higher marking. Once the others are dealt with, a
+    /// repeated filter would find only these. A node before 0.5.0 remembers nothing.
+    pub async fn remember(node: &Node, higher: &[RecordId]) -> Result<(), CallError> {
+        for ids in higher.chunks(Proposal::MAX_DRAFTS) {
+            let request = v1::NoteLeftOutDraftsRequest { ids: ids.iter().map(ToString::to_string).collect() };
+            match node.records().note_left_out_drafts(request).await {
+                Err(status) if status.code() != Code::Unimplemented => return Err(status.into()),
+                _ => {}
+            }
+        }
+        Ok(())
     }
 
     fn check(&self, marking: Option<&Marking>, is_struck: bool, set: Option<&ApprovalId>) -> Option<NeedsItsId> {

@@ -22,6 +22,8 @@ texts! { struct Words {
     same: "May appear twice in this set", "Figure peut-être deux fois dans ce lot";
     secret: "Contains wording from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
     higher: "Has a higher marking than most items", "Porte un marquage plus élevé que la plupart des éléments";
+    left_out: "Was left out of an earlier selection for its higher marking",
+        "A été exclu d’une sélection précédente pour son marquage plus élevé";
     other_author: "Was drafted by someone other than the requester", "A été rédigé par une autre personne que le demandeur";
     struck_before: "Was struck out of an earlier set", "A été écarté d’un lot précédent";
     by_name: "Joins official records by name alone", "Rapproche des inscriptions officielles sur le seul nom";
@@ -96,6 +98,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::SameSubject { .. }) => words.same,
         Some(Attention::SecretWords { .. }) => words.secret,
         Some(Attention::HigherMarking { .. }) => words.higher,
+        Some(Attention::LeftOutBefore) => words.left_out,
         Some(Attention::OtherAuthor { .. }) => words.other_author,
         Some(Attention::StruckBefore { .. } | Attention::Struck) => words.struck_before,
         Some(Attention::JoinedByName { .. }) => words.by_name,
@@ -171,6 +174,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(
             Attention::OtherAuthor { .. }
+            | Attention::LeftOutBefore
             | Attention::Struck
             | Attention::NamesSubject
             | Attention::DelistingRequested

@@ -90,14 +90,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned(), original: None });
     };
     let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?;
-    let proposal = Proposal {
-        subject: part.subject,
-        statement_of_case: part.statement_of_case,
-        measures: part.measures,
-        incidents: part.incidents,
-        involvement: part.involvement,
-        ..proposal
-    };
+    let proposal = Proposal { title: String::new(), ..Proposal::of_text(part, proposal.marking) };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
     Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned(), original: None })
 }

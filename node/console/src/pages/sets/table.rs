@@ -33,6 +33,7 @@ texts! { struct Words {
     mixed: "Mixes two different people or bodies", "Confond deux personnes ou entités distinctes";
     struck: "Struck out by an approver", "Écartée par un approbateur";
     higher: "Higher marking than most", "Marquage plus élevé que la plupart";
+    left_out: "Left out before for its higher marking", "Déjà exclue pour son marquage plus élevé";
     tick_it: "Left out unless you tick it", "Exclue, sauf si vous la cochez";
     amends: "Amends {}", "Modifie {}";
     sentence: "once a colleague has approved the set, all states receive the public part of each proposal. You can withdraw a ballot afterwards, but they will have read it. A proposal drafted as an amendment is tabled as one. Incomplete proposals are left out, and the next page lists them.", "dès l’approbation du lot par un collègue, tous les États reçoivent la partie publique de chaque proposition. Vous pourrez ensuite retirer un scrutin, mais ils l’auront lue. Une proposition rédigée comme modification est déposée comme telle. Les propositions incomplètes sont exclues, et la page suivante en donne la liste.";
@@ -109,11 +110,17 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     let (mut records, _) = proposals(visit).await?;
     records.retain(|record| values.contains_key(&record.id));
     let (filtered, mixed) = (Filtered::records(&records), MixedText::list(visit.node(), None).await?);
+    if selection.is_filter {
+        let higher = records.iter().filter(|it| filtered.record(it) == Some(NeedsItsId::HigherMarking));
+        Filtered::remember(visit.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
+    }
     let mut rows: Vec<(bool, Vec<Cell>)> = Vec::new();
     for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
-        let why = filtered
-            .record(record)
-            .map(|why| if why == NeedsItsId::HigherMarking { words.higher } else { words.struck });
+        let why = filtered.record(record).map(|why| match why {
+            NeedsItsId::HigherMarking => words.higher,
+            NeedsItsId::LeftOutBefore => words.left_out,
+            NeedsItsId::Struck(_) => words.struck,
+        });
         let why = mixed.iter().any(|it| it.id == LinkTarget::Record(record.id)).then_some(words.mixed).or(why);
         let (name, why) = (name(language, record), why.filter(|_| selection.is_filter));
         rows.push(match why {
