@@ -61,8 +61,12 @@ pub(crate) enum BallotCommand {
     /// Under the silence procedure, a no is an objection and ends the ballot. The same vote on up to 1,000 listings and
     /// amendments, or delistings, needs one approval. On a delisting, yes delists and no keeps the entry.
     #[command(
-        override_usage = "comity ballot vote [OPTIONS] <BALLOT>... <yes|no|abstain>\n       comity ballot vote [OPTIONS] <--all-open|--delistings|--file <FILE>> <yes|no|abstain>",
-        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct\n  comity ballot vote --all-open yes --from FR --except 3f9a01,77c2e0\n  comity ballot vote --file agreed.txt yes\n  comity ballot vote --delistings yes --from FR"
+        override_usage = "comity ballot vote [OPTIONS] <BALLOT>... <yes|no|abstain>\n       comity ballot vote \
+            [OPTIONS] <--all-open|--delistings|--file <FILE>> <yes|no|abstain>",
+        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the \
+            second alias is another man'\n  comity ballot vote 3f9a01 yes --correct\n  comity ballot vote --all-open \
+            yes --from FR --except 3f9a01,77c2e0\n  comity ballot vote --file agreed.txt yes\n  comity ballot vote \
+            --delistings yes --from FR"
     )]
     Vote {
         /// The ballot's id, or its first digits
@@ -134,7 +138,8 @@ pub(crate) enum BallotCommand {
     },
     /// Object to a ballot, or to up to 1000 delistings, which ends them; another person must approve
     #[command(
-        after_long_help = "Examples:\n  comity ballot object 3f9a01 --reason 'the statement of case names the wrong unit'\n  \
+        after_long_help = "Examples:\n  comity ballot object 3f9a01 --reason 'the statement of case names the wrong \
+            unit'\n  \
             comity ballot object --delistings --from DE --reason 'the grounds still hold'"
     )]
     Object {

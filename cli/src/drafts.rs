@@ -50,8 +50,11 @@ pub(crate) enum DraftsCommand {
     /// statement. A draft that could still not be tabled is refused. Other people's drafts, struck ones, and those
     /// with a higher marking than most must be named by their ids.
     #[command(
-        after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the SSRC.\" --involvement associated\n  \
-            comity proposal complete --listed --text \"Center Employee\" --link employed_by=CW-2026-0001 --tier official"
+        after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement \
+            develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the \
+            SSRC.\" --involvement associated\n  \
+            comity proposal complete --listed --text \"Center Employee\" --link employed_by=CW-2026-0001 --tier \
+                official"
     )]
     Complete(Box<complete::CompleteOptions>),
 }

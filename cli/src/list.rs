@@ -132,7 +132,8 @@ pub(crate) enum ListCommand {
     /// court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the statement, so
     /// leave the subject's name out of it. Each of those annulments is tabled by itself.
     #[command(
-        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, according to the registry of Homs.'\n  \
+        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May \
+            2026, according to the registry of Homs.'\n  \
             comity list delist --no-measure-left --ground criteria_no_longer_met --statement 'All measures ended.'"
     )]
     Delist(delist::DelistOptions),

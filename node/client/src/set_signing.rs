@@ -79,7 +79,8 @@ impl SetToSign {
 
 /// `motion` is what the command tables, or what its ballot decides.
 ///
-/// INVARIANT: a vote on keys, an expulsion or an annulment is never signed among others, nor a delisting among listings.
+/// INVARIANT: a vote on keys, an expulsion or an annulment is never signed among others, nor a delisting among
+/// listings.
 fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Motion>, class: BallotClass) -> bool {
     let has_class = motion.and_then(BallotClass::of) == Some(class);
     match (action, command) {

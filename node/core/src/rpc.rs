@@ -91,11 +91,14 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("SetService/WithdrawBallots", OPERATORS, ["requested a set of withdrawals", "demande d’un lot de retraits"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/EndMeasures", OPERATORS, ["requested the end of a set of measures", "demande de levée d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/AttachMeasures", OPERATORS, ["requested a set of measures", "demande d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/ReviewEntries", OPERATORS, ["requested a set of reviews", "demande d’un lot de réexamens"])
+    Rpc::for_people("SetService/ReviewEntries", OPERATORS,
+        ["requested a set of reviews", "demande d’un lot de réexamens"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/TableDelistings", OPERATORS, ["requested a set of delistings", "demande d’un lot de radiations"])
+    Rpc::for_people("SetService/TableDelistings", OPERATORS,
+        ["requested a set of delistings", "demande d’un lot de radiations"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/ObjectToDelistings", OPERATORS, ["requested a set of objections", "demande d’un lot d’objections"])
+    Rpc::for_people("SetService/ObjectToDelistings", OPERATORS,
+        ["requested a set of objections", "demande d’un lot d’objections"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a set of ballots", "accusé de réception d’un lot de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/ListApprovalItems", READERS, ["read it in the approval of a set", "lecture dans l’approbation d’un lot"]).needs_list(),

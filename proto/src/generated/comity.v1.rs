@@ -1055,7 +1055,8 @@ pub struct Record {
     /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
     #[prost(message, repeated, tag = "24")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
-    /// Own proposals: whether a filter has left it out for its marking, which is not lower since. Filters should do so again.
+    /// Own proposals: whether a filter has left it out for its marking, which is not lower since.
+    /// Filters should do so again.
     #[prost(bool, tag = "25")]
     pub was_left_out: bool,
 }
@@ -21105,7 +21106,7 @@ pub mod set_service_client {
                 .insert(GrpcMethod::new("comity.v1.SetService", "TableProposals"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Asks that this member vote on listings and amendments, or on delistings. Others are left out. Waits for another person.
+        /// Asks that this member vote on listings and amendments, or on delistings. Waits for another person.
         pub async fn cast_votes(
             &mut self,
             request: impl tonic::IntoRequest<super::CastVotesRequest>,
@@ -21329,7 +21330,7 @@ pub mod set_service_server {
             &self,
             request: tonic::Request<super::TableProposalsRequest>,
         ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
-        /// Asks that this member vote on listings and amendments, or on delistings. Others are left out. Waits for another person.
+        /// Asks that this member vote on listings and amendments, or on delistings. Waits for another person.
         async fn cast_votes(
             &self,
             request: tonic::Request<super::CastVotesRequest>,

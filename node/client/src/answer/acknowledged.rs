@@ -47,7 +47,8 @@ impl Acknowledged {
 
     /// Checks the text of each ballot against its id, and signs each acknowledgement singly.
     ///
-    /// INVARIANT: only open ballots of this class that have their text are signed. The node says why it leaves the others out.
+    /// INVARIANT: only open ballots of this class that have their text are signed. The node says why it leaves
+    /// the others out.
     pub async fn send_signed(
         node: &Node,
         ballots: &[impl ToString + Sync],

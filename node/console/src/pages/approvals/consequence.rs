@@ -40,7 +40,10 @@ texts! { struct Words {
         "si vous approuvez, chaque réexamen non écarté est publié immédiatement. Cette décision est irrévocable.";
     set_object: "if you approve, your state objects to every delisting that is not struck out. This cannot be undone.",
         "si vous approuvez, votre État fait objection à chaque radiation non écartée. Cette décision est irrévocable.";
-    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal if it has one. This cannot be undone.", "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition s’il en a une. Cette décision est irrévocable.";
+    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal if \
+        it has one. This cannot be undone.",
+        "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition s’il en a une. \
+            Cette décision est irrévocable.";
     set_end_measures: "if you approve, the end of every measure that is not struck out is published immediately. This cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. Cette décision est irrévocable.";
     set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
     people: "if you approve, your colleagues’ new rights apply immediately. They can be changed again, but records may have been read in the meantime.", "si vous approuvez, les nouveaux droits de vos collègues s’appliquent immédiatement. Ils pourront être modifiés, mais des documents auront pu être lus entre-temps.";

@@ -26,7 +26,8 @@ texts! { struct Words {
         "Choisissez les inscriptions que votre État a réexaminées et maintient. Pour chacune, le délai jusqu’au \
         prochain réexamen recommence à courir.";
     review_check: "Check the entries that are maintained", "Vérifier les inscriptions maintenues";
-    review_sentence: "once a colleague has approved the set, each review is published and stays in the entry’s history.",
+    review_sentence: "once a colleague has approved the set, each review is published and stays in the entry’s \
+        history.",
         "dès l’approbation du lot par un collègue, chaque réexamen est publié et demeure dans l’historique.";
     delist: "Propose to delist several entries", "Proposer la radiation de plusieurs inscriptions";
     delist_intro: "Choose the entries that are to be delisted on the same ground. Each gets its own ballot. A court’s \
@@ -38,10 +39,12 @@ texts! { struct Words {
         state proposed an entry, it can be delisted without any vote. A delisting ends no national measure.",
         "dès l’approbation du lot par un collègue, tous les États reçoivent chaque proposition et vos motifs. Une \
         inscription proposée par votre État peut être radiée sans vote. Une radiation ne lève aucune mesure nationale.";
-    ground: "On what ground should the entries be delisted?", "Pour quel motif ces inscriptions doivent-elles être radiées ?";
+    ground: "On what ground should the entries be delisted?",
+        "Pour quel motif ces inscriptions doivent-elles être radiées ?";
     choose: "Select a ground.", "Sélectionnez un motif.";
     statement: "Statement of reasons, which is published with each", "Motifs, qui sont publiés avec chaque radiation";
-    write: "Enter the statement of reasons. All states will read it.", "Saisissez les motifs. Tous les États les liront.";
+    write: "Enter the statement of reasons. All states will read it.",
+        "Saisissez les motifs. Tous les États les liront.";
     caption: "Entries on the agreed list", "Inscriptions de la liste commune";
     caption_due: "Entries that your state is to review", "Inscriptions que votre État doit réexaminer";
     name: "Name", "Nom";
