@@ -69,7 +69,8 @@ fn of_one(consequence: &Coded<Consequence>) -> String {
         | Consequence::SilencePublished
         | Consequence::AbsencePublished
         | Consequence::TextErased
-        | Consequence::Votes { .. } => code.to_string(),
+        | Consequence::Votes { .. }
+        | Consequence::Delistings { .. } => code.to_string(),
     }
 }
 

@@ -8,11 +8,12 @@ use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// `drafts` are all that fit the filter. In a dry run, the node does not remember what is left out.
+/// `drafts` are all that fit the filter. The node remembers one that is left out if `is_at_stake` holds: the command
+/// would have changed or sent it.
 pub(crate) async fn leave_out(
     node: &Node,
     drafts: &mut Vec<Draft>,
-    is_dry_run: bool,
+    is_at_stake: impl Fn(&Draft) -> bool,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
     let (filtered, mut higher) = (Filtered::drafts(drafts), Vec::new());
@@ -20,7 +21,7 @@ pub(crate) async fn leave_out(
         let why = match filtered.draft(draft) {
             None => return true,
             Some(NeedsItsId::HigherMarking) => {
-                higher.extend((!is_dry_run).then_some(draft.id));
+                higher.extend(is_at_stake(draft).then_some(draft.id));
                 format!("{} is a higher marking than most have", draft.proposal.marking)
             }
             Some(NeedsItsId::LeftOutBefore) => format!("an earlier filter left it out as {}", draft.proposal.marking),

@@ -91,6 +91,7 @@ fn item_version(item: &SetItem) -> Option<String> {
 
 /// Adds the `items` whose texts are shown now, and stores it all.
 pub(super) fn remember_items(session: &mut Session<'_>, id: &ApprovalId, mut shown: ShownItems, items: &[SetItem]) {
+    shown.warnings.note(items);
     for item in items {
         shown.note(item.number, item_version(item), item.is_prevented());
     }
@@ -108,16 +109,20 @@ pub(super) fn ensure_items_shown<'a>(
     mut items: impl Iterator<Item = &'a SetItem>,
 ) -> Result<(), Failure> {
     let mut shown = shown_items(session, id);
-    items
-        .try_for_each(|item| {
-if shown.prevented.contains(&item.number) && item.is_open() && !item.is_prevented() {
-let number = item.number;
-let message = format!("approval {id}: item {number} was shown as one that will not be done, and now it would be; nothing was approved");
-return Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged));
-}
-compare(id, shown.versions.remove(&item.number).flatten(), item_version(item), item.has_unknown_details())
-})
-        .map_err(|failure| failure.next(format!("comity approve show {id} --all")))
+    let check = |item: &SetItem| {
+        let changed = |how: &str| {
+            let message = format!("approval {id}: item {} {how}; nothing was approved", item.number);
+            Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged))
+        };
+        if shown.prevented.contains(&item.number) && item.is_open() && !item.is_prevented() {
+            return changed("was shown as one that will not be done, and now it would be");
+        }
+        if !shown.order.is_empty() && shown.warnings.lacks_one_of(item) {
+            return changed("has a new warning since you looked at it");
+        }
+        compare(id, shown.versions.remove(&item.number).flatten(), item_version(item), item.has_unknown_details())
+    };
+    items.try_for_each(check).map_err(|failure| failure.next(format!("comity approve show {id} --all")))
 }
 
 fn compare(id: &ApprovalId, seen: Option<String>, now: Option<String>, is_unknown: bool) -> Result<(), Failure> {

@@ -79,6 +79,7 @@ pub(super) async fn show(
     let to_sign = shown.iter().map(|item| item.to_sign(node)).collect::<Result<Vec<_>, _>>()?;
     seen::remember(session, approval);
     if number == 1 {
+        read.warnings.note(&all);
         read.prevented.extend(all.iter().filter(|item| item.is_prevented()).map(|item| item.number));
     }
     seen::remember_items(session, id, read, shown);

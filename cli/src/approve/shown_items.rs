@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_client::answer::ShownWarnings;
 use serde::{Deserialize, Serialize};
 
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -12,6 +13,8 @@ pub(super) struct ShownItems {
     pub(super) versions: BTreeMap<usize, Option<String>>,
     /// Those that were shown as items that will not be done, also in the summary.
     pub(super) prevented: BTreeSet<usize>,
+    #[serde(default)]
+    pub(super) warnings: ShownWarnings,
 }
 
 impl ShownItems {

@@ -112,6 +112,12 @@ impl Chosen {
         ids.retain(|id| {
             self.from.is_empty() || open.find(id).is_none_or(|ballot| self.from.contains(&ballot.proposer))
         });
+        // INVARIANT: a node that does not know sets of delistings would take a listing, so none is sent to it.
+        let is_listing = |id: &&String| open.find(id).is_some_and(|it| it.class() == Some(BallotClass::Listings));
+        if let Some(id) = ids.iter().find(is_listing).filter(|_| self.class == BallotClass::Delistings) {
+            let message = format!("ballot {id:.10} is a listing or an amendment, not a delisting; nothing was done");
+            return Err(Failure::usage(message).next("comity ballot list --open"));
+        }
         let before = ids.len();
         let fits = |count| sets::ensure_fits(count, "ballots", "choose fewer with --from, --except or --file");
         if fits(before).is_err() {

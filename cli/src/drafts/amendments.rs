@@ -45,7 +45,7 @@ pub(super) async fn rows(
             // The same links for the same text give the same draft.
             let key = canonical::Hex32(sha256(&canonical::to_vec(&(&entry.id, proposal.public_part())))).to_string();
             (row.result, row.changes) = (RowResult::Created, Change::all(Some(&before), &proposal));
-            row.write = Some(DraftWrite::Amend { entry: entry.id, key, proposal });
+            row.write = Some(DraftWrite::Amend { text_sha256: entry.text_sha256(), entry: entry.id, key, proposal });
         }
         rows.push(row);
     }

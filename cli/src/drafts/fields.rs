@@ -149,7 +149,12 @@ fn edited_lines(before: &[Value], cell: &str, shape: Shape) -> Result<Vec<Value>
             Some(at) => after.push(unused.remove(at).1.clone()),
             None => {
                 cell::check_edit(&exported, text)?;
-                after.extend(known(text).map(|text| item(text, shape)).transpose()?);
+                let new = known(text).map(|text| item(text, shape)).transpose()?;
+                // A link that is edited can keep a relation that came from an official list.
+                let relation = new.as_ref().and_then(|it| it.get("relation"));
+                let relation = relation.filter(|it| before.iter().all(|old| old.get("relation") != Some(it)));
+                relation.and_then(Value::as_str).map(super::new_link::relation).transpose()?;
+                after.extend(new);
             }
         }
     }

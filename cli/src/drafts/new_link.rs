@@ -16,18 +16,22 @@ use crate::typed;
 pub(super) struct TypedLink(Slug, SourceRecord);
 
 impl TypedLink {
-    /// Takes only relations of the vocabulary, because a typing error would be published with every text.
     pub(super) fn parse(text: &str) -> Result<Self, String> {
-        let (relation, target) = text.split_once('=').ok_or("expected a link such as employed_by=CW-2026-0001")?;
-        let relation = relation.trim().to_lowercase().replace([' ', '-'], "_");
-        let mut codes = Vec::from_iter(VOCABULARY.iter().flatten().map(|(code, _)| *code));
-        codes.dedup();
-        let relation = relation.parse().ok().filter(|_| codes.contains(&relation.as_str()));
-        let relation = relation.ok_or_else(|| format!("expected one of these relations: {}", codes.join(", ")))?;
+        let (word, target) = text.split_once('=').ok_or("expected a link such as employed_by=CW-2026-0001")?;
+        let relation = relation(word)?;
         let record = typed::entry(target).map(|entry| SourceRecord::of_entry(&entry)).or(typed::source_record(target));
         let expected = "expected an entry, or an official record such as us-ofac-sdn:9352, after `=`";
         Ok(Self(relation, record.map_err(|_| expected)?))
     }
+}
+
+/// A relation of the vocabulary. No other is taken, because a typing error would be published.
+pub(super) fn relation(typed: &str) -> Result<Slug, String> {
+    let word = typed.trim().to_lowercase().replace([' ', '-'], "_");
+    let mut codes = Vec::from_iter(VOCABULARY.iter().flatten().map(|(code, _)| *code));
+    codes.dedup();
+    let relation = word.parse().ok().filter(|_| codes.contains(&word.as_str()));
+    relation.ok_or_else(|| format!("`{}`: expected one of these relations: {}", typed.trim(), codes.join(", ")))
 }
 
 #[derive(Debug, Clone)]

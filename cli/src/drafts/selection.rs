@@ -79,17 +79,19 @@ impl Selection {
             return Err(Failure::new(Exit::NotFound, message).next("comity proposal list"));
         }
         drafts.retain(|draft| self.wants(&draft.proposal));
+        let own = node.caller().to_string();
+        let is_at_stake = |draft: &Draft| !is_dry_run && (whose == Whose::Anybodys || draft.author == own);
         if is_filter {
-            filtered_drafts::leave_out(node, &mut drafts, is_dry_run, session).await?;
+            filtered_drafts::leave_out(node, &mut drafts, is_at_stake, session).await?;
         }
         if is_filter && whose == Whose::Own {
-            let (all, own) = (drafts.len(), node.caller().to_string());
+            let all = drafts.len();
             drafts.retain(|draft| draft.author == own);
             if drafts.len() < all {
                 let others = comity_core::counted(all - drafts.len(), "draft");
                 session.output.note(&format!("left out: {others} of other people. To include one, name it by its id"));
                 // The others may have made a high marking the usual one.
-                filtered_drafts::leave_out(node, &mut drafts, is_dry_run, session).await?;
+                filtered_drafts::leave_out(node, &mut drafts, is_at_stake, session).await?;
             }
         }
         if drafts.is_empty() {

@@ -2,12 +2,13 @@
 
 use clap::{ArgGroup, Args};
 use comity_client::Node;
-use comity_client::answer::{GapFilter, Gaps, OpenBallots, RequestedSet};
+use comity_client::answer::{Ballot, BallotFilter, Entry, GapFilter, Gaps, RequestedSet};
 use comity_core::gaps::GapKind;
-use comity_core::list::{EntryId, Ground, Motion};
+use comity_core::list::{BallotOutcome, EntryId, Ground, Motion};
 
 use super::chosen::ChosenEntries;
 use crate::failure::Failure;
+use crate::page::one_line;
 use crate::session::Session;
 use crate::sets::set_refused;
 use crate::{approve, motions};
@@ -17,7 +18,7 @@ use crate::{approve, motions};
 pub(crate) struct DelistOptions {
     #[command(flatten)]
     chosen: ChosenEntries,
-    /// The entries on which all measures have ended, unless a review has kept them since
+    /// The entries on which all measures have ended, unless a review or a ballot has kept them
     #[arg(long, group = "which")]
     no_measure_left: bool,
     /// The ground: court_annulment, death, mistaken_identity, criteria_no_longer_met or other
@@ -37,10 +38,19 @@ pub(super) async fn run(session: &mut Session<'_>, options: DelistOptions) -> Re
     let node = session.node_for_long().await?;
     session.output.working("checking the entries");
     let entries = if no_measure_left {
-        let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
-        let delistings = open.all().iter().filter(|ballot| ballot.ground.is_some());
-        let tabled = Vec::from_iter(delistings.filter_map(|ballot| ballot.entry.as_ref()));
-        chosen.filtered(&node, without_measure(&node).await?, session, |it, _| !tabled.contains(&&it.id)).await?
+        let all = Ballot::list(&node, &BallotFilter::default(), usize::MAX).await;
+        let all = all.map_err(|error| set_refused("ballots", error))?.0;
+        let is_taken = |entry: &Entry, session: &mut Session<'_>| {
+            let delistings = || all.iter().filter(|it| it.ground.is_some() && it.entry.as_ref() == Some(&entry.id));
+            let was_kept =
+                delistings().filter_map(|it| it.outcome.as_ref()?.code.as_ref()).any(BallotOutcome::is_refusal);
+            if was_kept {
+                let why = "the members have rejected its delisting. Review it, or name it to table it again";
+                session.output.note(&format!("left out: {} ({}): {why}", entry.id, one_line(&entry.subject)));
+            }
+            !was_kept && !delistings().any(Ballot::is_open)
+        };
+        chosen.filtered(&node, without_measure(&node).await?, session, is_taken).await?
     } else {
         chosen.named()?
     };

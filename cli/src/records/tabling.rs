@@ -86,7 +86,7 @@ async fn table_one(
 async fn taken_along(node: &Node, mut proposals: Vec<Named>, session: &mut Session<'_>) -> Result<Vec<Named>, Failure> {
     let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;
-    filtered_drafts::leave_out(node, &mut drafts, false, session).await?;
+    filtered_drafts::leave_out(node, &mut drafts, |_| true, session).await?;
     let mut taken: BTreeSet<RecordId> = drafts.iter().map(|draft| draft.id).collect();
     for MixedText { id, name, records } in
         MixedText::list(node, None).await.map_err(|error| set_refused("proposals", error))?

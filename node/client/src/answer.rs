@@ -44,6 +44,7 @@ mod revocations;
 mod screening;
 mod set;
 mod set_item;
+mod shown_warnings;
 mod task;
 mod titles;
 
@@ -104,5 +105,6 @@ pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevoc
 pub use self::screening::{NotChecked, Screening, ScreeningHit};
 pub use self::set::{LeftOut, RequestedSet};
 pub use self::set_item::{ItemState, SetItem};
+pub use self::shown_warnings::ShownWarnings;
 pub use self::task::{Task, TaskFilter, Tasks};
 pub use self::titles::{RecordTitle, Titles};

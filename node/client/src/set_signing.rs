@@ -17,6 +17,16 @@ use crate::tabled::{Tabled, TabledText};
 pub struct SetToSign(Vec<(usize, ToSign)>);
 
 impl ToSign {
+    /// Whether the command depends on a statement of reasons that is not the one in the details.
+    pub fn has_other_statement(&self, details: &Details) -> bool {
+        let Some(TabledText::Statement(signed)) = self.tabled.as_ref().map(Tabled::text) else { return false };
+        let shown = match details.action.commands() {
+            [CommandAction::Motion { statement, .. }] => Some(statement),
+            _ => details.statement.as_ref(),
+        };
+        shown != Some(&signed.statement)
+    }
+
     /// Whether it tables the delisting of one of these entries, with this ground and statement.
     pub fn delists(&self, entries: &[EntryId], ground: Ground, statement: &str) -> bool {
         let (Command::Table(table), Some(tabled)) = (&self.command, &self.tabled) else { return false };
@@ -120,11 +130,7 @@ fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Moti
 fn is_shown(details: &Details, action: &CommandAction, to_sign: &ToSign) -> bool {
     let has_text = match to_sign.tabled.as_ref().map(Tabled::text) {
         Some(TabledText::Subject(part)) => details.new_text().as_ref() == Some(&**part),
-        Some(TabledText::Statement(text)) => match action {
-            CommandAction::Motion { statement, .. } => *statement == text.statement,
-            _ => details.statement.as_ref() == Some(&text.statement),
-        },
-        Some(TabledText::Missing) | None => true,
+        _ => !to_sign.has_other_statement(details),
     };
     let has_motion = details.motion.as_ref().is_none_or(|it| Some(it) == to_sign.tabled.as_ref().map(Tabled::motion));
     has_text && has_motion && details.action.commands() == std::slice::from_ref(action)

@@ -24,6 +24,8 @@ texts! { struct Words {
     effects_if_adopted: "If the motion is adopted, {}.", "En cas d’adoption, {}.";
     separator: "; ", " ; ";
     votes: "Ballots adopted immediately by these votes: {}. Rejected immediately: {}. Remaining open: {}.", "Scrutins que ces votes font adopter immédiatement : {}. Rejetés immédiatement : {}. Restant ouverts : {}.";
+    delistings: "Entries delisted if no state takes any further action: {}. Delistings that need answers: {}.",
+        "Inscriptions radiées sans autre intervention des États : {}. Radiations qui exigent des réponses : {}.";
     votes_refused: "Votes that would not count: {}.", "Votes qui ne seraient pas comptés : {}.";
 
     adopted: "the motion is adopted", "la proposition est adoptée";
@@ -106,6 +108,9 @@ fn of_one(language: Language, consequence: &Consequence) -> String {
         Consequence::SilencePublished => words.silence_published.to_owned(),
         Consequence::AbsencePublished => words.absence_published.to_owned(),
         Consequence::TextErased => words.text_erased.to_owned(),
+        Consequence::Delistings { unless_opposed, need_answers } => {
+            fill(words.delistings, &[&unless_opposed.to_string(), &need_answers.to_string()])
+        }
         Consequence::Votes { adopted, rejected, open, refused } => {
             let votes = fill(words.votes, &[&adopted.to_string(), &rejected.to_string(), &open.to_string()]);
             if *refused == 0 {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
+use comity_client::answer::ShownWarnings;
 use comity_core::approval::ApprovalId;
 
 /// How many reviews are kept. A new one replaces the one that was not used for the longest time.
@@ -21,6 +22,7 @@ pub(crate) struct Review {
     pub(crate) opened: BTreeMap<usize, String>,
     /// Those of them that were last shown as items that will not be done.
     pub(crate) prevented: BTreeSet<usize>,
+    pub(crate) warnings: ShownWarnings,
     pub(crate) struck: BTreeSet<usize>,
 }
 

@@ -134,7 +134,7 @@ pub struct Consequence {
     /// (outcome, at) if no member does anything more, or NO_DEADLINE; then IF_ADOPTED, unless time alone adopts it.
     /// Effects follow ENDS_NOW, ENDS_LATER and IF_ADOPTED: DELISTED (entry), ENTRY_ERASED (entry), MEASURES_REMAIN (members), TEXT_PUBLISHED,
     /// STATEMENT_PUBLISHED, CONSENT_PUBLISHED, SILENCE_PUBLISHED, ABSENCE_PUBLISHED, TEXT_ERASED.
-    /// For a set: VOTES (adopted, rejected, open, refused).
+    /// For a set: VOTES (adopted, rejected, open, refused), DELISTINGS (unless_opposed, need_answers).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     /// The same in English.
@@ -1292,6 +1292,10 @@ pub struct NewAmendment {
     /// As `DraftWrite.key`.
     #[prost(string, tag = "2")]
     pub key: ::prost::alloc::string::String,
+    /// SHA-256 of the `Entry.public_part` from which the document was made, in hex. The draft is refused if the entry has
+    /// another text by now.
+    #[prost(string, tag = "3")]
+    pub text_sha256: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveDraftsResponse {
@@ -20875,7 +20879,8 @@ pub struct ItemAttention {
     /// STRUCK (if the caller may not see that approval),
     /// TYPED_DATE (from, listed), REPLACES (legal_act, from), CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
     /// For reviews: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
-    /// For tablings: LEFT_OUT_BEFORE. For delistings: OWN_MEASURE (legal_act).
+    /// For tablings: LEFT_OUT_BEFORE. For delistings: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members),
+    /// KEPT_BEFORE (ballot).
     /// The codes of a `Caution` can be here, too.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]

@@ -46,10 +46,13 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
     assert_eq!(["changed", "removed"].map(|part| diff[part].as_array().unwrap().len()), [1, 1], "{diff}");
     assert_eq!(texts(&approved(setup, "FR", "measure end --dropped").await["items"], "id"), [&dropped]);
 
-    ok(setup, &format!("delisting register {first} --received 2026-01-05 --due 2099-01-01")).await;
     let asked = setup.run("FR", Operator, &words("list review --all -o json")).await;
     assert!(asked.err.contains(&format!("left out: {dropped} (Yusuf QUIBELL): all measures")), "{}", asked.err);
     let asked: Value = serde_json::from_str(&asked.out).unwrap();
+    as_approver(setup, "show", &asked["id"]).await;
+    ok(setup, &format!("delisting register {first} --received 2026-01-05 --due 2099-01-01")).await;
+    let unseen = ["approve", "yes", asked["id"].as_str().unwrap()];
+    setup.refused(Exit::Conflict, "FR", Approver, &unseen, &["has a new warning"]).await;
     let items = as_approver(setup, "show", &asked["id"]).await["items"].to_string();
     assert!(items.contains("a request for its delisting") && items.contains("withdrawn_detail"), "{items}");
     assert_eq!(as_approver(setup, "yes", &asked["id"]).await["set"]["done"], 2);
@@ -59,6 +62,12 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
     approved(setup, "FR", &delist).await;
     setup.refused(Exit::Conflict, "FR", Operator, &words(&delist), &["no such entry"]).await;
     setup.refused(Exit::Conflict, "FR", Operator, &words("ballot vote --all-open yes"), &["left out"]).await;
+    approved(setup, "FR", "ballot vote --delistings no").await;
+    setup.refused(Exit::Conflict, "FR", Operator, &words(&delist), &["have rejected its delisting"]).await;
+    let again = ok(setup, &format!("list delist -f {} {DELIST}", setup.file("again.txt", &dropped))).await;
+    let shown = as_approver(setup, "show", &again["id"]).await.to_string();
+    assert!(shown.contains("rejected its delisting before") && shown.contains("DELISTINGS"), "{shown}");
+    as_approver(setup, "yes", &again["id"]).await;
     approved(setup, "FR", "ballot vote --delistings yes").await;
     assert_eq!(ok(setup, &format!("list show {dropped}")).await["status"], "delisted");
 }

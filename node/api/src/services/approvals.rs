@@ -63,7 +63,8 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
 
 /// How many items of a set need attention.
 pub(super) async fn attention_count(node: &Node, person: &SpiffeId, view: &ApprovalView) -> Result<usize, Status> {
-    let gaps = node.official_lists.gaps_under_review(person, view).await.map_err(status::of)?;
+    // The request is stored by now. If the lists cannot be compared, the approver is told when the items are read.
+    let gaps = node.official_lists.gaps_under_review(person, view).await.unwrap_or_default();
     node.approvals.attention_count(person, view, &gaps).await.map_err(status::of)
 }
 

@@ -72,6 +72,9 @@ impl Ballots {
         if matches!(action, Action::Set(set) if is_counted(set.kind())) {
             return vec![Consequence::of_votes(each.iter().filter_map(|found| found.first()))];
         }
+        if matches!(action, Action::Set(set) if set.kind() == SetKind::Delist) {
+            return vec![Consequence::of_delistings(&each)];
+        }
         each.dedup();
         each.pop().filter(|_| each.is_empty()).unwrap_or_default()
     }

@@ -6,7 +6,7 @@ use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::gaps::GapKind;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
@@ -50,6 +50,23 @@ impl Ballots {
             found.into_iter().flatten().collect()
         };
         Ok(reviews.into_iter().map(|(number, entry)| (number, against(entry))).collect())
+    }
+
+    /// What speaks against the delisting that a command tables.
+    pub(super) fn against_delisting(&self, action: &CommandAction) -> Vec<Attention> {
+        let CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. } = action else { return Vec::new() };
+        self.consensus.read(|list| {
+            let standing = list.entry(entry).into_iter().flat_map(|it| it.unended());
+            let standing = standing.filter(|it| !it.measure.standing(None, list.list_time()).is_over());
+            let members = BTreeSet::from_iter(standing.map(|it| it.member).filter(|it| *it != self.members.member()));
+            // A measure says nothing against a death or a mistaken identity.
+            let is_contested = !members.is_empty() && !matches!(ground, Ground::Death | Ground::MistakenIdentity);
+            let others = is_contested.then(|| Attention::MeasuresOfOthers { members: Vec::from_iter(members) });
+            let mut delistings =
+                list.ballots().filter(|it| it.motion.ground().is_some() && it.motion.entry() == Some(entry));
+            let kept = delistings.rfind(|it| it.state.outcome().is_some_and(|it| it.is_refusal()));
+            others.into_iter().chain(kept.map(|it| Attention::KeptBefore { ballot: it.id })).collect()
+        })
     }
 
     /// This member's measure on the entry whose delisting a command tables or answers.

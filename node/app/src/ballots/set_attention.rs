@@ -50,7 +50,8 @@ impl Ballots {
                     let (by_mistake, notes) = (taken_along(item, requester, &usual), self.notes_on(item).await?);
                     let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
                     let found = found.chain(reviews.remove(&item.number).into_iter().flatten());
-                    let found = found.chain(self.own_measure_left(&item.action));
+                    let found =
+                        found.chain(self.own_measure_left(&item.action)).chain(self.against_delisting(&item.action));
                     cautions.next().into_iter().flatten().chain(found).chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],

@@ -2,8 +2,11 @@
 
 use comity_core::RecordKind;
 use comity_core::approval::{Attention, ItemState, SetCounts};
+use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
+use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
+use comity_core::sha256;
 use comity_core::tabled_together::BallotClass;
 use serde_json::json;
 
@@ -11,6 +14,7 @@ use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::set_items::{ItemQuery, ItemView};
 use crate::approvals::view::SetDecision;
 use crate::ballots::set_requests::AskedSet;
+use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, proposal};
 
 async fn tabled(node: &TestNode, name: &str, amends: Option<EntryId>) -> EntryId {
@@ -92,4 +96,21 @@ async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
     node.approve(votes.asked.unwrap()).await;
     let is_listed = |entry| node.agreed_list.consensus().read(|list| list.entry(entry).unwrap().is_listed());
     assert_eq!(Vec::from_iter(entries.iter().map(is_listed)), [false, true, false, false]);
+}
+
+#[tokio::test]
+async fn an_amendment_that_was_made_from_an_earlier_text_is_refused() {
+    let (node, entries) = listed().await;
+    let digest = node.agreed_list.consensus().read(|list| list.entry(&entries[1]).unwrap().public_part);
+    let text = node.agreed_list.consensus().public_texts(&[digest]).await.unwrap().remove(&digest).unwrap().bytes;
+    let proposal = Proposal::of_text(
+        PublicPart::from_json(&text).unwrap(),
+        serde_json::from_str(r#"{"tier":"official"}"#).unwrap(),
+    );
+    let target = DraftTarget::New { key: "k".into(), amends: Some((entries[1].clone(), Hex32(sha256(&text)))) };
+    let write = DraftWrite { target, document: comity_core::canonical::to_vec(&proposal) };
+    let check = async || node.records.save_drafts(&operator(), vec![write.clone()], true).await.unwrap().0.remove(0);
+    assert!(matches!(check().await, DraftWritten::Valid));
+    tabled(&node, "DAHAN, Karim Omar", Some(entries[1].clone())).await;
+    assert!(matches!(check().await, DraftWritten::Refused(error) if error.reason() == Reason::VersionChanged));
 }

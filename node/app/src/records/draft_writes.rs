@@ -4,9 +4,11 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::canonical::Hex32;
 use comity_core::document::Document;
 use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
+use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::StoreError;
 use comity_store::records::{NewRecord, Revision};
@@ -29,8 +31,9 @@ pub struct DraftWrite {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DraftTarget {
-    /// A new draft, unless the author has one for this key.
-    New { key: String, amends: Option<EntryId> },
+    /// A new draft, unless the author has one for this key. An amendment names its entry, and the SHA-256 of the text
+    /// from which it was made.
+    New { key: String, amends: Option<(EntryId, Hex32)> },
     /// The next version after this one. It keeps the assessment and the sources, unless `is_whole`.
     After { id: RecordId, version: VersionId, is_whole: bool },
 }
@@ -119,19 +122,30 @@ impl Records {
         Ok((results, is_stored))
     }
 
+    /// INVARIANT: an amendment that was made from an earlier text is not stored as one of the present text.
+    async fn unchanged_base(&self, entry: &EntryId, text_sha256: Hex32) -> Result<Base, AppError> {
+        let text = self.consensus.read(|list| Some(list.entry(entry).filter(|it| it.is_listed())?.public_part));
+        let missing = || Violations::one("amendment.entry", FieldProblem::NotListed { entry: entry.to_string() });
+        let text = text.ok_or_else(missing)?;
+        let texts = self.consensus.public_texts(&[text]).await.map_err(InternalError::List)?;
+        if texts.get(&text).is_none_or(|present| comity_core::sha256(&present.bytes) != text_sha256.0) {
+            let problem = format!("{entry} was amended just now: repeat the command");
+            return Err(AppError::Conflict { reason: Reason::VersionChanged, problem });
+        }
+        Ok(Base { entry: entry.clone(), text })
+    }
+
     async fn check_new(
         &self,
         author: &SpiffeId,
         key: &str,
-        amends: Option<&EntryId>,
+        amends: Option<&(EntryId, Hex32)>,
         document: &[u8],
     ) -> Result<Checked, AppError> {
-        let base = amends.map(|entry| {
-            let text = self.consensus.read(|list| Some(list.entry(entry).filter(|it| it.is_listed())?.public_part));
-            let missing = || Violations::one("amendment.entry", FieldProblem::NotListed { entry: entry.to_string() });
-            text.map(|text| Base { entry: entry.clone(), text }).ok_or_else(missing)
-        });
-        let base = base.transpose()?;
+        let base = match amends {
+            Some((entry, text_sha256)) => Some(self.unchanged_base(entry, *text_sha256).await?),
+            None => None,
+        };
         let document = self.check_document(author, RecordKind::Proposal, document).await?;
         for number in 0..DRAFTS_OF_KEY_MAX {
             let text = format!("key/{number}/{key}");

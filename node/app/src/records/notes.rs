@@ -145,11 +145,7 @@ impl Records {
     /// Whether a filter has left a proposal out, and nobody has lowered its marking since.
     pub(crate) async fn was_left_out(&self, proposal: RecordId, marking: &Marking) -> Result<bool, AppError> {
         // Only what makes a filter leave it out counts: a new partner in `releasable_to` does not.
-        let is_as_high = |LeftOut { marking: then }| {
-            marking.tier >= then.tier
-                && marking.caveats.is_superset(&then.caveats)
-                && marking.compartments.is_superset(&then.compartments)
-        };
+        let is_as_high = |LeftOut { marking: then }| !is_within(marking, &then) || is_within(&then, marking);
         Ok(self.note(proposal).await?.is_some_and(is_as_high))
     }
 
@@ -162,4 +158,11 @@ impl Records {
         let struck = self.note::<Struck>(row.id).await?;
         Ok(struck.filter(|struck| struck.version == row.version).map(|struck| struck.approval))
     }
+}
+
+/// Whether a marking has no higher tier than another, and no caveat or compartment that the other lacks.
+fn is_within(marking: &Marking, other: &Marking) -> bool {
+    marking.tier <= other.tier
+        && marking.caveats.is_subset(&other.caveats)
+        && marking.compartments.is_subset(&other.compartments)
 }

@@ -188,6 +188,11 @@ impl Entry {
         PublicPart::from_json(&self.bytes)
     }
 
+    /// Identifies the text that was read.
+    pub fn text_sha256(&self) -> canonical::Hex32 {
+        canonical::Hex32(comity_core::sha256(&self.bytes))
+    }
+
     /// The text, even if it breaks a rule. `None` if it is missing or has another form.
     pub fn unchecked_text(&self) -> Option<PublicPart> {
         canonical::from_slice(&self.bytes).ok()

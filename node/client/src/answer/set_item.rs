@@ -14,7 +14,7 @@ use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
-use crate::signing::{self, InvalidToSign, ToSign};
+use crate::signing::{self, InvalidToSign, ToSign, WrongCommand};
 use crate::wire::{embedded, item_number, states};
 
 states! {
@@ -116,7 +116,13 @@ impl SetItem {
 
     /// Its command, checked against its text. `None` if no signature is required, or it can no longer be done.
     pub fn to_sign(&self, node: &Node) -> Result<Option<ToSign>, InvalidToSign> {
-        self.to_sign.as_ref().map(|to_sign| signing::read(node, to_sign, self.tabled.as_ref())).transpose()
+        let Some(to_sign) = &self.to_sign else { return Ok(None) };
+        let to_sign = signing::read(node, to_sign, self.tabled.as_ref())?;
+        // INVARIANT: no page shows another statement than the one that is signed.
+        if self.details.as_ref().is_some_and(|details| to_sign.has_other_statement(details)) {
+            return Err(WrongCommand::OtherItem(self.number).into());
+        }
+        Ok(Some(to_sign))
     }
 
     /// SHA-256 of what people must sign. Empty if there is nothing to sign.

@@ -77,6 +77,10 @@ crate::code::codes! {
         NamesAnnulled = "NAMES_ANNULLED" { entries: Vec<EntryId> },
         #[error("this member still has a measure on it ({legal_act}), which a delisting does not end")]
         OwnMeasure = "OWN_MEASURE" { legal_act: String },
+        #[error("other members still have measures on it ({})", listed(.members))]
+        MeasuresOfOthers = "MEASURES_OF_OTHERS" { members: Vec<MemberId> },
+        #[error("the members have rejected its delisting before, in ballot {:.10}", .ballot.to_string())]
+        KeptBefore = "KEPT_BEFORE" { ballot: BallotId },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -104,6 +108,20 @@ impl Attention {
     /// Whether the item fails even if it is approved. It then has no command to sign.
     pub const fn prevents(&self) -> bool {
         matches!(self, Self::Changed | Self::BallotClosed { .. } | Self::VotedSince { .. } | Self::CannotBeDone { .. })
+    }
+
+    /// Whether it speaks against keeping or delisting an entry, so that the approver must have been shown it.
+    pub const fn must_be_shown(&self) -> bool {
+        matches!(
+            self,
+            Self::DelistingRequested
+                | Self::OpenGaps { .. }
+                | Self::NoMeasureLeft
+                | Self::NamesAnnulled { .. }
+                | Self::OwnMeasure { .. }
+                | Self::MeasuresOfOthers { .. }
+                | Self::KeptBefore { .. }
+        )
     }
 }
 

@@ -37,6 +37,13 @@ crate::code::codes! {
     }
 }
 
+impl BallotOutcome {
+    /// Whether members have answered against the motion.
+    pub const fn is_refusal(&self) -> bool {
+        matches!(self, Self::RejectedByVotes | Self::Objected { .. } | Self::EntryKept)
+    }
+}
+
 /// Why a motion could not be carried out any more. It is displayed and sent as its code, which never changes.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[serde(from = "String", into = "String")]

@@ -84,6 +84,9 @@ crate::code::codes! {
         /// The votes of a set: how many adopt their ballot immediately, reject it, leave it open, or would be refused.
         #[error("ballots adopted immediately: {adopted}, rejected: {rejected}, left open: {open}; votes that do not count: {refused}")]
         Votes = "VOTES" { adopted: usize, rejected: usize, open: usize, refused: usize },
+        /// The delistings that a set tables.
+        #[error("delistings adopted if no member acts: {unless_opposed}; those that need answers: {need_answers}")]
+        Delistings = "DELISTINGS" { unless_opposed: usize, need_answers: usize },
     }
 }
 
@@ -108,7 +111,8 @@ impl Consequence {
             | Self::EndsLater { .. }
             | Self::NoDeadline
             | Self::IfAdopted
-            | Self::Votes { .. } => false,
+            | Self::Votes { .. }
+            | Self::Delistings { .. } => false,
         }
     }
 
@@ -118,6 +122,14 @@ impl Consequence {
             Self::EndsNow { outcome } => Some(matches!(outcome, BallotOutcome::Adopted)),
             _ => None,
         }
+    }
+
+    /// Counts the delistings of a set by the consequences of each. Those that are done or refused do not count.
+    pub fn of_delistings(each: &[Vec<Self>]) -> Self {
+        let tabled = each.iter().filter(|it| it.first().is_some_and(|it| !matches!(it, Self::Refused { .. })));
+        let adopts = |it: &Self| matches!(it, Self::EndsNow { outcome } | Self::EndsLater { outcome, .. } if *outcome == BallotOutcome::Adopted);
+        let unless_opposed = tabled.clone().filter(|it| it.iter().any(adopts)).count();
+        Self::Delistings { unless_opposed, need_answers: tabled.count() - unless_opposed }
     }
 
     /// Counts the votes of a set by the first consequence of each.

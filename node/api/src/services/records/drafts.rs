@@ -109,7 +109,11 @@ fn check_count(field: &str, count: usize) -> Result<(), Status> {
 
 fn write((i, draft): (usize, v1::DraftWrite)) -> Result<DraftWrite, Status> {
     let field = |name: &str| format!("drafts[{i}].{name}");
-    let amends = draft.amendment.as_ref().map(|it| parse(&field("amendment.entry"), &it.entry)).transpose()?;
+    let amends = |it: &v1::NewAmendment| {
+        let text = parse(&field("amendment.text_sha256"), &it.text_sha256)?;
+        Ok::<_, Status>((parse(&field("amendment.entry"), &it.entry)?, text))
+    };
+    let amends = draft.amendment.as_ref().map(amends).transpose()?;
     let key = draft.amendment.map_or(draft.key, |it| it.key);
     let target = if !draft.id.is_empty() {
         DraftTarget::After {

@@ -1,6 +1,7 @@
 //! Many of this member's proposals, read and saved together.
 
 use comity_core::approval::ApprovalId;
+use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
@@ -45,7 +46,7 @@ pub enum DraftWrite {
     /// A new draft, unless this person has one for the key.
     Create { key: String, proposal: Proposal },
     /// The same, for a draft that amends an entry.
-    Amend { entry: EntryId, key: String, proposal: Proposal },
+    Amend { entry: EntryId, text_sha256: Hex32, key: String, proposal: Proposal },
     /// Replaces a version. Its assessment and its sources stay.
     Replace { id: RecordId, version: VersionId, proposal: Proposal },
     /// Replaces a version with its assessment and its sources.
@@ -169,7 +170,11 @@ impl DraftWrite {
             key,
             document: canonical::to_vec(proposal),
             amendment: match self {
-                Self::Amend { entry, key, .. } => Some(v1::NewAmendment { entry: entry.to_string(), key: key.clone() }),
+                Self::Amend { entry, text_sha256, key, .. } => Some(v1::NewAmendment {
+                    entry: entry.to_string(),
+                    key: key.clone(),
+                    text_sha256: text_sha256.to_string(),
+                }),
                 _ => None,
             },
             is_whole: matches!(self, Self::ReplaceWhole { .. }),

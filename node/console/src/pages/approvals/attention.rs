@@ -50,6 +50,9 @@ texts! { struct Words {
     names_annulled: "Still names the subject of an annulment", "Nomme encore le sujet d’une inscription annulée";
     own_measure: "Your state still has a measure, which a delisting does not end",
         "Votre État a encore une mesure, qu’une radiation ne lève pas";
+    others_measures: "Other states still have measures", "D’autres États ont encore des mesures";
+    kept_before: "The states have rejected its delisting before", "Les États ont déjà rejeté sa radiation";
+    see_ballot: "See the ballot", "Voir le scrutin";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -116,6 +119,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::NoMeasureLeft) => words.no_measure,
         Some(Attention::NamesAnnulled { .. }) => words.names_annulled,
         Some(Attention::OwnMeasure { .. }) => words.own_measure,
+        Some(Attention::MeasuresOfOthers { .. }) => words.others_measures,
+        Some(Attention::KeptBefore { .. }) => words.kept_before,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -156,6 +161,12 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             Cell::link(fill(Words::of(language).make_way, &arguments), format!("/ballots/{ballot}"))
         }
         Some(Attention::MeasureAttached { measure: text } | Attention::OwnMeasure { legal_act: text }) => text.into(),
+        Some(Attention::MeasuresOfOthers { members }) => {
+            Vec::from_iter(members.iter().map(|it| language.member(it.as_str()))).join(", ").into()
+        }
+        Some(Attention::KeptBefore { ballot }) => {
+            Cell::link(Words::of(language).see_ballot, format!("/ballots/{ballot}"))
+        }
         Some(Attention::OpenGaps { entry, .. }) => {
             Cell::link(fill(Words::of(language).see_entry, &[&entry.to_string()]), format!("/list/{entry}"))
         }

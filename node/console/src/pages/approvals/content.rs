@@ -3,7 +3,7 @@
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
-use comity_core::action::ActKind;
+use comity_core::action::{ActKind, CommandAction};
 use comity_core::approval::Details;
 use comity_core::code::Code as _;
 use comity_core::common_words::{common_words, in_public};
@@ -132,6 +132,11 @@ fn text_to_show(
     to_sign: Option<&ToSign>,
     details: Option<&Details>,
 ) -> Result<Option<PublicPart>, Problem> {
+    let is_stated =
+        |it: &&Details| it.statement.is_some() || matches!(it.action.commands(), [CommandAction::Motion { .. }]);
+    if to_sign.zip(details.filter(is_stated)).is_some_and(|(to_sign, details)| to_sign.has_other_statement(details)) {
+        return Err(Problem::NotProved(Words::of(language).other_text.to_owned()));
+    }
     let shown = details.and_then(Details::new_text);
     let tabled = to_sign.and_then(|to_sign| to_sign.tabled.as_ref());
     let Some(TabledText::Subject(signed)) = tabled.map(|tabled| tabled.text()) else { return Ok(shown) };

@@ -56,7 +56,7 @@ fn effect(language: Language, approval: &Approval) -> String {
     let frame = match (&approval.set, approval.consequences.codes().next()) {
         _ if approval.consequences.is_empty() => return String::new(),
         (None, _) => words.as_of_now,
-        (Some(_), Some(Consequence::Votes { .. })) => words.if_none_struck,
+        (Some(_), Some(Consequence::Votes { .. } | Consequence::Delistings { .. })) => words.if_none_struck,
         (Some(_), _) => words.for_each,
     };
     fill(frame, &[&consequences::in_words(language, &approval.consequences)])

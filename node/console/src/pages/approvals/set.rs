@@ -122,6 +122,7 @@ fn review(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Review {
         items.iter().filter(|it| it.state == ItemState::Waiting).map(|it| it.number).collect();
     visit.review(&approval.id, |review| {
         review.struck.retain(|number| waiting.contains(number));
+        review.warnings.note(items);
         review.clone()
     })
 }

@@ -33,11 +33,14 @@ pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, 
     if approval.set.as_ref().is_some_and(|set| review.struck.len() + set.struck >= set.items) {
         return Err(Problem::field("approve", words.all_struck));
     }
-    // INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone.
-    if approval.state == ApprovalState::Pending && !review.prevented.is_empty() {
+    // INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone, nor
+    // one with a warning that came after the page of the decision.
+    if approval.state == ApprovalState::Pending && !review.order.is_empty() {
         let items = SetItem::without_texts(visit.node(), id).await?;
         let mut possible = items.iter().filter(|item| item.is_open() && !item.is_prevented());
-        if let Some(item) = possible.find(|item| review.was_shown_prevented(item.number)) {
+        let has_new_warning =
+            |item: &SetItem| !review.struck.contains(&item.number) && review.warnings.lacks_one_of(item);
+        if let Some(item) = possible.find(|item| review.was_shown_prevented(item.number) || has_new_warning(item)) {
             return Err(Problem::field("approve", fill(words.changed, &[&item.number.to_string()])));
         }
     }
