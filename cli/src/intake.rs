@@ -28,7 +28,7 @@ pub(crate) enum IntakeCommand {
     },
     /// Copy a folder into a new BagIt bag with SHA-256 hashes
     ///
-    /// A folder that has a manifest is packed only if it is intact.
+    /// A folder that has a manifest is packed only if it is intact. That includes the deliveries in its subfolders.
     #[command(after_long_help = "Examples:\n  comity intake pack interviews /media/usb/delivery")]
     Pack {
         /// The folder, which is only read
@@ -174,6 +174,8 @@ fn warning(warning: Warning) -> &'static str {
         Warning::ListedTwice => "a manifest has it twice",
         Warning::UnusualPath => "its paths begin with * or ./, which other BagIt tools may refuse",
         Warning::NotFetched => "its addresses are never opened",
+        Warning::UnreadHashes => "seems to have hashes, but the files are UNCHECKED against them",
+        Warning::NotForWindows => "Windows cannot hold this name: a copy there may lose the file or rename it",
         Warning::NotChecked => "not checked, and not part of the delivery's sha256",
     }
 }

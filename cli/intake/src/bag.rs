@@ -83,9 +83,8 @@ fn read_manifests(listing: &mut Listing, declaration: Declaration) -> Result<Vec
         {
             listing.report.warn(Warning::UnusualPath, &name);
         }
-        for path in listing
-            .add(&name, &text, prefix, |line| declaration.line(line).filter(|it| it.hash.algorithm == algorithm))?
-        {
+        let parse = |line| declaration.line(line).filter(|it| it.hash.algorithm == algorithm);
+        for path in listing.add(&name, prefix, lines(&text).map(|(number, line)| (number, parse(line))))? {
             match declaration.is_version_1 {
                 true => listing.report.problem(Problem::ListedTwice, &path),
                 false => listing.report.warn(Warning::ListedTwice, &path),

@@ -15,7 +15,7 @@ use crate::hashing::{Algorithm, Hasher};
 use crate::listing::Listing;
 use crate::new_bag::NewBag;
 use crate::report::{Format, PayloadFile, Problem, Report};
-use crate::sums;
+use crate::{nested, other_lists, sums};
 
 const STEP_BYTES: usize = 64 * 1024;
 /// The folder of a new bag that keeps the manifests and tag files that were delivered.
@@ -30,20 +30,25 @@ type CopyTo<'a> = Option<(&'a NewBag, &'a (dyn Fn(&str, bool) -> Option<String> 
 /// A folder whose manifests were read, and whose other files were not.
 #[derive(Debug)]
 pub struct Delivery {
-    format: Format,
-    listing: Listing,
+    pub(crate) format: Format,
+    pub(crate) listing: Listing,
 }
 
 impl Delivery {
     pub fn open(path: &Path) -> Result<Self, IntakeError> {
         let mut report = Report::default();
-        let mut listing = Listing::new(Folder::scan(path, &mut report)?, report);
-        if listing.folder.files.is_empty() {
+        let folder = Folder::scan(path, &mut report)?;
+        if folder.files.is_empty() {
             return Err(IntakeError::Empty(path.to_owned()));
         }
+        Self::of_folder(folder, report)
+    }
+
+    pub(crate) fn of_folder(folder: Folder, report: Report) -> Result<Self, IntakeError> {
+        let mut listing = Listing::new(folder, report);
         let format = if bag::is_bag(&listing.folder) {
             bag::read(&mut listing).map(|()| Format::Bag)?
-        } else if sums::read(&mut listing)? {
+        } else if sums::read(&mut listing)? || other_lists::read(&mut listing)? {
             Format::Sums
         } else {
             Format::Plain
@@ -74,19 +79,26 @@ impl Delivery {
         self.listing.folder.files.values().fold(0, |sum, stamp| stamp.bytes.saturating_add(sum))
     }
 
-    pub fn check(self, progress: Progress<'_>) -> Result<Report, IntakeError> {
+    /// A delivery in a subfolder is only named, so that a damaged one can be registered as it arrived.
+    pub fn check(mut self, progress: Progress<'_>) -> Result<Report, IntakeError> {
+        if self.format == Format::Plain {
+            nested::read(&mut self.listing, false)?;
+        }
         self.read_all(None, progress)
     }
 
     /// Copies it into a new bag. If it is not intact, there is no bag, so that damage never gets a new manifest.
-    pub fn pack(self, out: &Path, progress: Progress<'_>) -> Result<Report, IntakeError> {
+    pub fn pack(mut self, out: &Path, progress: Progress<'_>) -> Result<Report, IntakeError> {
+        if self.format == Format::Plain {
+            nested::read(&mut self.listing, true)?;
+        }
         let Folder { path, files } = &self.listing.folder;
         let own = path.canonicalize().map_err(unreadable(path))?;
         if folder_of(out).canonicalize().is_ok_and(|parent| parent.starts_with(own)) {
             return Err(IntakeError::Inside(out.to_owned()));
         }
         if !self.listing.report.is_intact() {
-            return self.check(progress);
+            return self.read_all(None, progress);
         }
         if files.len() == self.listing.tags.len() {
             return Err(IntakeError::Empty(path.clone()));

@@ -11,12 +11,14 @@ mod folder;
 mod hashing;
 mod listing;
 mod material;
+mod nested;
 mod new_bag;
+mod other_lists;
 mod report;
 mod sums;
 
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;
-pub use self::material::Material;
+pub use self::material::{Found, Material};
 pub use self::new_bag::NewBag;
 pub use self::report::{Finding, Format, PayloadFile, Problem, Report, Warning};

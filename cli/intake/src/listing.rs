@@ -47,6 +47,9 @@ impl Listing {
             if !folded.insert(form.as_ref().unwrap_or(name).to_lowercase()) {
                 report.warn(Warning::SimilarName, name);
             }
+            if !name.split('/').all(is_name_on_windows) {
+                report.warn(Warning::NotForWindows, name);
+            }
             if let Some(form) = form {
                 composed.entry(form).and_modify(|only| *only = None).or_insert_with(|| Some(name.clone()));
             }
@@ -54,20 +57,20 @@ impl Listing {
         Self { folder, report, listed: HashMap::new(), tags: BTreeSet::new(), composed }
     }
 
-    /// Adds the lines of a manifest, whose paths must begin with `prefix`. Returns the paths that it has twice.
+    /// Adds the lines of a manifest, whose paths must begin with `prefix`. `None` is an invalid line.
+    /// Returns the paths that it has twice.
     pub(crate) fn add(
         &mut self,
         manifest: &str,
-        text: &str,
         prefix: &str,
-        parse: impl Fn(&str) -> Option<Line>,
+        lines: impl IntoIterator<Item = (usize, Option<Line>)>,
     ) -> Result<Vec<String>, IntakeError> {
         let (mut seen, mut twice, mut invalid) = (HashSet::new(), Vec::new(), 0);
-        for (number, text) in lines(text) {
+        for (number, line) in lines {
             if number > FILES_MAX {
                 return Err(IntakeError::TooLarge(self.folder.path.join(manifest)));
             }
-            let Some(Line { hash, path, other_reading }) = parse(text) else {
+            let Some(Line { hash, path, other_reading }) = line else {
                 invalid += 1;
                 if invalid <= INVALID_LINES_MAX {
                     self.report.invalid_line(manifest, number);
@@ -89,7 +92,7 @@ impl Listing {
     }
 
     /// The path without `./`, and the name on the disk.
-    fn find(&self, path: &str) -> Option<(String, String)> {
+    pub(crate) fn find(&self, path: &str) -> Option<(String, String)> {
         let path = path.trim_start_matches("./").to_owned();
         let exact = self.folder.files.contains_key(&path).then(|| path.clone());
         let on_disk = exact.or_else(|| self.composed.get(&path.nfc().collect::<String>())?.clone())?;
@@ -117,6 +120,14 @@ impl Listing {
             self.report.warn(Warning::WeakHash, ".");
         }
     }
+}
+
+/// By Microsoft's "Naming Files, Paths, and Namespaces".
+fn is_name_on_windows(name: &str) -> bool {
+    let stem = name.split('.').next().unwrap_or_default().trim_end().to_ascii_uppercase();
+    let is_port = matches!(stem.as_bytes(), [b'C', b'O', b'M', b'1'..=b'9'] | [b'L', b'P', b'T', b'1'..=b'9']);
+    let is_device = is_port || ["CON", "PRN", "AUX", "NUL"].contains(&stem.as_str());
+    !is_device && !name.ends_with(['.', ' ']) && !name.contains(|c| c < ' ' || r#"<>:"\|?*"#.contains(c))
 }
 
 pub(crate) fn is_within(path: &str, prefix: &str) -> bool {

@@ -5,11 +5,14 @@ use std::path::{Path, PathBuf};
 
 use comity_core::canonical::Hex32;
 
+use crate::bag::DECLARATION;
 use crate::delivery::Delivery;
 use crate::error::IntakeError;
 use crate::folder::Folder;
 use crate::new_bag::NewBag;
 use crate::report::{PayloadFile, Report};
+
+const MANIFEST: &str = "manifest-sha256.txt";
 
 /// A file or a delivery, and the hash that it had when it was found.
 #[derive(Debug, Clone)]
@@ -19,18 +22,29 @@ pub struct Material {
     sha256: Hex32,
 }
 
+/// The result of a search, by the hashes that were wanted.
+#[derive(Debug, Default)]
+pub struct Found {
+    pub material: BTreeMap<Hex32, Material>,
+    /// Where the manifest of a delivery is, whose files are changed or missing.
+    pub only_manifests: BTreeMap<Hex32, PathBuf>,
+}
+
 impl Material {
-    /// Looks at every file below `dir`, and for deliveries at `dir` and the folders directly in it. `wanted` has hashes, with their
-    /// sizes if these are known. Only what has such a size is read.
-    pub fn find(dir: &Path, mut wanted: BTreeMap<Hex32, Option<u64>>) -> Result<BTreeMap<Hex32, Self>, IntakeError> {
+    /// Looks at every file and bag below `dir`, and for other deliveries at `dir` and the folders directly in it.
+    /// `wanted` has hashes, with their sizes if these are known. Only what has such a size is read.
+    pub fn find(dir: &Path, mut wanted: BTreeMap<Hex32, Option<u64>>) -> Result<Found, IntakeError> {
         let folder = Folder::scan(dir, &mut Report::default())?;
-        let folders: BTreeSet<&str> =
-            folder.files.keys().filter_map(|name| Some(name.split_once('/')?.0)).chain([""]).collect();
-        // Folders come first, because the manifest in a bag has the hash of the bag.
-        let candidates =
-            folders.into_iter().map(|name| (name, true)).chain(folder.files.keys().map(|name| (name.as_str(), false)));
-        let mut found = BTreeMap::new();
+        let names = || folder.files.keys().map(String::as_str);
+        let bags = names().filter_map(|name| name.rsplit_once('/').filter(|(_, last)| *last == DECLARATION));
+        let folders = names().filter_map(|name| name.split_once('/')).chain(bags).map(|(folder, _)| folder);
+        let folders: BTreeSet<&str> = folders.chain([""]).collect();
+        let candidates = folders.into_iter().map(|name| (name, true)).chain(names().map(|name| (name, false)));
+        let mut found = Found::default();
         for (name, is_folder) in candidates {
+            if wanted.is_empty() {
+                break;
+            }
             let path = dir.join(name);
             let delivery = match open(&path, is_folder) {
                 Err(IntakeError::Empty(_) | IntakeError::Unsupported { .. }) => continue,
@@ -38,12 +52,18 @@ impl Material {
             };
             let size = delivery.payload_bytes();
             let fits = |bytes: &Option<u64>| bytes.is_none_or(|bytes| bytes == size);
-            if wanted.values().any(fits)
-                && let Some(sha256) = hash(&delivery.check(&|_| ())?, is_folder)
-                && wanted.get(&sha256).is_some_and(fits)
-            {
+            if !wanted.values().any(fits) && !name.ends_with(MANIFEST) {
+                continue;
+            }
+            let Some(sha256) = hash(&delivery.check(&|_| ())?, is_folder) else { continue };
+            let Some(bytes) = wanted.get(&sha256) else { continue };
+            // INVARIANT: the manifest of a bag has the hash of the bag, and is never taken for its files.
+            let is_manifest = !is_folder && is_manifest(&folder.beginning(name, 80)?);
+            if is_manifest && *bytes != Some(size) {
+                found.only_manifests.insert(sha256, path);
+            } else if fits(bytes) {
                 wanted.remove(&sha256);
-                found.insert(sha256, Self { path, is_folder, sha256 });
+                found.material.insert(sha256, Self { path, is_folder, sha256 });
             }
         }
         Ok(found)
@@ -64,7 +84,12 @@ fn open(path: &Path, is_folder: bool) -> Result<Delivery, IntakeError> {
     if is_folder { Delivery::open(path) } else { Delivery::of_file(path) }
 }
 
+/// What has the hash is the material, whatever its manifests say.
 fn hash(report: &Report, is_folder: bool) -> Option<Hex32> {
-    let hash = if is_folder { report.sha256() } else { report.files.first()?.sha256 };
-    report.is_intact().then_some(hash)
+    if is_folder { Some(report.sha256()) } else { report.files.first().map(|file| file.sha256) }
+}
+
+fn is_manifest(beginning: &[u8]) -> bool {
+    let parts = beginning.split_at_checked(64);
+    parts.is_some_and(|(digits, rest)| digits.iter().all(u8::is_ascii_hexdigit) && rest.starts_with(b"  data/"))
 }

@@ -49,6 +49,9 @@ words! {
         NotFetched = "not_fetched",
         /// A file beside the payload that no manifest has.
         NotChecked = "not_checked",
+        /// A file that seems to have hashes, or a delivery in a subfolder. Nothing was compared with it.
+        UnreadHashes = "unread_hashes",
+        NotForWindows = "not_for_windows",
     }
 }
 

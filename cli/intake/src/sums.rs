@@ -3,23 +3,31 @@
 use crate::error::IntakeError;
 use crate::hashing::Hash;
 use crate::listing::{Line, Listing, lines, unicode};
+use crate::other_lists::{self, BEGINNING_BYTES};
 use crate::report::Warning;
 
-/// A manifest has one of these in its name, and a hash with a path among its first lines.
+/// A manifest has one of these in its name, and begins with a hash and a path.
 const IN_NAME: [&str; 9] = ["sha1", "sha2", "sha384", "sha512", "md5", "sums", "checksum", "hashes", "manifest"];
 /// A file with such a name is a manifest even if nothing of it is left.
 const CERTAIN_ENDINGS: [&str; 7] = ["sha1sums", "sha256sums", "sha512sums", "md5sums", ".sha256", ".sha512", ".md5"];
 const SIGNATURE_ENDINGS: [&str; 4] = [".asc", ".sig", ".gpg", ".minisig"];
 
+/// Whether the name of a file is that of a manifest. macOS writes a file `._NAME` beside each one.
+pub(crate) fn is_named_so(name: &str) -> bool {
+    let name = name.to_lowercase();
+    let is_beside = name.starts_with("._") || SIGNATURE_ENDINGS.iter().any(|it| name.ends_with(it));
+    !is_beside && IN_NAME.iter().any(|part| name.contains(part))
+}
+
 /// Returns whether the top of the folder has any manifest.
 pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
-    let is_named_so = |name: String| {
-        IN_NAME.iter().any(|part| name.contains(part)) && !SIGNATURE_ENDINGS.iter().any(|it| name.ends_with(it))
-    };
-    let names: Vec<String> =
-        listing.folder.top().filter(|name| is_named_so(name.to_lowercase())).map(str::to_owned).collect();
+    let names: Vec<String> = listing.folder.top().filter(|name| is_named_so(name)).map(str::to_owned).collect();
     for name in names {
-        if !lines(&unicode(listing.folder.beginning(&name, 4096)?)).take(3).any(|(_, text)| line(text).is_some()) {
+        let beginning = unicode(listing.folder.beginning(&name, BEGINNING_BYTES)?);
+        let mut first = lines(&beginning).take(3);
+        if other_lists::has_heading(&beginning) {
+            continue;
+        } else if !first.any(|(_, text)| line(text).is_some()) {
             let plain = name.to_lowercase();
             if CERTAIN_ENDINGS.iter().any(|ending| plain.trim_end_matches(".txt").ends_with(ending)) {
                 listing.report.invalid_line(&name, 1);
@@ -27,7 +35,8 @@ pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
             }
             continue;
         }
-        for path in listing.add(&name, &unicode(listing.folder.description(&name)?), "", line)? {
+        let text = unicode(listing.folder.description(&name)?);
+        for path in listing.add(&name, "", lines(&text).map(|(number, text)| (number, line(text))))? {
             listing.report.warn(Warning::ListedTwice, &path);
         }
         for signature in SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")) {
@@ -51,7 +60,7 @@ pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
 }
 
 /// `HASH  path`, `HASH *path` or `SHA256 (path) = HASH`. After a `\` at the beginning, the path has escapes.
-fn line(text: &str) -> Option<Line> {
+pub(crate) fn line(text: &str) -> Option<Line> {
     let (is_escaped, text) = text.strip_prefix('\\').map_or((false, text), |rest| (true, rest));
     let plain = || {
         let (digits, path) = text.split_once([' ', '\t'])?;

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use comity_core::sha256;
-use comity_intake::{Delivery, IntakeError, Problem, Report};
+use comity_intake::{Delivery, IntakeError, Material, Problem, Report, Warning};
 use comity_testkit::{Need, need};
 use proptest::prelude::*;
 use tempfile::TempDir;
@@ -36,7 +36,8 @@ fn pack(home: &TempDir, from: &str, to: &str) -> Result<Report, IntakeError> {
 
 fn findings(report: &Report) -> String {
     let problems = report.problems.iter().map(|it| format!("{} {}", it.code, it.path));
-    problems.chain(report.warnings.iter().map(|it| format!("({} {})", it.code, it.path))).collect::<Vec<_>>().join(", ")
+    let warnings = report.warnings.iter().filter(|it| it.code != Warning::NotForWindows);
+    problems.chain(warnings.map(|it| format!("({} {})", it.code, it.path))).collect::<Vec<_>>().join(", ")
 }
 
 #[test]
@@ -107,6 +108,7 @@ fn every_difference_is_named_and_nothing_damaged_is_packed() {
         ("printf x > a; rm b; touch d", "changed a, missing b, extra d"),
         (": > SHA256SUMS", "extra a, extra b, extra é, invalid_line SHA256SUMS"),
         ("sha256sum a > manifest-notes.txt", "(not_checked SHA256SUMS), (not_checked manifest-notes.txt)"),
+        ("echo x > ._SHA256SUMS", "extra ._SHA256SUMS"),
         ("mv a A", "missing a, extra A"),
         ("cp a A; sha256sum A >> SHA256SUMS", "(similar_name a)"),
         ("mv é e\u{301}", "(other_unicode_form e\u{301})"),
@@ -127,6 +129,83 @@ fn every_difference_is_named_and_nothing_damaged_is_packed() {
 }
 
 #[test]
+fn lists_with_headings_or_from_other_tools_are_checked_and_stay_files_of_the_delivery() {
+    let row = |form: &str, name: &str| {
+        let hash = hex::encode_upper(sha256(name.as_bytes()));
+        form.replace("HEX", &hash).replace("WIN", &name.replace('/', "\\")).replace("NAME", name)
+    };
+    for (list, head, form) in [
+        ("checksums.txt", "Delivery 14\nThe centre\n3 May\n\n", "HEX  NAME\n"),
+        ("SHA256SUMS", "Delivery 14\n", "HEX *./NAME\n"),
+        ("audit.txt", "%%%% HASHDEEP-1.0\n%%%% size,sha256,filename\n## $ hashdeep -r .\n", "1,HEX,/home/x/NAME\n"),
+        ("out.csv", "#TYPE X\r\n\"Algorithm\",\"Hash\",\"Path\"\r\n", "\"SHA256\",\"HEX\",\"C:\\x\\WIN\"\r\n"),
+        (
+            "out.txt",
+            "\nAlgorithm   Hash    Path\n---------   ----    ----\n",
+            "SHA256      HEX    C:\\My files\\WIN  \n",
+        ),
+        ("out.txt", "\n", "Algorithm : SHA256\nHash      : HEX\nPath      : C:\\x\n            \\WIN\n\n"),
+    ] {
+        let home = delivery(&["a, b", "sub/a, b", "c"]);
+        let dir = home.path().join("in");
+        fs::write(dir.join(list), [head, &["a, b", "sub/a, b", "c"].map(|it| row(form, it)).concat()].concat())
+            .unwrap();
+        let intact = check(&dir);
+        assert_eq!((findings(&intact).as_str(), intact.files.len()), ("", 4), "{form}");
+        shell(&dir, "echo x > 'sub/a, b'; mv c d");
+        assert_eq!(findings(&pack(&home, "in", "bag").unwrap()), "changed sub/a, b, missing c, extra d", "{form}");
+        assert!(!home.path().join("bag").exists());
+    }
+}
+
+#[test]
+fn hashes_that_cannot_be_read_are_named() {
+    let hash = hex::encode(sha256(b"a"));
+    for (list, text) in [
+        ("checksums.pdf", "%PDF".to_owned()),
+        ("hash.txt", format!("SHA256 hash of a:\n{hash}\n")),
+        ("report.txt", format!("We got:\n{hash}  a\n")),
+        ("out.txt", format!("Algorithm Hash Path\nSHA256 {hash} C:\\x\\a\nSHA256 {hash} C:\\x\\lo...\n")),
+    ] {
+        let home = delivery(&["a", "Hashem.txt", "manifest of the flight.txt"]);
+        fs::write(home.path().join("in").join(list), text).unwrap();
+        assert_eq!(findings(&pack(&home, "in", "bag").unwrap()), format!("(unread_hashes {list})"));
+    }
+}
+
+#[test]
+fn a_damaged_delivery_in_a_subfolder_is_not_packed_but_can_be_registered() {
+    let home = delivery(&["a", "b"]);
+    shell(home.path(), "mkdir -p usb/day; cp -r in usb/sums; cd usb/sums; sha256sum a b > SHA256SUMS");
+    pack(&home, "in", "usb/day/bag").unwrap();
+    let whole = pack(&home, "usb", "first").unwrap();
+    assert_eq!((findings(&whole), whole.sha256()), (String::new(), check(&home.path().join("usb")).sha256()));
+    shell(home.path(), "printf x > usb/day/bag/data/a; rm usb/sums/b");
+    assert_eq!(findings(&pack(&home, "usb", "second").unwrap()), "changed day/bag/data/a, missing sums/b");
+    assert_eq!(findings(&check(&home.path().join("usb"))), "(unread_hashes day/bag/), (unread_hashes sums/)");
+}
+
+#[test]
+fn names_that_windows_cannot_hold_get_a_warning() {
+    let names = ["10:30.wav", "Con.txt", "com1/a", "end.", "what?"];
+    let home = delivery(&[&names[..], &["console.txt", "com10", ".hidden", "شهادة (1).mp4"]].concat());
+    let warnings = pack(&home, "in", "bag").unwrap().warnings;
+    assert!(warnings.iter().all(|it| it.code == Warning::NotForWindows));
+    assert_eq!(Vec::from_iter(warnings.iter().map(|it| it.path.as_str())), names);
+}
+
+#[test]
+fn a_bag_is_found_at_any_depth_and_its_manifest_is_never_its_material() {
+    let home = delivery(&["a", "b"]);
+    shell(home.path(), "mkdir -p vault/2026/may");
+    let hash = pack(&home, "in", "vault/2026/may/bag").unwrap().sha256();
+    let find = |bytes| Material::find(&home.path().join("vault"), [(hash, bytes)].into()).unwrap();
+    assert!([None, Some(2)].map(find).iter().all(|found| found.material[&hash].is_folder));
+    shell(home.path(), "echo x > vault/2026/may/bag/data/a");
+    assert!([None, Some(2)].map(find).iter().all(|it| it.material.is_empty() && it.only_manifests.len() == 1));
+}
+
+#[test]
 fn a_file_that_changes_while_it_is_read_leaves_no_bag() {
     let home = delivery(&["a"]);
     let grow = |_| fs::write(home.path().join("in/a"), "a and more").unwrap();
@@ -137,7 +216,7 @@ fn a_file_that_changes_while_it_is_read_leaves_no_bag() {
 #[test]
 fn material_that_changes_after_it_was_found_is_not_enclosed() {
     let (home, hash) = (delivery(&["sub/a", "sub/b"]), comity_core::canonical::Hex32(sha256(b"sub/b")));
-    let found = &comity_intake::Material::find(&home.path().join("in"), [(hash, Some(5))].into()).unwrap()[&hash];
+    let found = &Material::find(&home.path().join("in"), [(hash, Some(5))].into()).unwrap().material[&hash];
     let bag = comity_intake::NewBag::create(&home.path().join("bag")).unwrap();
     assert_eq!(found.copy(&bag, "first").unwrap()[0].sha256, hash);
     fs::write(&found.path, "other").unwrap();

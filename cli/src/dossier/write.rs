@@ -22,6 +22,7 @@ use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::list::export;
 use crate::output::Output;
+use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -118,12 +119,15 @@ fn find(
     let hashes = wanted.iter().filter_map(|(.., it)| Some((it.sha256?, it.bytes.map(|bytes| bytes.get()))));
     let (found, mut material) = (Material::find(dir, hashes.collect()).map_err(Failure::error)?, BTreeMap::new());
     for (number, id, evidence) in wanted {
-        match evidence.sha256.and_then(|hash| found.get(&hash)) {
+        match evidence.sha256.and_then(|hash| found.material.get(&hash)) {
             Some(found) => drop(material.insert(number, found.clone())),
-            None => output.note(&format!(
-                "warning: exhibit {number} ({id}) gets no material: nothing in {} has its hash",
-                dir.display()
-            )),
+            None => {
+                let why = match evidence.sha256.and_then(|hash| found.only_manifests.get(&hash)) {
+                    Some(manifest) => format!("the files of {} are changed or missing", manifest.display()),
+                    None => format!("nothing in {} has its hash", dir.display()),
+                };
+                output.note(&format!("warning: exhibit {number} ({id}) gets no material: {}", one_line(&why)));
+            }
         }
     }
     Ok(material)
