@@ -2,7 +2,7 @@
 
 mod calls;
 mod change;
-mod dossier;
+pub(crate) mod dossier;
 mod item_page;
 mod outcome;
 mod seen;
@@ -140,6 +140,7 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
                 let node = session.node_for_long().await?;
                 return set_page::show(session, &node, &approval, pages).await;
             }
+            let approval = approval.with_omissions(&node).await.map_err(|error| about(&id).refused(error))?;
             let refused = DelistingRequest::refused_by(&node, &approval).await;
             let refused = refused.map_err(|error| about(&approval.id).refused(error))?;
             show(session, &node, approval, number.unwrap_or(1), refused.as_ref()).await
@@ -265,7 +266,7 @@ async fn show(
                 } else {
                     change::note_erased_text(&mut page, details);
                 }
-                dossier::show(&mut page, details);
+                dossier::show(&mut page, details, &view.omissions);
                 let rest = change::show(&mut page, details, is_pending);
                 page.heading("Details");
                 page.json(&rest);

@@ -1,11 +1,13 @@
 //! `comity dossier`: this member's evidence on an entry, for a prosecutor.
 
+mod list;
 mod verify;
 mod write;
 
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use comity_client::dossier::Choices;
 use comity_core::RecordId;
 use comity_core::approval::ApprovalId;
 use comity_core::document::IntendedUse;
@@ -23,6 +25,7 @@ pub(crate) enum DossierCommand {
     /// Ask for a dossier on an entry; another person must approve
     ///
     /// It takes all of this member's evidence on the entry that you are cleared for, and the incidents that this links to.
+    /// It names the evidence that concerns the entry or these incidents and stays out, also that of partners.
     #[command(
         after_long_help = "Examples:\n  comity dossier make CW-2026-0001 --for 'Federal Prosecutor' --case '3 BJs 12/26' --use lead"
     )]
@@ -41,6 +44,9 @@ pub(crate) enum DossierCommand {
         /// The records that go in with their sources: holder, hash, size, collection and custody
         #[arg(long, value_name = "RECORD", value_delimiter = ',')]
         with_sources: Vec<RecordId>,
+        /// Own evidence that goes in although it has no link to the entry
+        #[arg(long, value_name = "RECORD", value_delimiter = ',')]
+        add: Vec<RecordId>,
         /// Leave a record out, with a reason for the approver; may be repeated
         #[arg(long, value_name = "RECORD=REASON", value_parser = omission)]
         leave_out: Vec<(RecordId, String)>,
@@ -57,6 +63,12 @@ pub(crate) enum DossierCommand {
         /// Copy from this folder the material of the exhibits that were approved with their sources; it is found by its hash
         #[arg(long, value_name = "DIR")]
         material: Option<PathBuf>,
+    },
+    /// List the approved dossiers, and what has changed since each was written
+    #[command(after_long_help = "Examples:\n  comity dossier list\n  comity dossier list CW-2026-0001")]
+    List {
+        /// Only those on this entry
+        entry: Option<EntryId>,
     },
     /// Check every file of a dossier against its signature, and the entry's proof; needs no node
     ///
@@ -75,17 +87,25 @@ fn omission(text: &str) -> Result<(RecordId, String), &'static str> {
 
 pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        DossierCommand::Make { entry, authority, case, intended_use, with_sources, leave_out } => {
+        DossierCommand::Make { entry, authority, case, intended_use, with_sources, add, leave_out } => {
             let (node, to) = (session.node().await?, Addressee { authority, case });
             let asked = Asked::about(format!("dossier on {entry}"), format!("comity evidence list --about {entry}"));
-            let approval =
-                comity_client::dossier::request(&node, &entry, to, intended_use, &with_sources, leave_out).await;
+            if !add.is_empty() {
+                // An older node would ignore the option.
+                list::read(&node, Some(&entry)).await?;
+            }
+            let choices = Choices { with_sources, add, leave_out };
+            let approval = comity_client::dossier::request(&node, &entry, to, intended_use, choices).await;
+            let approval = approval.map_err(|error| asked.refused(error))?.with_omissions(&node).await;
+            let approval = approval.map_err(|error| Asked::about("dossier", "comity approve list").refused(error))?;
+            approve::dossier::warn_of_omissions(session, &approval.omissions);
             // It makes no command for the list, so there is nothing to sign.
-            approve::deferred(session, &node, approval.map_err(|error| asked.refused(error))?, |_| false).await
+            approve::deferred(session, &node, approval, |_| false).await
         }
         DossierCommand::Write { approval, dir, material } => {
             Box::pin(write::run(session, &approval, &dir, material.as_deref())).await
         }
+        DossierCommand::List { entry } => list::run(session, entry.as_ref()).await,
         DossierCommand::Verify(options) => verify::run(session, &options),
     }
 }

@@ -166,6 +166,7 @@ pub(crate) async fn create(
     let asked = Asked::about("draft", format!("comity {} {verb} --example", noun(kind)));
     let view = Record::create(&node, document, None).await.map_err(|e| asked.refused(e))?;
     session.output.show(&view, |_| format!("{}  {}  drafted: {}", view.id, view.banner, clean(&title(&view.title))))?;
+    crate::approve::warnings::caution(session, &view.cautions);
     let mut next = format!("next:  comity {} share {} --with PARTY", noun(kind), view.id);
     if kind == RecordKind::Proposal {
         next.push_str(&format!(", or  comity proposal table {}", view.id));

@@ -142,6 +142,7 @@ fn next_command(task: &Task) -> String {
     let Some(kind) = &task.kind.code else { return "comity node status".to_owned() };
     match kind {
         TaskKind::UnblockMessages { .. } | TaskKind::RenewPolicy { .. } => "comity policy list".to_owned(),
+        TaskKind::TellAuthority { .. } => "comity dossier list".to_owned(),
         _ if task.count > 1 => each,
         TaskKind::Approve | TaskKind::ContinueSet => format!("comity approve show {}", task.about),
         TaskKind::EndMeasure { entry, .. }

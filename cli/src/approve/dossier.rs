@@ -1,14 +1,16 @@
 //! What the approver of a dossier reads first: who gets it, and what happens to each record.
 
+use comity_client::dossier::OmittedRecord;
 use comity_core::RecordId;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
-use comity_core::dossier::{Omission, Omitted};
+use comity_core::dossier::WhyOmitted;
 
-use crate::page::Page;
+use crate::page::{Page, one_line};
+use crate::session::Session;
 
 /// Nothing for another action.
-pub(super) fn show(page: &mut Page, details: &Details) {
+pub(super) fn show(page: &mut Page, details: &Details, omissions: &[OmittedRecord]) {
     let Action::Record(RecordAction::Dossier(selection)) = &details.action else { return };
     let named = |id: RecordId| {
         let document = details.records.iter().find(|record| record.id == id).and_then(|record| record.own_document());
@@ -24,19 +26,23 @@ pub(super) fn show(page: &mut Page, details: &Details) {
             selection.exhibits.iter().filter(|it| it.with_sources == with_sources).map(|it| named(it.record)),
         );
     }
-    for Omitted { record, why } in &selection.left_out {
-        page.field("left out", named(*record));
-        page.field(
-            "  because",
-            match why {
-                Omission::Reason(reason) => format!("the requester says: {reason}"),
-                Omission::NeverInProceedings => "it may never be used in proceedings".to_owned(),
-                Omission::Unlinked => "an edit has removed its link to the entry".to_owned(),
-                Omission::TakenBack => "it was withdrawn or recalled, or a restore has lost its correction".to_owned(),
-            },
-        );
+    for omitted in omissions {
+        page.field("left out", in_words(omitted));
+        page.field("  because", &omitted.why.english);
     }
     page.prose(
         "With sources, the holder, hash, size, collection and custody go in, and the material may. Locators never do.",
     );
+}
+
+/// Names each record to the requester, unless they have left it out themselves.
+pub(crate) fn warn_of_omissions<'a>(session: &mut Session<'_>, omissions: impl IntoIterator<Item = &'a OmittedRecord>) {
+    for omitted in omissions.into_iter().filter(|it| !matches!(it.why.code, Some(WhyOmitted::Reason { .. }))) {
+        let (record, why) = (in_words(omitted), one_line(&omitted.why.english));
+        session.output.note(&format!("warning: not in the dossier: {record}: {why}"));
+    }
+}
+
+fn in_words(OmittedRecord { id, banner, title, .. }: &OmittedRecord) -> String {
+    one_line(&format!("{id}  {banner}  {title}"))
 }

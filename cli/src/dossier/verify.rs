@@ -8,12 +8,13 @@ use std::sync::Arc;
 use clap::Args;
 use comity_client::{read_bounded, read_genesis};
 use comity_core::canonical::Hex32;
+use comity_core::dossier::DossierChange;
 use comity_core::export::{KeyStanding, Older};
 use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
 use comity_core::{MemberId, Timestamp, counted};
-use comity_dossier::{CONTENTS, Cover, PROOF, STATEMENT, Signed, Unproven};
+use comity_dossier::{CONTENTS, Change, Cover, PROOF, STATEMENT, Signed, Unproven};
 use comity_intake::{Delivery, IntakeError, PayloadFile, Report};
 use serde::Serialize;
 
@@ -21,7 +22,8 @@ use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::known_voters::{self, ComparedOption, OlderOption};
 use crate::list::{ProvenEntries, accept_as_current, proven_file, proven_folder};
-use crate::page::{Page, Style};
+use crate::output::in_shell;
+use crate::page::{Page, Style, one_line};
 use crate::session::Session;
 use crate::{intake, when};
 
@@ -34,7 +36,7 @@ pub(crate) struct VerifyOptions {
     /// The federation's genesis; get it in another way than the dossier
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
-    /// The published list of today, which says whether the key was revoked or its member suspended since
+    /// The published list of today, which says what has changed since, and whether the key was revoked
     #[arg(long, value_name = "FOLDER")]
     list: Option<PathBuf>,
     #[command(flatten)]
@@ -57,6 +59,16 @@ struct View<'a> {
     older: Option<&'a Older>,
     /// `None` if revocation and suspension are unchecked.
     newer_list: Option<NewerList>,
+    /// `None` without a newer list.
+    changes: Option<Vec<ChangeView>>,
+}
+
+#[derive(Serialize)]
+struct ChangeView {
+    #[serde(flatten)]
+    what: DossierChange,
+    message: String,
+    time: Option<Timestamp>,
 }
 
 #[derive(Serialize)]
@@ -113,6 +125,10 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         sha256: signed.sha256,
         older: proof.older.as_ref(),
         newer_list,
+        changes: newer.as_ref().map(|newer| {
+            let view = |Change { what, time }| ChangeView { message: what.to_string(), what, time };
+            signed.changes(&proof.list, &newer.list().list).into_iter().map(view).collect()
+        }),
     };
     session.output.show(&view, |style| view.page(style))?;
     view.warnings().for_each(|warning| session.output.note(&format!("warning: {warning}")));
@@ -124,8 +140,20 @@ fn unproven(dir: &Path, problem: impl Display) -> Failure {
         .next("keep the folder as it is, and ask the ministry that sent it")
 }
 
+/// The dossier directly in or above a folder that is none.
+fn dossier_nearby(dir: &Path) -> Option<PathBuf> {
+    let is_dossier = |dir: &Path| dir.join("data").join(STATEMENT).is_file();
+    let below = dir.read_dir().ok()?.filter_map(|entry| Some(entry.ok()?.path()));
+    let above = dir.ends_with("data").then(|| dir.join("..").canonicalize().ok()).flatten();
+    below.chain(above).filter(|it| is_dossier(it)).min().filter(|_| !is_dossier(dir))
+}
+
 /// The statement and the number of files, if it covers all of them.
 fn signed_files(session: &mut Session<'_>, dir: &Path, genesis: &Genesis) -> Result<(Signed, usize), Failure> {
+    if let Some(meant) = dossier_nearby(dir) {
+        let next = format!("name the dossier's own folder:  {}", one_line(&in_shell(&meant.to_string_lossy())));
+        return Err(unproven(dir, "this folder is not a dossier").next(next));
+    }
     let delivery = Delivery::open(dir).map_err(|error| match error {
         IntakeError::Unsupported { .. } | IntakeError::Empty(_) => unproven(dir, error),
         error => Failure::error(error),
@@ -174,6 +202,14 @@ impl View<'_> {
             "signer",
             self.newer_list.as_ref().map_or_else(|| "revocation and suspension are UNCHECKED".to_owned(), checked),
         );
+        let change = |it: &ChangeView| match it.time {
+            Some(time) => format!("{}: {}", when::local_core(time), it.message),
+            None => it.message.clone(),
+        };
+        match self.changes.as_deref() {
+            Some([]) => page.field("since then", "the list says nothing new of the entry"),
+            changes => page.fields("CHANGED SINCE", changes.into_iter().flatten().map(change)),
+        }
         page.finish()
     }
 

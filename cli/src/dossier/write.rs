@@ -18,6 +18,7 @@ use comity_dossier::{PROOF, STATEMENT, is_ending, material_path};
 use comity_intake::{Material, NewBag};
 use serde_json::json;
 
+use crate::approve::dossier::warn_of_omissions;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::list::export;
@@ -39,6 +40,7 @@ pub(super) async fn run(
     let bag = NewBag::create(dir).map_err(Failure::error)?;
     let node = session.node_for_long().await?;
     let approval = Approval::get(&node, id).await.map_err(|error| asked(id).refused(error))?;
+    let approval = approval.with_omissions(&node).await.map_err(|error| asked(id).refused(error))?;
     let Some(details @ Details { action: Action::Record(RecordAction::Dossier(selection)), .. }) = &approval.details
     else {
         return Err(Failure::new(Exit::NotFound, format!("approval {id}: is not that of a dossier"))
@@ -61,6 +63,7 @@ pub(super) async fn run(
         let exhibits = counted(selection.exhibits.len(), "exhibit");
         format!("{}  written: {exhibits}, {} with material\nsha256 {}", dir.display(), material.len(), statement.sha256)
     })?;
+    warn_of_omissions(session, approval.omissions.iter().filter(|it| it.is_later));
     session.output.note(&format!(
         "it is not encrypted: read {}, and send it as its marking requires",
         dir.join("data/index.html").display()

@@ -84,6 +84,7 @@ pub(super) async fn replace(
     let id = before.id;
     let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
     show_changed(session, &updated)?;
+    crate::approve::warnings::caution(session, &updated.cautions);
     if let Some(note) = ended_shares(id, &before.all_shares, document, jiff::Timestamp::now()) {
         session.output.note(&note);
     }

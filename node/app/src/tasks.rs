@@ -7,6 +7,7 @@
 
 mod approvals;
 mod ballots;
+mod dossiers;
 mod entries;
 pub(crate) mod item;
 mod policies;
@@ -137,7 +138,7 @@ impl Tasks {
         let is_for_role = |source: &TaskSource| match source {
             S::Approvals => role == Role::Approver,
             S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
-            S::Imports | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
+            S::Imports | S::Dossiers | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
             S::Certificates => role == Role::Admin,
@@ -199,6 +200,7 @@ impl Tasks {
                 TaskSource::Gaps => return self.own_gaps(of).await,
                 TaskSource::Imports => self.stale_lists(of).await?,
                 TaskSource::Delistings => self.delisting_requests(of).await?,
+                TaskSource::Dossiers => self.changed_dossiers(of).await?,
                 TaskSource::Inquiries => self.inquiries(of).await?,
                 TaskSource::Releases => self.release_requests(of).await?,
                 TaskSource::Questions => self.questions(of).await?,
@@ -229,7 +231,7 @@ impl Tasks {
 
 const fn reads_list(source: TaskSource) -> bool {
     use TaskSource as S;
-    matches!(source, S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings)
+    matches!(source, S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings | S::Dossiers)
 }
 
 /// False if a source has no tasks with this word. Ticking off then neither waits for that source nor fails with it.

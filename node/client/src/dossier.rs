@@ -1,25 +1,43 @@
 //! The calls of `DossierService`.
 
 use comity_core::RecordId;
-use comity_core::approval::ApprovalId;
+use comity_core::action::{Action, RecordAction};
+use comity_core::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
 use comity_core::document::IntendedUse;
-use comity_core::dossier::Addressee;
+use comity_core::dossier::{Addressee, Omitted, WhyOmitted};
 use comity_core::list::EntryId;
 use comity_proto::v1;
+use jiff::Timestamp;
+use serde::Serialize;
 
+use crate::StatusCode;
 use crate::answer::Approval;
+use crate::coded::Coded;
 use crate::connection::Node;
+use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
+use crate::wire::{instant, parse, text_or_empty};
 
-/// Each record in `leave_out` comes with its reason.
+const OMISSIONS_PER_CALL: usize = 1_000;
+
+/// What the requester chooses for single records.
+#[derive(Debug, Clone, Default)]
+pub struct Choices {
+    pub with_sources: Vec<RecordId>,
+    /// Own evidence that has no link to the entry.
+    pub add: Vec<RecordId>,
+    /// Each with its reason.
+    pub leave_out: Vec<(RecordId, String)>,
+}
+
+/// A node that has no [`list`] ignores `add`.
 pub async fn request(
     node: &Node,
     entry: &EntryId,
     to: Addressee,
     intended_use: IntendedUse,
-    with_sources: &[RecordId],
-    leave_out: Vec<(RecordId, String)>,
+    Choices { with_sources, add, leave_out }: Choices,
 ) -> Result<Approval, CallError> {
     let request = v1::RequestDossierRequest {
         entry: entry.to_string(),
@@ -27,6 +45,7 @@ pub async fn request(
         case: to.case,
         intended_use: intended_use.as_str().to_owned(),
         with_sources: with_sources.iter().map(ToString::to_string).collect(),
+        add: add.iter().map(ToString::to_string).collect(),
         leave_out: leave_out
             .into_iter()
             .map(|(record, reason)| v1::DossierOmission { record: record.to_string(), reason })
@@ -51,4 +70,124 @@ pub async fn export(
     };
     let files = node.dossiers().export_dossier(request).await?.into_inner().files;
     Ok(files.into_iter().map(|file| (file.name, file.contents)).collect())
+}
+
+/// Evidence that concerns a dossier and is not in it.
+#[derive(Debug, Clone, Serialize)]
+pub struct OmittedRecord {
+    pub id: RecordId,
+    /// Empty if a partner has not released it.
+    pub title: String,
+    pub banner: String,
+    pub why: Coded<WhyOmitted>,
+    /// Whether it came or changed after the request.
+    pub is_later: bool,
+}
+
+/// A page of what a dossier omits, and the token of the next one. A node before 0.5.0 knows only what the request names.
+pub async fn omissions(
+    node: &Node,
+    approval: &Approval,
+    size: usize,
+    token: &str,
+) -> Result<(Vec<OmittedRecord>, String), CallError> {
+    let page = |page_size, page_token| async move {
+        let request = v1::ListDossierOmissionsRequest { approval: approval.id.to_string(), page_size, page_token };
+        let page = node.dossiers().list_dossier_omissions(request).await?.into_inner();
+        Ok((page.records, page.next_page_token))
+    };
+    let read = |it: v1::OmittedRecord| {
+        let why = Coded::read(it.why, it.message);
+        Ok(OmittedRecord { id: parse("id", &it.id)?, title: it.title, banner: it.banner, why, is_later: it.is_later })
+    };
+    match full_page(size, token, page).await {
+        Ok((found, next)) => Ok((found.into_iter().map(read).collect::<Result<_, CallError>>()?, next)),
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {
+            Ok((approval.details.as_ref().map(left_out).unwrap_or_default(), String::new()))
+        }
+        Err(error) => Err(error),
+    }
+}
+
+fn left_out(details: &Details) -> Vec<OmittedRecord> {
+    let Action::Record(RecordAction::Dossier(selection)) = &details.action else { return Vec::new() };
+    let omitted = selection.left_out.iter().map(|Omitted { record, why }| {
+        let document = details.records.iter().find(|it| it.id == *record).and_then(|it| it.own_document());
+        let (title, banner) = document.map(|it| (it.title(), it.marking().to_string())).unwrap_or_default();
+        let why = WhyOmitted::from(why);
+        let why = Coded { english: why.to_string(), code: Some(why) };
+        OmittedRecord { id: *record, title, banner, why, is_later: false }
+    });
+    omitted.collect()
+}
+
+/// An approved dossier.
+#[derive(Debug, Clone, Serialize)]
+pub struct Dossier {
+    pub approval: ApprovalId,
+    pub entry: EntryId,
+    pub authority: String,
+    pub case: String,
+    pub intended_use: String,
+    pub exhibits: u32,
+    pub banner: String,
+    pub approve_time: Option<Timestamp>,
+    pub write_time: Option<Timestamp>,
+    /// Whether it was written, or may have been.
+    pub is_given: bool,
+    pub changes: Vec<Change>,
+}
+
+/// What has changed since a dossier was written.
+#[derive(Debug, Clone, Serialize)]
+pub struct Change {
+    pub code: String,
+    pub message: String,
+    /// The id of its task.
+    pub task: String,
+    pub is_told: bool,
+}
+
+/// The approved dossiers, oldest first.
+pub async fn list(node: &Node, entry: Option<&EntryId>) -> Result<Vec<Dossier>, CallError> {
+    let pages = collect(usize::MAX, |page_size, page_token| async move {
+        let request = v1::ListDossiersRequest { entry: text_or_empty(entry), page_size, page_token };
+        let page = node.dossiers().list_dossiers(request).await?.into_inner();
+        Ok((page.dossiers, page.next_page_token))
+    });
+    let change = |it: v1::DossierChange| Change {
+        code: it.code.map(|it| it.code).unwrap_or_default(),
+        message: it.message,
+        task: it.task,
+        is_told: it.is_told,
+    };
+    let read = |it: v1::Dossier| {
+        Ok(Dossier {
+            approval: parse("approval", &it.approval)?,
+            entry: parse("entry", &it.entry)?,
+            authority: it.authority,
+            case: it.case,
+            intended_use: it.intended_use,
+            exhibits: it.exhibits,
+            banner: it.banner,
+            approve_time: instant(it.approve_time.as_ref()),
+            write_time: instant(it.write_time.as_ref()),
+            is_given: it.is_given,
+            changes: it.changes.into_iter().map(change).collect(),
+        })
+    };
+    pages.await?.0.into_iter().map(read).collect()
+}
+
+impl Approval {
+    /// Adds all that it omits, if it is the approval of a dossier.
+    pub async fn with_omissions(mut self, node: &Node) -> Result<Self, CallError> {
+        let mut token = (self.kind == Some(ApprovalKind::Dossier)).then(String::new);
+        while let Some(asked) = token {
+            let (page, next) = omissions(node, &self, OMISSIONS_PER_CALL, &asked).await?;
+            self.omissions.extend(page);
+            token = Some(next).filter(|next| !next.is_empty());
+        }
+        Ok(self)
+    }
 }

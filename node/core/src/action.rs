@@ -105,6 +105,14 @@ impl Action {
         self.about().records
     }
 
+    /// The records whose documents an approver reads. Of what a dossier leaves out, they read only the titles.
+    pub fn records_with_documents(&self) -> Vec<RecordId> {
+        match self {
+            Self::Record(RecordAction::Dossier(selection)) => selection.exhibits.iter().map(|it| it.record).collect(),
+            _ => self.records(),
+        }
+    }
+
     /// The versions that it is bound to. It cannot be carried out once one of these records has another version.
     pub fn versions(&self) -> BTreeMap<RecordId, VersionId> {
         let shared = |it: &SharedVersion| (it.record, it.version);

@@ -1,14 +1,16 @@
-//! What two people decide of a dossier: which of the member's records go to an authority outside the federation.
+//! Which of the member's records go to an authority outside the federation, which do not, and what has changed since.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::fmt;
 
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::clearance::Clearance;
+use crate::code::{Code as _, RawCode};
 use crate::document::IntendedUse;
-use crate::list::EntryId;
+use crate::list::{EntryId, Ground, PublishedEvent};
 use crate::subject::{Subject, check_text};
 use crate::{RecordId, VersionId, Violations};
 
@@ -67,15 +69,17 @@ pub enum Omission {
     NeverInProceedings,
     /// Withdrawn or recalled. One person can withdraw a record, so the approver must see that, too.
     TakenBack,
-    /// Only an earlier version was evidence on the entry. One person can remove a link, too.
+    /// Only an earlier version was evidence on the entry or its incidents. One person can remove a link, too.
     Unlinked,
 }
 
 impl Selection {
-    /// One leaf of the access log names so many, each with the authority.
+    /// The most exhibits. One leaf of the access log names so many, each with the authority.
     pub const RECORDS_MAX: usize = 500;
+    /// The most records in `left_out`.
+    pub const LEFT_OUT_MAX: usize = 2_000;
     pub const ADDRESSEE_MAX_CHARS: usize = 120;
-    /// Of all their documents, which the approver gets in one answer.
+    /// Of the documents of all exhibits, which the approver gets in one answer.
     pub const MAX_BYTES: usize = 3 * 1024 * 1024;
 
     /// The exhibits, then what is left out.
@@ -96,5 +100,100 @@ impl Selection {
                 check_text(violations, &format!("leave_out[{record}]"), reason, Subject::TEXT_MAX_CHARS);
             }
         }
+    }
+}
+
+crate::code::codes! {
+    /// Why a record that concerns a dossier is not in it. It is worked out for each reader, and never stored.
+    #[derive(thiserror::Error)]
+    pub enum WhyOmitted {
+        #[error("the requester says: {reason}")]
+        Reason = "REASON" { reason: String },
+        #[error("it may never be used in proceedings")]
+        NeverInProceedings = "NEVER_IN_PROCEEDINGS",
+        #[error("it was withdrawn or recalled, or a restore has lost its correction")]
+        TakenBack = "TAKEN_BACK",
+        #[error("an edit has removed its link to the entry or to an incident")]
+        Unlinked = "UNLINKED",
+        #[error("it is evidence on an incident, and not on the entry: a new request can take it with --add")]
+        OnIncident = "ON_INCIDENT",
+        #[error("it was registered or linked after the request: only a new request takes it")]
+        Later = "LATER",
+        #[error("the requester could not see it as evidence on the entry")]
+        NotSeen = "NOT_SEEN",
+        #[error("it is a partner's record: only that partner can give it to the authority")]
+        OfPartner = "OF_PARTNER",
+    }
+}
+
+impl From<&Omission> for WhyOmitted {
+    fn from(omission: &Omission) -> Self {
+        match omission {
+            Omission::Reason(reason) => Self::Reason { reason: reason.clone() },
+            Omission::NeverInProceedings => Self::NeverInProceedings,
+            Omission::TakenBack => Self::TakenBack,
+            Omission::Unlinked => Self::Unlinked,
+        }
+    }
+}
+
+crate::code::codes! {
+    /// What has happened after a dossier was written.
+    #[derive(thiserror::Error)]
+    pub enum DossierChange {
+        #[error("{entry} was amended: it has another text now")]
+        Amended = "AMENDED" { entry: EntryId },
+        #[error("{entry} was delisted ({ground})")]
+        Delisted = "DELISTED" { entry: EntryId, ground: Ground },
+        #[error("{entry} was ANNULLED: a court decided so, or the wrong person was listed")]
+        Annulled = "ANNULLED" { entry: EntryId },
+        #[error("{entry} was merged into {into}")]
+        Merged = "MERGED" { entry: EntryId, into: EntryId },
+        #[error("{entry}, which is in its network, was ANNULLED")]
+        NetworkAnnulled = "NETWORK_ANNULLED" { entry: EntryId },
+        #[error("the national measure {measure} was attached")]
+        MeasureAttached = "MEASURE_ATTACHED" { measure: String },
+        #[error("the national measure {measure} has ended")]
+        MeasureEnded = "MEASURE_ENDED" { measure: String },
+        #[error("exhibit {exhibit} was changed")]
+        ExhibitChanged = "EXHIBIT_CHANGED" { exhibit: u32, record: RecordId },
+        #[error("exhibit {exhibit} was withdrawn or recalled")]
+        ExhibitWithdrawn = "EXHIBIT_WITHDRAWN" { exhibit: u32, record: RecordId },
+        #[error("there is new evidence, {record}")]
+        NewEvidence = "NEW_EVIDENCE" { record: RecordId },
+    }
+}
+
+impl DossierChange {
+    /// `None` for a publication that changes nothing in a dossier on its entry.
+    pub fn of_event(event: &PublishedEvent) -> Option<Self> {
+        Some(match event.clone() {
+            PublishedEvent::Amended { entry } => Self::Amended { entry },
+            PublishedEvent::Delisted { entry, ground } if ground.annuls() => Self::Annulled { entry },
+            PublishedEvent::Delisted { entry, ground } => Self::Delisted { entry, ground },
+            PublishedEvent::Merged { entry, into } => Self::Merged { entry, into },
+            PublishedEvent::MeasureAttached { measure, .. } => {
+                Self::MeasureAttached { measure: measure.id.to_string() }
+            }
+            PublishedEvent::MeasureEnded { measure, .. } => Self::MeasureEnded { measure: measure.to_string() },
+            _ => return None,
+        })
+    }
+
+    /// Whether the ministry must tell the authority. Measures come and go without a bearing on its case.
+    pub const fn is_task(&self) -> bool {
+        !matches!(self, Self::MeasureAttached { .. } | Self::MeasureEnded { .. })
+    }
+}
+
+impl Serialize for DossierChange {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.to_raw().serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for DossierChange {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        Self::from_raw(&RawCode::deserialize(deserializer)?).ok_or_else(|| D::Error::custom("unknown change"))
     }
 }

@@ -172,6 +172,20 @@ impl Network {
         self.ties.get(entry).map_or(&[], Vec::as_slice)
     }
 
+    /// As [`Self::ties`]. For a delisted entry, its own links and those that listed entries have to it.
+    pub fn ties_also_if_delisted(&self, entry: &EntryId) -> Vec<Tie> {
+        let Some((Standing::Delisted, text)) = self.entries.get(entry) else { return self.ties(entry).to_vec() };
+        let own =
+            text.links.iter().map(|it| Tie { relation: Relation::of(it.relation.as_str()), end: self.end_of(it) });
+        let mut ties: BTreeSet<Tie> = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
+        for (other, theirs) in &self.ties {
+            for tie in theirs.iter().filter(|tie| tie.end.entry.as_ref() == Some(entry)) {
+                ties.extend(self.end(other).map(|end| Tie { relation: tie.relation.inverse(), end }));
+            }
+        }
+        Vec::from_iter(ties)
+    }
+
     /// The ties of each relation.
     pub fn by_relation(ties: &[Tie]) -> impl Iterator<Item = (&Relation, &[Tie])> {
         ties.chunk_by(|a, b| a.relation == b.relation).filter_map(|ties| Some((&ties.first()?.relation, ties)))

@@ -43,6 +43,11 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecordService/WithdrawRecord", OPERATORS, ["withdrew it", "retrait"]).repeatable(),
 
     Rpc::for_people("DossierService/RequestDossier", OPERATORS, ["requested a dossier for an authority", "demande de dossier pour une autorité"]).needs_list().repeatable(),
+    Rpc::for_people("DossierService/ListDossierOmissions", READERS,
+        ["read its title among what a dossier leaves out", "lecture de son titre parmi les pièces écartées"]
+    ).needs_list(),
+    Rpc::for_people("DossierService/ListDossiers", READERS,
+        ["listed the dossiers", "liste des dossiers"]).needs_list().reads_list(),
     Rpc::for_people("DossierService/ExportDossier", OPERATORS, ["exported it in a dossier for an authority", "exportation dans un dossier pour une autorité"]).needs_list().reads_list(),
     Rpc::for_people("ReleaseService/RequestRelease", OPERATORS, ["requested its onward release", "demande de transmission à un tiers"]).repeatable(),
     Rpc::for_people("ReleaseService/AnswerRelease", OPERATORS, ["answered a request for onward release", "réponse à une demande de transmission à un tiers"]).repeatable(),

@@ -22,6 +22,7 @@ pub use self::slug::{InvalidSlug, Slug};
 pub use self::source_record::{InvalidSourceRecord, SourceRecord};
 pub(crate) use self::text::{check_prose, check_text};
 use self::text::{optional, short};
+pub use self::typed_country::state_name;
 use crate::edtf::DateRange;
 use crate::violation::{FieldProblem, Violations};
 

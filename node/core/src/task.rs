@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use jiff::civil::Date;
 
 use crate::code::Code as _;
+use crate::dossier::DossierChange;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::party_group::GroupName;
@@ -38,6 +39,9 @@ crate::code::codes! {
             members: Vec<MemberId>,
             has_other_cases: bool,
         },
+        /// `approval` is that of the dossier.
+        #[error("tell {authority} ({case}) what has changed since its dossier: {change}")]
+        TellAuthority = "TELL_AUTHORITY" { approval: String, authority: String, case: String, change: Box<DossierChange> },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
@@ -117,6 +121,7 @@ impl TaskKind {
         match self {
             Self::DestroyPrintouts { .. } => Some(Tick::PrintoutsDestroyed),
             Self::TellApplicant { .. } => Some(Tick::ApplicantTold),
+            Self::TellAuthority { .. } => Some(Tick::AuthorityTold),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
             _ => None,
@@ -187,6 +192,8 @@ crate::words! {
         ApplicantTold = "applicant_told",
         /// This member keeps its measure on a delisted entry.
         MeasureKept = "measure_kept",
+        /// The authority that has a dossier was told of a change.
+        AuthorityTold = "authority_told",
     }
 }
 
@@ -202,6 +209,7 @@ impl Tick {
             Self::PrintoutsDestroyed => TaskSource::Recalls,
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
+            Self::AuthorityTold => TaskSource::Dossiers,
         }
     }
 
@@ -211,6 +219,7 @@ impl Tick {
             Self::PrintoutsDestroyed => "destroy_printouts",
             Self::ApplicantTold => "tell_applicant",
             Self::MeasureKept => "end_measure",
+            Self::AuthorityTold => "tell_authority",
         }
     }
 }
@@ -246,6 +255,7 @@ crate::words! {
         Gaps = "gaps",
         Imports = "imports",
         Delistings = "delistings",
+        Dossiers = "dossiers",
         Inquiries = "inquiries",
         Releases = "releases",
         Questions = "questions",

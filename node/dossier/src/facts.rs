@@ -5,7 +5,7 @@ use comity_core::code::ToArgument;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::marking::Handling;
 use comity_core::proposal::{PublicPart, Reliability};
-use comity_core::subject::{NameKind, NameQuality};
+use comity_core::subject::{NameKind, NameQuality, state_name};
 
 use crate::exhibit::Exhibit;
 
@@ -35,7 +35,7 @@ impl Facts {
         );
         facts.add("Born or founded", subject.birth_dates.iter().map(|date| date.in_words()));
         facts.add("Place of birth", &subject.birth_places);
-        facts.add("Nationality", &subject.nationalities);
+        facts.add("Nationality", subject.nationalities.iter().map(state));
         facts.add("Position", &subject.positions);
         facts.lines(
             "Identifiers",
@@ -43,7 +43,7 @@ impl Facts {
                 [
                     Some(words(&it.kind)),
                     Some(it.value.clone()),
-                    it.country.to_argument(),
+                    it.country.as_ref().map(state),
                     it.is_forged().then(|| "FORGED".into()),
                 ]
             }),
@@ -58,7 +58,7 @@ impl Facts {
                 [
                     Some(it.date.in_words()),
                     Some(it.place.clone()),
-                    it.country.to_argument(),
+                    it.country.as_ref().map(state),
                     it.agent.clone(),
                     it.finding.clone(),
                 ]
@@ -82,7 +82,7 @@ impl Facts {
         }
         if let ReadBody::Incident(incident) = &exhibit.text {
             facts.add("Date", [incident.date.in_words()]);
-            facts.lines("Place", [[Some(incident.place.clone()), incident.country.to_argument()]]);
+            facts.lines("Place", [[Some(incident.place.clone()), incident.country.as_ref().map(state)]]);
             facts.add("Agent", &incident.agent);
             facts.add("Description", &incident.description);
             facts.lines(
@@ -144,6 +144,12 @@ fn grades(reliability: Option<Reliability>, credibility: Option<u8>) -> Option<S
 /// A code such as `asset_freeze`, with spaces.
 pub(crate) fn words(code: &dyn ToArgument) -> String {
     code.to_argument().unwrap_or_default().replace('_', " ")
+}
+
+/// The name of a state, or its code if the name is not known.
+pub(crate) fn state(code: impl std::fmt::Display) -> String {
+    let code = code.to_string();
+    state_name(&code).map_or(code, str::to_owned)
 }
 
 pub(crate) fn time(at: &Timestamp) -> String {

@@ -1,15 +1,16 @@
 //! Makes the files of a dossier, and signs them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use askama::Template as _;
 use comity_core::canonical::{self, Hex32};
+use comity_core::contact::Contact;
 use comity_core::dsse::{Envelope, PublicKey};
 use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
-use comity_core::list::AttachedMeasure;
-use comity_core::network::Tie;
+use comity_core::list::{AttachedMeasure, EntryId};
+use comity_core::network::{EndStatus, Tie};
 use comity_core::{MemberId, sha256};
 use ed25519_dalek::SigningKey;
 
@@ -21,8 +22,12 @@ use crate::index::{self, Index};
 pub struct Dossier<'a> {
     pub genesis: &'a Genesis,
     pub member: MemberId,
+    /// The member's address for the public.
+    pub contact: Option<Contact>,
     pub cover: Cover,
     pub entry: EntryFacts,
+    /// The members' statement of reasons, if they have delisted the entry.
+    pub delisting: Option<String>,
     pub measures: &'a [AttachedMeasure],
     pub ties: &'a [Tie],
     pub exhibits: Vec<Exhibit>,
@@ -33,10 +38,10 @@ pub struct Dossier<'a> {
 impl Dossier<'_> {
     /// All files but the proof and the material, by their names.
     pub fn sign(self, key: &SigningKey) -> io::Result<BTreeMap<String, Vec<u8>>> {
-        let Self { genesis, member, cover, entry, measures, ties, exhibits, list, proof_sha256 } = self;
-        let page = Index { genesis, member, cover: &cover, entry: &entry, measures, ties, exhibits: &exhibits, list };
+        let page = Index::of(&self).render().map_err(io::Error::other)?;
+        let Self { genesis, member, cover, entry, exhibits, list, proof_sha256, .. } = self;
         let mut files = BTreeMap::from([
-            ("index.html".to_owned(), page.render().map_err(io::Error::other)?.into_bytes()),
+            ("index.html".to_owned(), page.into_bytes()),
             ("exhibits.csv".to_owned(), index::csv(&exhibits).into_bytes()),
         ]);
         for exhibit in &exhibits {
@@ -58,4 +63,9 @@ impl Dossier<'_> {
         files.insert(STATEMENT.to_owned(), Envelope::sign(PAYLOAD_TYPE, canonical::to_vec(&statement), key).to_bytes());
         Ok(files)
     }
+}
+
+/// The entries whose subjects a dossier with these ties names.
+pub fn named_entries(ties: &[Tie]) -> BTreeSet<EntryId> {
+    ties.iter().filter(|tie| tie.end.status != EndStatus::Annulled).filter_map(|tie| tie.end.entry.clone()).collect()
 }

@@ -1,7 +1,6 @@
 //! `index.html` for reading and printing, and `exhibits.csv` for spreadsheets.
 
 use askama::Template;
-use comity_core::MemberId;
 use comity_core::csv::{guarded, row};
 use comity_core::document::IntendedUse;
 use comity_core::export::ListDigest;
@@ -11,22 +10,41 @@ use comity_core::network::Tie;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::exhibit::Exhibit;
-use crate::facts::{Facts, time, words};
+use crate::facts::{Facts, state, time, words};
+use crate::files::Dossier;
 
 #[derive(Template)]
 #[template(path = "index.html")]
 pub(crate) struct Index<'a> {
-    pub(crate) genesis: &'a Genesis,
-    pub(crate) member: MemberId,
-    pub(crate) cover: &'a Cover,
-    pub(crate) entry: &'a EntryFacts,
-    pub(crate) measures: &'a [AttachedMeasure],
-    pub(crate) ties: &'a [Tie],
-    pub(crate) exhibits: &'a [Exhibit],
-    pub(crate) list: ListDigest,
+    genesis: &'a Genesis,
+    /// The member's name.
+    member: String,
+    contact: Vec<&'a String>,
+    cover: &'a Cover,
+    entry: &'a EntryFacts,
+    delisting: Option<&'a str>,
+    measures: &'a [AttachedMeasure],
+    ties: &'a [Tie],
+    exhibits: &'a [Exhibit],
+    list: ListDigest,
 }
 
-impl Index<'_> {
+impl<'a> Index<'a> {
+    pub(crate) fn of(dossier: &'a Dossier) -> Self {
+        Self {
+            genesis: dossier.genesis,
+            member: state(dossier.member),
+            contact: dossier.contact.iter().flat_map(|it| [&it.post, &it.email, &it.web]).flatten().collect(),
+            cover: &dossier.cover,
+            entry: &dossier.entry,
+            delisting: dossier.delisting.as_deref(),
+            measures: dossier.measures,
+            ties: dossier.ties,
+            exhibits: &dossier.exhibits,
+            list: dossier.list,
+        }
+    }
+
     fn banner(&self) -> String {
         self.cover.marking.as_ref().map(ToString::to_string).unwrap_or_default()
     }
@@ -50,7 +68,7 @@ impl Index<'_> {
         let cells = |AttachedMeasure { member, measure, ended, .. }: &AttachedMeasure| {
             let imposes: Vec<String> = measure.imposes.iter().map(|kind| words(kind)).collect();
             let status = measure.standing(*ended, self.cover.written).to_string();
-            [member.to_string(), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
+            [state(member), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
         };
         self.measures.iter().map(cells).collect()
     }

@@ -9,9 +9,11 @@ mod exhibit;
 mod facts;
 mod files;
 mod index;
+#[cfg(test)]
+mod tests;
 mod verify;
 
 pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
 pub use self::exhibit::{Exhibit, is_ending, material_path};
-pub use self::files::Dossier;
-pub use self::verify::{Signed, Unproven};
+pub use self::files::{Dossier, named_entries};
+pub use self::verify::{Change, Signed, Unproven};

@@ -3,13 +3,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
+use comity_core::dossier::DossierChange;
 use comity_core::dsse::Envelope;
-use comity_core::export::{KeyStanding, ListDigest, VerifiedList};
+use comity_core::export::{KeyStanding, ListDigest, PublicList, PublishedStatus, VerifiedList};
 use comity_core::genesis::Genesis;
+use comity_core::list::{EntryId, Publication};
+use comity_core::network::{EndStatus, Network};
 use comity_core::roster::MemberStatus;
-use comity_core::{MemberId, sha256};
+use comity_core::{MemberId, Timestamp, sha256};
 
 use crate::contents::{CONTENTS, Contents, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
+use crate::files::named_entries;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
@@ -40,6 +44,14 @@ pub struct Signed {
     pub contents: Contents,
     /// The hash of the statement's file. It depends on every other file.
     pub sha256: Hex32,
+}
+
+/// What has happened on the list since a dossier was written.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Change {
+    pub what: DossierChange,
+    /// In list time, if it was published about the entry.
+    pub time: Option<Timestamp>,
 }
 
 fn malformed<E: ToString>(file: &'static str) -> impl Fn(E) -> Unproven {
@@ -100,6 +112,30 @@ impl Signed {
                 Err(malformed(STATEMENT)("its key had been replaced before it was made"))
             }
         }
+    }
+
+    /// What a newer list has published about the entry after the dossier's own proof, in that order, and then who in
+    /// its network was annulled. It follows the entry into one with which it was merged.
+    pub fn changes(&self, proof: &PublicList, newer: &PublicList) -> Vec<Change> {
+        let id = &self.contents.entry.id;
+        let entries = std::iter::successors(newer.get(id), |entry| match &entry.status {
+            PublishedStatus::Merged(into) => newer.get(into),
+            _ => None,
+        });
+        let later = entries.flat_map(|entry| &entry.history).filter(|(leaf, _)| *leaf >= self.statement.list_size);
+        let later: BTreeMap<_, _> = later.map(|(leaf, publication)| (leaf, publication)).collect();
+        let change =
+            |it: &Publication| Some(Change { what: DossierChange::of_event(&it.event)?, time: Some(it.list_time) });
+        let mut changes = Vec::from_iter(later.into_values().filter_map(change));
+        let now = Network::of(newer);
+        let is_annulled = |entry: &EntryId| now.end(entry).is_some_and(|end| end.status == EndStatus::Annulled);
+        // A list withholds the text before the annulment has its cosignatures.
+        if is_annulled(id) && !changes.iter().any(|it| matches!(it.what, DossierChange::Annulled { .. })) {
+            changes.push(Change { what: DossierChange::Annulled { entry: id.clone() }, time: None });
+        }
+        let named = named_entries(&Network::of(proof).ties_also_if_delisted(id)).into_iter().filter(is_annulled);
+        changes.extend(named.map(|entry| Change { what: DossierChange::NetworkAnnulled { entry }, time: None }));
+        changes
     }
 
     /// What a list says of the signer.

@@ -222,6 +222,7 @@ pub struct ApprovalWarnings {
 pub struct Caution {
     /// DELISTED_BEFORE (entry, ground), REMOVES (entry, removed), AMENDED_SINCE (entry, added, removed), NAMES_SUBJECT,
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
+    /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     /// The same in English.
@@ -9542,6 +9543,107 @@ pub struct RequestDossierRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "7")]
     pub request_id: ::prost::alloc::string::String,
+    /// Own evidence that goes in although it has no link to the entry.
+    #[prost(string, repeated, tag = "8")]
+    pub add: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDossierOmissionsRequest {
+    #[prost(string, tag = "1")]
+    pub approval: ::prost::alloc::string::String,
+    /// At most 1,000, which is also the default.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDossierOmissionsResponse {
+    /// Those that the request does not name come first.
+    #[prost(message, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<OmittedRecord>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OmittedRecord {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Empty if a partner has not released it.
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub banner: ::prost::alloc::string::String,
+    /// REASON (reason), NEVER_IN_PROCEEDINGS, TAKEN_BACK, UNLINKED, ON_INCIDENT, LATER, NOT_SEEN or OF_PARTNER.
+    #[prost(message, optional, tag = "4")]
+    pub why: ::core::option::Option<Code>,
+    /// The same in English.
+    #[prost(string, tag = "5")]
+    pub message: ::prost::alloc::string::String,
+    /// Whether it came or changed after the request.
+    #[prost(bool, tag = "6")]
+    pub is_later: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDossiersRequest {
+    /// Only those on this entry. Empty for all.
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// At most 1,000, which is also the default.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDossiersResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub dossiers: ::prost::alloc::vec::Vec<Dossier>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Dossier {
+    #[prost(string, tag = "1")]
+    pub approval: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub entry: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub authority: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub case: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub intended_use: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "6")]
+    pub exhibits: u32,
+    #[prost(string, tag = "7")]
+    pub banner: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "8")]
+    pub approve_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When it was first written, if the node knows.
+    #[prost(message, optional, tag = "9")]
+    pub write_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether it was written, or may have been: before an upgrade from 0.4.0, or before a declared loss.
+    #[prost(bool, tag = "10")]
+    pub is_given: bool,
+    /// Empty unless it is given.
+    #[prost(message, repeated, tag = "11")]
+    pub changes: ::prost::alloc::vec::Vec<DossierChange>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DossierChange {
+    /// AMENDED (entry), DELISTED (entry, ground), ANNULLED (entry), MERGED (entry, into), NETWORK_ANNULLED (entry),
+    /// EXHIBIT_CHANGED or EXHIBIT_WITHDRAWN (exhibit, record), or NEW_EVIDENCE (record).
+    #[prost(message, optional, tag = "1")]
+    pub code: ::core::option::Option<Code>,
+    /// The same in English.
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
+    /// The id with which `TaskService.TickTasks` ticks it off as authority_told.
+    #[prost(string, tag = "3")]
+    pub task: ::prost::alloc::string::String,
+    #[prost(bool, tag = "4")]
+    pub is_told: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DossierOmission {
@@ -9702,6 +9804,59 @@ pub mod dossier_service_client {
                 .insert(GrpcMethod::new("comity.v1.DossierService", "RequestDossier"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The titles of the evidence that concerns a requested or approved dossier and is not in it, as far as the caller is
+        /// cleared: own and partners', on the entry or on its incidents.
+        pub async fn list_dossier_omissions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDossierOmissionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDossierOmissionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.DossierService/ListDossierOmissions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.DossierService", "ListDossierOmissions"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The approved dossiers that the caller is cleared for, oldest first, with what has changed since each was written.
+        pub async fn list_dossiers(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDossiersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDossiersResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.DossierService/ListDossiers",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.DossierService", "ListDossiers"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The signed files of an approved dossier, for its requester only. The access log records each exhibit with the authority.
         pub async fn export_dossier(
             &mut self,
@@ -9747,6 +9902,23 @@ pub mod dossier_service_server {
             &self,
             request: tonic::Request<super::RequestDossierRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// The titles of the evidence that concerns a requested or approved dossier and is not in it, as far as the caller is
+        /// cleared: own and partners', on the entry or on its incidents.
+        async fn list_dossier_omissions(
+            &self,
+            request: tonic::Request<super::ListDossierOmissionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDossierOmissionsResponse>,
+            tonic::Status,
+        >;
+        /// The approved dossiers that the caller is cleared for, oldest first, with what has changed since each was written.
+        async fn list_dossiers(
+            &self,
+            request: tonic::Request<super::ListDossiersRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDossiersResponse>,
+            tonic::Status,
+        >;
         /// The signed files of an approved dossier, for its requester only. The access log records each exhibit with the authority.
         async fn export_dossier(
             &self,
@@ -9864,6 +10036,100 @@ pub mod dossier_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RequestDossierSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.DossierService/ListDossierOmissions" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDossierOmissionsSvc<T: DossierService>(pub Arc<T>);
+                    impl<
+                        T: DossierService,
+                    > tonic::server::UnaryService<super::ListDossierOmissionsRequest>
+                    for ListDossierOmissionsSvc<T> {
+                        type Response = super::ListDossierOmissionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDossierOmissionsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as DossierService>::list_dossier_omissions(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDossierOmissionsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.DossierService/ListDossiers" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDossiersSvc<T: DossierService>(pub Arc<T>);
+                    impl<
+                        T: DossierService,
+                    > tonic::server::UnaryService<super::ListDossiersRequest>
+                    for ListDossiersSvc<T> {
+                        type Response = super::ListDossiersResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDossiersRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as DossierService>::list_dossiers(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDossiersSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -22037,7 +22303,8 @@ pub struct TasksIncomplete {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
-    /// printouts_destroyed, which counts for the caller alone; applicant_told or measure_kept, which count for everybody.
+    /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept or authority_told, which
+    /// count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, delisting requests or entries. 1 to 1000.

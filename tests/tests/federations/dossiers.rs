@@ -11,6 +11,7 @@ use comity_core::sha256;
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 
+use crate::corrections::{as_approver, draft_all, list_all, ok, with_a_list, words};
 use crate::support::Setup;
 
 const AUTHORITY: &str = "Parquet <national>";
@@ -104,6 +105,37 @@ async fn records(setup: &Setup, entry: &str) -> ([String; 4], Vec<String>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_mistyped_number_is_flagged_and_later_evidence_reaches_the_writer_and_becomes_a_task() {
+    let setup = &with_a_list().await;
+    draft_all(setup).await;
+    let entry = format!("CW-{}-0001", comity_system::now().to_jiff().strftime("%Y"));
+    let evidence = |title: &str| {
+        let document =
+            json!({ "title": title, "marking": { "tier": "restricted" }, "material": "audio", "links": [entry] });
+        let file = setup.file("record.json", &document.to_string());
+        format!("evidence add --sha256 {} -f {file}", "7".repeat(64))
+    };
+    let warned = async |line: &str, said: &[&str]| setup.refused(Exit::Ok, "FR", Operator, &words(line), said).await;
+    warned(&evidence("A confession"), &[&entry, "no entry has this number"]).await;
+    list_all(setup).await;
+    let asked = ok(setup, &format!("dossier make {entry} --for Prosecutor --case 1/26 --use lead")).await;
+    assert!(asked["cautions"].to_string().contains("before this entry did"), "{asked}");
+    as_approver(setup, "yes", &asked["id"]).await;
+    ok(setup, &evidence("A retraction")).await;
+    let (approval, dir) = (id(&asked), path(setup, "usb"));
+    fs::create_dir(&dir).unwrap();
+    warned(&format!("dossier write {approval} {dir}/dossier"), &["not in the dossier", "A retraction"]).await;
+    let verify = format!("dossier verify {dir} --genesis {}", path(setup, "genesis.json"));
+    setup.refused(Exit::VerificationFailed, "FR", Operator, &words(&verify), &["usb/dossier"]).await;
+
+    let tasks = async || ok(setup, "tasks --kind tell_authority").await["tasks"].as_array().unwrap().len();
+    assert_eq!(tasks().await, 1);
+    ok(setup, &format!("tasks tick authority_told {approval}")).await;
+    let change = &ok(setup, "dossier list").await["dossiers"][0]["changes"][0];
+    assert_eq!((&change["code"], &change["is_told"], tasks().await), (&json!("NEW_EVIDENCE"), &json!(true), 0));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs Python"]
 async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
@@ -122,9 +154,12 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
         "says: CANARY reason",
         "withdrawn or recalled",
         "never be used",
+        "CANARY of Germany",
     ] {
-        assert!(crate::support::flat(&shown).contains(words) && !shown.contains(&secret[3]), "{words}: {shown}");
+        assert!(crate::support::flat(&shown).contains(words), "{words}: {shown}");
     }
+    assert!(shown.contains(&secret[3]), "the approver is cleared for what the requester is not: {shown}");
+    assert!(!setup.read("FR", Operator, &["approve", "show", &approval]).await.contains(&secret[3]));
     setup.ok("FR", Approver, &["approve", "yes", &approval]).await;
     setup.refused(Exit::Ok, "FR", Operator, &write, &["exhibit 3", "gets no material"]).await;
 

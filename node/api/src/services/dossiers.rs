@@ -1,22 +1,44 @@
 //! `DossierService`.
 
-use comity_app::{AppError, Enclosures, NewDossier};
-use comity_core::FieldProblem;
+use std::collections::BTreeSet;
+
+use comity_app::{AppError, ApprovalView, DossierView, Enclosures, NewDossier};
 use comity_core::access::Touched;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::ApprovalId;
 use comity_core::dossier::{AUTHORITY_PREFIX, Addressee, Selection};
+use comity_core::list::EntryId;
+use comity_core::{FieldProblem, SpiffeId};
 use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
 
+use crate::caller::AccessScope;
 use crate::caller::context;
-use crate::convert::{self, parse};
+use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
 use crate::services::service::service;
-use crate::status;
+use crate::{paging, status};
 
 service!(Dossiers);
+
+impl Dossiers {
+    /// The approval of a dossier, if the person may see it.
+    async fn approval(
+        &self,
+        person: &SpiffeId,
+        id: &str,
+        scope: &AccessScope,
+    ) -> Result<(ApprovalView, Selection), Status> {
+        let id = parse::<ApprovalId>("approval", id)?.to_string();
+        scope.touch(Touched::resource(&id));
+        let found = self.node.approvals.approval(person, &id).await.map_err(status::of)?;
+        match found.action.clone() {
+            Action::Record(RecordAction::Dossier(selection)) => Ok((found, *selection)),
+            _ => Err(status::of(AppError::NotFound("dossier"))),
+        }
+    }
+}
 
 #[tonic::async_trait]
 impl v1::dossier_service_server::DossierService for Dossiers {
@@ -27,9 +49,13 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
-        for (field, count) in [("with_sources", request.with_sources.len()), ("leave_out", request.leave_out.len())] {
-            if count > Selection::RECORDS_MAX {
-                return Err(status::field(field, FieldProblem::TooMany { max: Selection::RECORDS_MAX }));
+        for (field, count, max) in [
+            ("with_sources", request.with_sources.len(), Selection::RECORDS_MAX),
+            ("add", request.add.len(), Selection::RECORDS_MAX),
+            ("leave_out", request.leave_out.len(), Selection::LEFT_OUT_MAX),
+        ] {
+            if count > max {
+                return Err(status::field(field, FieldProblem::TooMany { max }));
             }
         }
         let leave_out =
@@ -39,13 +65,60 @@ impl v1::dossier_service_server::DossierService for Dossiers {
             to: Addressee { authority: request.authority, case: request.case },
             intended_use: parse("intended_use", &request.intended_use)?,
             with_sources: request.with_sources.iter().map(|id| parse("with_sources", id)).collect::<Result<_, _>>()?,
+            add: request.add.iter().map(|id| parse("add", id)).collect::<Result<_, _>>()?,
             leave_out: leave_out.collect::<Result<_, _>>()?,
         };
         scope.touch(Touched::resource(new.entry.to_string()));
         let asked = call.ask_once(self.node.records.ask_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
-        scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None)));
+        scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| Touched::record(id, None)));
         Ok(Response::new(convert::approval(asked, true, now())))
+    }
+
+    async fn list_dossier_omissions(
+        &self,
+        request: Request<v1::ListDossierOmissionsRequest>,
+    ) -> Result<Response<v1::ListDossierOmissionsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let (person, request) = (&caller.peer.id, request.into_inner());
+        let (found, selection) = self.approval(person, &request.approval, &scope).await?;
+        let all = self
+            .node
+            .records
+            .dossier_omissions(person, &selection, found.approval.created)
+            .await
+            .map_err(status::of)?;
+        let named = BTreeSet::from_iter(selection.records());
+        let asked = (paging::limited(request.page_size), request.page_token.as_str());
+        let (page, next_page_token) = paging::page(all, asked, |it| (named.contains(&it.id), it.id))?;
+        scope.touch_all(page.iter().map(|it| Touched::record(it.id, Some(it.version)).by("title")));
+        let records = page.into_iter().map(|it| v1::OmittedRecord {
+            id: it.id.to_string(),
+            title: it.title,
+            banner: it.marking.to_string(),
+            why: Some(convert::code(&it.why)),
+            message: it.why.to_string(),
+            is_later: it.is_later,
+        });
+        Ok(Response::new(v1::ListDossierOmissionsResponse { records: records.collect(), next_page_token }))
+    }
+
+    async fn list_dossiers(
+        &self,
+        request: Request<v1::ListDossiersRequest>,
+    ) -> Result<Response<v1::ListDossiersResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let request = request.into_inner();
+        let only: Option<EntryId> = parse_optional("entry", &request.entry)?;
+        let is_wanted = |_: &str, entry: &EntryId| only.as_ref().is_none_or(|only| only == entry);
+        let all = self.node.records.dossiers(&caller.peer.id, &is_wanted).await.map_err(status::of)?;
+        let asked = (paging::limited(request.page_size), request.page_token.as_str());
+        let (page, next_page_token) = paging::page(all, asked, |it| (it.requested, it.approval.clone()))?;
+        scope.touch_all(page.iter().map(|it| Touched::resource(&it.approval)));
+        Ok(Response::new(v1::ListDossiersResponse {
+            dossiers: page.into_iter().map(dossier).collect(),
+            next_page_token,
+        }))
     }
 
     async fn export_dossier(
@@ -54,12 +127,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
     ) -> Result<Response<v1::ExportDossierResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let (person, request) = (&caller.peer.id, request.into_inner());
-        let id = parse::<ApprovalId>("approval", &request.approval)?.to_string();
-        scope.touch(Touched::resource(&id));
-        let found = self.node.approvals.approval(person, &id).await.map_err(status::of)?;
-        let Action::Record(RecordAction::Dossier(selection)) = &found.action else {
-            return Err(status::of(AppError::NotFound("dossier")));
-        };
+        let (found, selection) = self.approval(person, &request.approval, &scope).await?;
         let enclosures = Enclosures {
             proof_sha256: parse("proof_sha256", &request.proof_sha256)?,
             proof_size: request.proof_size,
@@ -78,10 +146,34 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let files = self
             .node
             .records
-            .export_dossier(person, &found.approval, selection, &enclosures)
+            .export_dossier(person, &found.approval, &selection, &enclosures)
             .await
             .map_err(status::of)?;
         let files = files.into_iter().map(|(name, contents)| v1::DossierFile { name, contents }).collect();
         Ok(Response::new(v1::ExportDossierResponse { files }))
+    }
+}
+
+fn dossier(view: DossierView) -> v1::Dossier {
+    let of_evidence = view.changes.iter().filter_map(|it| Some(it.evidence.as_ref()?.marking.clone()));
+    let marking = view.marking.into_iter().chain(of_evidence).reduce(|all, next| all.combine(&next));
+    let changes = view.changes.into_iter().map(|it| v1::DossierChange {
+        code: Some(convert::code(&it.change)),
+        message: it.change.to_string(),
+        task: it.task,
+        is_told: it.told.is_some(),
+    });
+    v1::Dossier {
+        approval: view.approval,
+        entry: view.selection.entry.to_string(),
+        intended_use: view.selection.intended_use.as_str().to_owned(),
+        exhibits: u32::try_from(view.selection.exhibits.len()).unwrap_or(u32::MAX),
+        authority: view.selection.to.authority,
+        case: view.selection.to.case,
+        banner: marking.map(|it| it.to_string()).unwrap_or_default(),
+        approve_time: convert::time(view.approved),
+        write_time: view.written.and_then(convert::time),
+        is_given: view.is_given,
+        changes: changes.collect(),
     }
 }

@@ -72,6 +72,13 @@ impl Records {
         Ok(convert::record(found, true))
     }
 
+    /// A version that a call has stored, with the warnings about its links.
+    async fn stored(&self, author: &SpiffeId, own: comity_app::OwnRecord) -> Result<v1::Record, Status> {
+        self.node.records.note_unknown_entries(author, &own.row).await.map_err(status::of)?;
+        let cautions = convert::cautions(self.node.records.unknown_entries(&own.row.document));
+        Ok(v1::Record { cautions, ..convert::own_record(own, true) })
+    }
+
     /// The approval that a call has made.
     async fn waiting(&self, person: &SpiffeId, id: &str, scope: &AccessScope) -> Result<v1::Approval, Status> {
         scope.touch(Touched::resource(id));
@@ -106,7 +113,7 @@ impl v1::record_service_server::RecordService for Records {
         if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
             self.node.records.inherit_base(&caller.peer.id, own.row.id, original).await.map_err(status::of)?;
         }
-        Ok(Response::new(convert::own_record(own, true)))
+        self.stored(&caller.peer.id, own).await.map(Response::new)
     }
 
     async fn update_record(&self, request: Request<v1::UpdateRecordRequest>) -> Result<Response<v1::Record>, Status> {
@@ -128,7 +135,7 @@ impl v1::record_service_server::RecordService for Records {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
         scope.touch(Touched::record(id, Some(own.row.version)));
-        Ok(Response::new(convert::own_record(own, true)))
+        self.stored(&caller.peer.id, own).await.map(Response::new)
     }
 
     async fn add_custody_event(
@@ -173,7 +180,12 @@ impl v1::record_service_server::RecordService for Records {
             amends = self.node.records.amended(id).await.map_err(status::of)?;
             outdated = self.node.records.amended_since(id).await.map_err(status::of)?;
         }
-        let (amends, cautions) = (amends.map(|it| it.to_string()).unwrap_or_default(), convert::cautions(outdated));
+        let unknown = match &view {
+            RecordView::Own(own) => self.node.records.unknown_entries(&own.row.document),
+            RecordView::Received(_) => Vec::new(),
+        };
+        let cautions = convert::cautions(outdated.into_iter().chain(unknown));
+        let amends = amends.map(|it| it.to_string()).unwrap_or_default();
         Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view, true) }))
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{Node, ServingState, TaskFilter, TaskView};
 use comity_core::access::Touched;
+use comity_core::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use comity_core::{Cause, FieldProblem, RecordId, SpiffeId, canonical};
@@ -73,6 +74,12 @@ impl v1::task_service_server::TaskService for Tasks {
         }
         let id = |text: &String| match tick {
             Tick::MeasureKept => convert::parse("ids", text).map(|id: EntryId| id.to_string()),
+            Tick::AuthorityTold => match text.split_once('/') {
+                Some((id, key)) if key.len() == 10 && key.bytes().all(|byte| byte.is_ascii_hexdigit()) => {
+                    convert::parse("ids", id).map(|id: ApprovalId| format!("{id}/{key}"))
+                }
+                _ => Err(status::field("ids", FieldProblem::invalid("expected an id such as A-7K3M9QXT/3F9A2C1D07"))),
+            },
             Tick::PrintoutsDestroyed | Tick::ApplicantTold => {
                 convert::parse("ids", text).map(|id: RecordId| id.to_string())
             }

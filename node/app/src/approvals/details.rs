@@ -276,13 +276,13 @@ impl Approvals {
 
 /// The records on each page. There is at least one page.
 fn pages(action: &Action) -> Vec<Vec<RecordId>> {
-    let records = action.records();
+    let records = action.records_with_documents();
     match action {
         // A set has its documents in its items. A partner's recall and a lost record have none here.
         Action::Set(_) | Action::Recall(RecallAction::CannotComply { .. } | RecallAction::RecallLost { .. }) => {
             vec![Vec::new()]
         }
-        // No policy stands between this approval and the reader, so older clients, too, must show every record.
+        // No policy stands between this approval and the reader, so older clients, too, must show every exhibit.
         Action::Record(RecordAction::Dossier(_)) => vec![records],
         _ if records.is_empty() => vec![records],
         _ => records.chunks(PAGE_RECORDS).map(<[_]>::to_vec).collect(),

@@ -1,18 +1,21 @@
-//! Who may approve and write a dossier, and what ends it.
+//! Who may approve and write a dossier, what it omits, what ends it, and what changes after it.
+
+use std::collections::BTreeMap;
 
 use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::action::{Action, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::document::IntendedUse;
-use comity_core::dossier::Addressee;
+use comity_core::dossier::{Addressee, DossierChange, WhyOmitted};
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
+use comity_core::task::Tick;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use serde_json::json;
 
 use super::link_tests::{adopt, table};
 use super::view::{Decided, SetDecision};
-use crate::test_node::{TestNode, operator, person, policy_officer};
+use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier};
 
 async fn with_evidence() -> (TestNode, EntryId, RecordId) {
@@ -26,12 +29,17 @@ async fn with_evidence() -> (TestNode, EntryId, RecordId) {
 }
 
 async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
+    ask_adding(node, entry, &[]).await
+}
+
+async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Result<String, Reason> {
     let to = Addressee { authority: "The prosecutor".into(), case: "1/26".into() };
     let new = NewDossier {
         entry: entry.clone(),
         to,
         intended_use: IntendedUse::Lead,
         with_sources: [].into(),
+        add: add.iter().copied().collect(),
         leave_out: [].into(),
     };
     let asked = node.records.ask_dossier(&operator(), new).await.map_err(|error| error.reason())?;
@@ -138,4 +146,78 @@ async fn a_restore_ends_approved_dossiers_and_keeps_a_recalled_exhibit_out_of_ne
     let record = AccessRecord::new(comity_system::now(), "this node", "declare loss");
     node.store.access_log().open_incarnation(AccessRecord { loss: Some(loss.into()), ..record }).await.unwrap();
     assert_eq!(write(&node, operator(), &after, |_| ()).await, Err(Reason::ApprovalExpired));
+}
+
+async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Value) -> RecordId {
+    let marking = json!({ "tier": tier });
+    let evidence =
+        json!({ "title": "Radar", "marking": marking, "material": "audio", "sha256": Hex32([8; 32]), "links": links });
+    let created = node.records.create_record(who, RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
+    created.unwrap().row.id
+}
+
+async fn omitted(node: &TestNode, who: &SpiffeId, id: &str) -> BTreeMap<RecordId, WhyOmitted> {
+    let view = node.approvals.approval(who, id).await.unwrap();
+    let Action::Record(RecordAction::Dossier(selection)) = &view.action else { panic!("{view:?}") };
+    let found = node.records.dossier_omissions(who, selection, view.approval.created).await.unwrap();
+    found.into_iter().map(|it| (it.id, it.why)).collect()
+}
+
+async fn lower_clearance(node: &TestNode) {
+    let people =
+        json!({ "default": { "tier": "secret" }, "people": { operator().name(): { "tier": "confidential" } } });
+    node.approve(node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap()).await;
+}
+
+#[tokio::test]
+async fn evidence_on_the_attack_is_named_to_whoever_is_cleared_for_it_and_can_be_added() {
+    let ((node, entry, _), senior) = (with_evidence().await, person("operator", "senior"));
+    lower_clearance(&node).await;
+    let attack = br#"{"title":"Tellban","marking":{"tier":"official"},"date":"2015","place":"Tellban"}"#;
+    let attack = node.records.create_record(&senior, RecordKind::Incident, attack, None).await.unwrap().row.id;
+    add(&node, &senior, "official", json!([entry, attack])).await;
+    let radar = add(&node, &senior, "official", json!([attack])).await;
+    let alibi = add(&node, &senior, "secret", json!([entry])).await;
+    let id = ask(&node, &entry).await.unwrap();
+    let retraction = add(&node, &senior, "official", json!([entry])).await;
+    let mut expected = BTreeMap::from([(radar, WhyOmitted::OnIncident), (retraction, WhyOmitted::Later)]);
+    assert_eq!(omitted(&node, &operator(), &id).await, expected);
+    expected.insert(alibi, WhyOmitted::NotSeen);
+    assert_eq!(omitted(&node, &approver(), &id).await, expected);
+
+    assert_eq!(ask_adding(&node, &entry, &[alibi]).await, Err(Reason::FieldInvalid));
+    assert!(omitted(&node, &operator(), &ask_adding(&node, &entry, &[radar]).await.unwrap()).await.is_empty());
+    let unlinked =
+        json!({ "title": "Radar", "marking": { "tier": "official" }, "material": "audio", "sha256": Hex32([8; 32]) });
+    node.edit(radar, &unlinked.to_string()).await;
+    let again = ask(&node, &entry).await.unwrap();
+    assert_eq!(omitted(&node, &operator(), &again).await, [(radar, WhyOmitted::Unlinked)].into());
+}
+
+#[tokio::test]
+async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_ticks_it_off() {
+    let ((node, entry, tape), senior) = (with_evidence().await, person("operator", "senior"));
+    lower_clearance(&node).await;
+    let (written, unwritten) = (ask(&node, &entry).await.unwrap(), ask(&node, &entry).await.unwrap());
+    approve(&node, &written).await.unwrap();
+    approve(&node, &unwritten).await.unwrap();
+    table(&node, node.draft().await.id, Some(entry.clone())).await;
+    write(&node, operator(), &written, |_| ()).await.unwrap();
+    let open = async |who: &SpiffeId| {
+        let changes = node.records.dossiers(who, &|_, _| true).await.unwrap().into_iter().flat_map(|it| it.changes);
+        changes.filter(|it| it.told.is_none()).map(|it| (it.task, it.change)).unzip::<_, _, Vec<_>, Vec<_>>()
+    };
+    assert_eq!(open(&senior).await.1, []);
+
+    let record = add(&node, &senior, "secret", json!([entry])).await;
+    node.records.withdraw_record(&operator(), tape, None).await.unwrap();
+    let (tasks, changes) = open(&operator()).await;
+    assert_eq!(changes, [DossierChange::ExhibitWithdrawn { exhibit: 1, record: tape }]);
+    let hidden = open(&senior).await.0.into_iter().collect();
+    let refused = node.tasks.tick(&operator(), Tick::AuthorityTold, hidden, false).await;
+    assert_eq!(refused.unwrap_err().reason(), Reason::NotFound);
+    node.tasks.tick(&operator(), Tick::AuthorityTold, tasks.into_iter().collect(), false).await.unwrap();
+    let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+    assert_eq!(open(&senior).await.1, [DossierChange::Annulled { entry }, DossierChange::NewEvidence { record }]);
 }

@@ -13,6 +13,7 @@ use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::approval_basis::Basis;
+use comity_core::action::RecordAction;
 
 /// A page of approvals ends when its sets have so many items.
 const PAGE_MAX_ITEMS: usize = 20_000;
@@ -45,6 +46,7 @@ impl Approvals {
             warnings = self.warnings(&action).await?;
             warnings.cautions = match &action {
                 Action::Command(command) => self.ballots.cautions(reader, command).await?,
+                Action::Record(RecordAction::Dossier(selection)) => self.records.cautions_of_dossier(selection).await?,
                 Action::Record(action) => self.records.cautions_of_share(reader, action).await?,
                 _ => Vec::new(),
             };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::dossier::Selection;
 use comity_core::export::ListDigest;
-use comity_core::list::Publication;
+use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_dossier::{Cover, Dossier, EntryFacts, Exhibit};
@@ -43,8 +43,7 @@ impl Records {
         let written = comity_system::now();
         let approved = approved_for(person, approval, written)?;
         // INVARIANT: a declared loss ends it, because a correction or recall of an exhibit may be among what is lost.
-        let loss = self.store.access_log().opening().await.map_err(InternalError::AccessLog)?;
-        if loss.is_some_and(|leaf| !leaf.record().is_ok_and(|loss| loss.at < approved)) {
+        if self.has_loss_since(approved).await? {
             let problem = "a loss was declared after its approval: it must be requested again".to_owned();
             return Err(AppError::Precondition { reason: Reason::ApprovalExpired, problem });
         }
@@ -65,9 +64,12 @@ impl Records {
                 .to_owned();
             return Err(AppError::Precondition { reason: Reason::NothingAgreed, problem });
         }
+        let (member, ties) = (self.members.member(), network.ties_also_if_delisted(&selection.entry));
         let dossier = Dossier {
             genesis: self.members.genesis(),
-            member: self.members.member(),
+            member,
+            contact: self.members.roster(|roster| roster.get(member)?.row.contact.clone()),
+            delisting: self.delisting_statement(&view.entry).await?,
             cover: Cover {
                 approval: approval.id.clone(),
                 to: selection.to.clone(),
@@ -84,12 +86,27 @@ impl Records {
                 history,
             },
             measures: &view.entry.measures,
-            ties: network.ties(&selection.entry),
+            ties: &ties,
             exhibits,
             list,
             proof_sha256: enclosures.proof_sha256,
         };
-        Ok(dossier.sign(&self.members.keys().node).map_err(not_made)?)
+        let files = dossier.sign(&self.members.keys().node).map_err(not_made)?;
+        self.note_written(approval, (written, list.size), &ties).await?;
+        Ok(files)
+    }
+
+    /// `None` if the entry is listed.
+    async fn delisting_statement(&self, entry: &Entry) -> Result<Option<String>, AppError> {
+        let of_delisting = |bytes: &[u8]| match Publication::from_bytes(bytes).ok()? {
+            Publication { event: PublishedEvent::Delisted { .. }, by: Authority::Ballot(it), .. } => {
+                Some(it.public_part)
+            }
+            _ => None,
+        };
+        let find = |list: &ListState| entry.history.iter().find_map(|leaf| of_delisting(list.publication(*leaf)?));
+        let Some(digest) = self.consensus.read(find) else { return Ok(None) };
+        Ok(Some(Statement::from_json(&self.agreed_list.public_bytes(digest).await?).map_err(not_made)?.statement))
     }
 
     async fn exhibits(

@@ -2,15 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::action::RecordAction;
 use comity_core::clearance::Clearance;
 use comity_core::document::{IntendedUse, LinkTarget};
 use comity_core::dossier::{Addressee, Chosen, Omission, Omitted, Selection};
 use comity_core::list::{EntryId, EntryStatus};
 use comity_core::marking::Handling;
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, canonical, counted};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, counted};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
@@ -18,7 +17,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::related::Related;
 use crate::records::view::RecordView;
-use crate::records::{Position, ROWS_PER_PAGE, Records, ensure_not_taken_back};
+use crate::records::{Position, Records, ensure_not_taken_back};
 
 #[derive(Debug, Clone)]
 pub struct NewDossier {
@@ -26,6 +25,8 @@ pub struct NewDossier {
     pub to: Addressee,
     pub intended_use: IntendedUse,
     pub with_sources: BTreeSet<RecordId>,
+    /// Own evidence that goes in without a link to the entry.
+    pub add: BTreeSet<RecordId>,
     /// With the reasons.
     pub leave_out: BTreeMap<RecordId, String>,
 }
@@ -43,14 +44,18 @@ impl NewDossier {
 
     /// A record that the author may not see gets the same answer as one that does not exist.
     fn check(&self, selection: &Selection, rows: &[StoredRecord]) -> Result<(), Violations> {
-        let bytes: usize = rows.iter().map(|row| row.document.to_json().len()).sum();
-        if rows.len() > Selection::RECORDS_MAX || bytes > Selection::MAX_BYTES {
-            let (count, max) = (rows.len(), Selection::RECORDS_MAX);
+        let exhibits = BTreeSet::from_iter(selection.exhibits.iter().map(|it| it.record));
+        let documents = rows.iter().filter(|row| exhibits.contains(&row.id)).map(|row| row.document.to_json().len());
+        let (count, bytes, max) = (exhibits.len(), documents.sum::<usize>(), Selection::RECORDS_MAX);
+        if count > max || bytes > Selection::MAX_BYTES {
             let problem = format!(
-                "has {count} records of {bytes} bytes: a dossier has at most {max}, of {} bytes",
+                "has {count} records of {bytes} bytes: a dossier has at most {max}, of {} bytes, so leave some out",
                 Selection::MAX_BYTES
             );
             return Err(Violations::one("entry", FieldProblem::TooMany { max }.explained(problem)));
+        }
+        if selection.left_out.len() > Selection::LEFT_OUT_MAX {
+            return Err(Violations::one("leave_out", FieldProblem::TooMany { max: Selection::LEFT_OUT_MAX }));
         }
         let mut violations = Violations::default();
         selection.check(&mut violations);
@@ -59,6 +64,10 @@ impl NewDossier {
                 "with_sources",
                 FieldProblem::NotFound.explained(format!("{id} is not an exhibit of this dossier")),
             );
+        }
+        let is_evidence = |id: &RecordId| id.kind() == RecordKind::Evidence && rows.iter().any(|row| row.id == *id);
+        for id in self.add.iter().filter(|id| !is_evidence(id)) {
+            violations.push("add", FieldProblem::NotFound.explained(format!("{id} is not this member's evidence")));
         }
         for id in self.leave_out.keys().filter(|id| rows.iter().all(|row| row.id != **id)) {
             violations
@@ -74,7 +83,7 @@ impl Records {
     #[boxed]
     pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<Asked, AppError> {
         self.ensure_dossier_is_possible(&new.entry)?;
-        let related = self.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
+        let mut related = self.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;
         let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
         let (mut exhibits, mut left_out) = (Vec::new(), Vec::new());
@@ -90,7 +99,10 @@ impl Records {
                 });
             }
         }
-        for row in self.unlinked(author, &related).await? {
+        let selected = BTreeSet::from_iter(rows.iter().map(|row| row.id));
+        let incidents = selected.iter().filter(|id| id.kind() == RecordKind::Incident);
+        related.targets.extend(incidents.copied().map(LinkTarget::Record));
+        for row in self.unlinked(author, &related).await?.into_iter().filter(|row| !selected.contains(&row.id)) {
             left_out.push(Omitted { record: row.id, why: Omission::Unlinked });
             rows.push(row);
         }
@@ -116,9 +128,8 @@ impl Records {
         related: &Related,
     ) -> Result<Vec<StoredRecord>, AppError> {
         let (mut rows, mut incidents) = (Vec::new(), BTreeSet::new());
-        for view in
-            self.all_of(author, RecordKind::Evidence, &|it| related.has(it), Position::OWN).await?.into_iter().rev()
-        {
+        let belongs = |view: &RecordView| related.has(view) || new.add.contains(&view.id());
+        for view in self.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev() {
             if let RecordView::Own(own) = &view {
                 incidents.extend(view.incidents().filter(|_| new.omission(self, &own.row).is_none()));
                 rows.push(own.row.clone());
@@ -194,45 +205,12 @@ impl Records {
     }
 
     /// INVARIANT: a restore brings nothing back into a dossier.
-    fn ensure_may_be_exhibit(&self, row: &StoredRecord) -> Result<(), AppError> {
+    pub(super) fn ensure_may_be_exhibit(&self, row: &StoredRecord) -> Result<(), AppError> {
         ensure_not_taken_back(row)?;
         if !self.store.records().may_be_taken_back(row) {
             return Ok(());
         }
         let problem = format!("{} was withdrawn, recalled or corrected after the restored backup was made", row.id);
         Err(AppError::Precondition { reason: Reason::RecordState, problem })
-    }
-
-    /// For each of these records, those for whom it was approved in a dossier.
-    pub(crate) async fn addressees(
-        &self,
-        records: &[RecordId],
-    ) -> Result<BTreeMap<RecordId, BTreeSet<Addressee>>, AppError> {
-        let (mut found, mut below) = (BTreeMap::<_, BTreeSet<_>>::new(), None);
-        loop {
-            let page = self
-                .store
-                .approvals()
-                .done(ApprovalKind::Dossier, below, ROWS_PER_PAGE)
-                .await
-                .map_err(InternalError::Store)?;
-            for approval in &page {
-                let Ok(Action::Record(RecordAction::Dossier(selection))) = canonical::from_slice(&approval.payload)
-                else {
-                    return Err(InternalError::Corrupt { what: "approval", problem: approval.id.clone() }.into());
-                };
-                for chosen in selection.exhibits.iter().filter(|it| records.contains(&it.record)) {
-                    found.entry(chosen.record).or_default().insert(selection.to.clone());
-                }
-            }
-            below = page.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            if below.is_none() {
-                return Ok(found);
-            }
-        }
-    }
-
-    pub(crate) async fn addressees_of(&self, record: RecordId) -> Result<Vec<Addressee>, AppError> {
-        Ok(self.addressees(&[record]).await?.into_values().flatten().collect())
     }
 }

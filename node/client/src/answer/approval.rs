@@ -23,6 +23,7 @@ pub use self::counts::ApprovalSet;
 use crate::answer::consequences::Consequences;
 use crate::coded::Coded;
 use crate::connection::Node;
+use crate::dossier::OmittedRecord;
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
 use crate::tabled::Tabled;
@@ -105,6 +106,9 @@ pub struct Approval {
     /// What the rules would do now with its answer or motion. Only while it is pending, and only after [`Self::get`].
     #[serde(skip_serializing_if = "Consequences::is_empty")]
     pub consequences: Consequences,
+    /// What its dossier omits. Only after [`Self::with_omissions`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub omissions: Vec<OmittedRecord>,
     #[serde(skip)]
     to_sign: Option<v1::SignedCommand>,
     #[serde(skip)]
@@ -244,6 +248,7 @@ impl TryFrom<v1::Approval> for Approval {
             etag: approval.etag,
             pages: approval.pages,
             listed_already: approval.listed_already.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
+            omissions: Vec::new(),
             cautions: read_cautions(approval.warnings.iter().flat_map(|it| it.cautions.clone())),
             warnings: read_warnings(&approval.warnings.unwrap_or_default())?,
             consequences: Consequences::read(approval.consequences),

@@ -5,6 +5,7 @@ use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::member::MemberId;
 use crate::reason::Reason;
+use crate::record::RecordId;
 
 crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code.
@@ -81,6 +82,11 @@ crate::code::codes! {
         MeasuresOfOthers = "MEASURES_OF_OTHERS" { members: Vec<MemberId> },
         #[error("the members have rejected its delisting before, in ballot {:.10}", .ballot.to_string())]
         KeptBefore = "KEPT_BEFORE" { ballot: BallotId },
+        #[error("it links to {entry}, and no entry has this number. \
+            Correct the link, or it will lead to whoever gets the number")]
+        UnknownEntry = "UNKNOWN_ENTRY" { entry: EntryId },
+        #[error("{record} had the number {entry} before this entry did, so it may be about somebody else")]
+        LinkedBeforeListing = "LINKED_BEFORE_LISTING" { record: RecordId, entry: EntryId },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

@@ -100,7 +100,7 @@ impl Details {
 
     /// How many records are shown and how many are approved, if not all are shown.
     pub fn partly_shown(&self) -> Option<(usize, usize)> {
-        let (shown, all) = (self.records.len(), self.action.records().len());
+        let (shown, all) = (self.records.len(), self.action.records_with_documents().len());
         (1..all).contains(&shown).then_some((shown, all))
     }
 

@@ -60,6 +60,11 @@ impl CountryCode {
     }
 }
 
+/// The English name of a state or a union, by its code.
+pub fn state_name(code: &str) -> Option<&'static str> {
+    names().find(|(_, known)| *known == code).map(|(name, _)| name)
+}
+
 /// Each name with its code.
 fn names() -> impl Iterator<Item = (&'static str, &'static str)> {
     let regions = include_str!("../../data/names.tsv").lines().filter_map(|line| line.strip_prefix("region\t"));

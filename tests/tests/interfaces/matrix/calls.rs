@@ -374,6 +374,11 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "DossierService/ListDossierOmissions" => {
+                v1::ListDossierOmissionsRequest { approval: subject.approval.clone(), ..Default::default() }
+                    .encode_to_vec()
+            }
+            "DossierService/ListDossiers" => v1::ListDossiersRequest::default().encode_to_vec(),
             "DossierService/ExportDossier" => {
                 v1::ExportDossierRequest { approval: subject.approval.clone(), ..Default::default() }.encode_to_vec()
             }

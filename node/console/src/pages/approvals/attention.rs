@@ -53,6 +53,9 @@ texts! { struct Words {
     others_measures: "Other states still have measures", "D’autres États ont encore des mesures";
     kept_before: "The states have rejected its delisting before", "Les États ont déjà rejeté sa radiation";
     see_ballot: "See the ballot", "Voir le scrutin";
+    unknown_entry: "Links to a number that no entry has", "Renvoie à un numéro qu’aucune inscription ne porte";
+    linked_before: "An exhibit had this number before the entry did, and may be about somebody else",
+        "Une pièce portait ce numéro avant l’inscription, et peut concerner une autre personne";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -121,6 +124,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::OwnMeasure { .. }) => words.own_measure,
         Some(Attention::MeasuresOfOthers { .. }) => words.others_measures,
         Some(Attention::KeptBefore { .. }) => words.kept_before,
+        Some(Attention::UnknownEntry { .. }) => words.unknown_entry,
+        Some(Attention::LinkedBeforeListing { .. }) => words.linked_before,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -166,6 +171,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::KeptBefore { ballot }) => {
             Cell::link(Words::of(language).see_ballot, format!("/ballots/{ballot}"))
+        }
+        Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
+        Some(Attention::LinkedBeforeListing { record, .. }) => {
+            Cell::link(record.to_string(), format!("/evidence/{record}"))
         }
         Some(Attention::OpenGaps { entry, .. }) => {
             Cell::link(fill(Words::of(language).see_entry, &[&entry.to_string()]), format!("/list/{entry}"))

@@ -1,9 +1,10 @@
 //! What the approver of a dossier must know: who gets it, and what happens to each record.
 
-use comity_core::RecordId;
+use comity_client::dossier::OmittedRecord;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
-use comity_core::dossier::{Omission, Selection};
+use comity_core::dossier::{Selection, WhyOmitted};
+use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
 use crate::parts::{Cell, Fact, Table, Tone};
@@ -13,7 +14,9 @@ texts! { struct Words {
     authority: "Authority", "Autorité destinataire";
     case: "Its case reference", "Référence de la procédure";
     intended_use: "Use", "Usage";
-    caption: "What the dossier contains, and what is left out", "Pièces versées au dossier et pièces écartées";
+    caption: "What the dossier contains", "Pièces versées au dossier";
+    omitted: "Evidence that concerns the dossier and is not in it. It may speak for the subject",
+        "Pièces qui concernent le dossier sans y figurer. Elles peuvent être à décharge";
     record: "Record", "Document";
     marking: "Marking", "Marquage";
     treatment: "In the dossier", "Dans le dossier";
@@ -23,7 +26,16 @@ texts! { struct Words {
     left_out: "Left out", "Écarté";
     reason: "Your colleague’s reason: {}", "Motif de votre collègue : {}";
     never: "Its marking forbids any use in proceedings.", "Son marquage interdit tout usage en justice.";
-    unlinked: "An edit has removed its link to the entry.", "Une modification a supprimé son lien avec l’inscription.";
+    unlinked: "An edit has removed its link to the entry or to an attack.",
+        "Une modification a supprimé son lien avec l’inscription ou avec une attaque.";
+    on_incident: "It is evidence on an attack, and is not linked to the entry. A new request can add it.",
+        "Cette pièce porte sur une attaque, sans lien avec l’inscription. Une nouvelle demande peut l’ajouter.";
+    later: "It was registered or linked after the request. Only a new request includes it.",
+        "Cette pièce a été enregistrée ou rattachée après la demande. Seule une nouvelle demande l’inclura.";
+    not_seen: "The requester could not see it as evidence on the entry.",
+        "Le demandeur ne pouvait pas la voir parmi les pièces de l’inscription.";
+    of_partner: "It is a partner’s record. Only that partner can give it to the authority.",
+        "Cette pièce appartient à un partenaire, seul habilité à la remettre à l’autorité.";
     taken_back: "It was withdrawn or recalled, or a restore has lost its correction.",
         "Il a été retiré ou rappelé, ou une restauration a fait perdre sa correction.";
 } }
@@ -50,19 +62,29 @@ pub(super) fn records(language: Language, details: &Details) -> Option<Table> {
         true => row(it.record, Cell::tag(words.with_sources, Tone::Alarm).note(words.sources)),
         false => row(it.record, Cell::from(words.without_sources)),
     });
-    let left_out = selection.left_out.iter().map(|it| {
-        let why = match &it.why {
-            Omission::Reason(reason) => fill(words.reason, &[reason]),
-            Omission::NeverInProceedings => words.never.to_owned(),
-            Omission::Unlinked => words.unlinked.to_owned(),
-            Omission::TakenBack => words.taken_back.to_owned(),
+    Some(Table::new(language, words.caption, &[words.record, words.marking, words.treatment], exhibits.collect()))
+}
+
+/// `None` if there are none.
+pub(super) fn omissions(language: Language, omissions: &[OmittedRecord]) -> Option<Table> {
+    let words = Words::of(language);
+    let row = |it: &OmittedRecord| {
+        let why = match &it.why.code {
+            Some(WhyOmitted::Reason { reason }) => fill(words.reason, &[reason]),
+            Some(WhyOmitted::NeverInProceedings) => words.never.to_owned(),
+            Some(WhyOmitted::Unlinked) => words.unlinked.to_owned(),
+            Some(WhyOmitted::TakenBack) => words.taken_back.to_owned(),
+            Some(WhyOmitted::OnIncident) => words.on_incident.to_owned(),
+            Some(WhyOmitted::Later) => words.later.to_owned(),
+            Some(WhyOmitted::NotSeen) => words.not_seen.to_owned(),
+            Some(WhyOmitted::OfPartner) => words.of_partner.to_owned(),
+            None => language.in_english(&it.why.english),
         };
-        row(it.record, Cell::tag(words.left_out, Tone::Waiting).note(why))
-    });
-    Some(Table::new(
-        language,
-        words.caption,
-        &[words.record, words.marking, words.treatment],
-        left_out.chain(exhibits).collect(),
-    ))
+        let (id, pages) =
+            (it.id.to_string(), if it.id.kind() == RecordKind::Incident { "incidents" } else { "evidence" });
+        let record = Cell::link(if it.title.is_empty() { &id } else { &it.title }, format!("/{pages}/{id}"));
+        vec![record.note(id), Cell::marking(&it.banner), Cell::tag(words.left_out, Tone::Waiting).note(why)]
+    };
+    let columns = [words.record, words.marking, words.treatment];
+    (!omissions.is_empty()).then(|| Table::new(language, words.omitted, &columns, omissions.iter().map(row).collect()))
 }

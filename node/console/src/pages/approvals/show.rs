@@ -2,17 +2,18 @@
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, DelistingRequest};
+use comity_core::approval::ApprovalKind;
 
 use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
-use super::{policies, set};
+use super::{dossier, policies, set};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::requests;
-use crate::parts::{Cell, Fact, Item, NextPage};
+use crate::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -25,6 +26,8 @@ texts! { struct Words {
     effect: "If this is approved now", "En cas d’approbation immédiate";
 } }
 
+const OMISSIONS_PER_PAGE: usize = 100;
+
 #[derive(Template)]
 #[template(path = "approvals/show.html")]
 struct One {
@@ -34,6 +37,8 @@ struct One {
     effect: String,
     /// The class of the box with the effect.
     tone: &'static str,
+    /// One page of what its dossier omits.
+    omissions: Option<Table>,
     content: Content,
     next_page: NextPage,
     decision: Decision,
@@ -73,7 +78,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(language);
     let position =
         (approval.pages > 1).then(|| fill(words.position, &[&number.to_string(), &approval.pages.to_string()]));
-    let next = if number < approval.pages { (number + 1).to_string() } else { String::new() };
+    let (omitted, next) = if approval.kind == Some(ApprovalKind::Dossier) {
+        let token = visit.asked(NextPage::TOKEN);
+        Box::pin(comity_client::dossier::omissions(visit.node(), &approval, OMISSIONS_PER_PAGE, token)).await?
+    } else {
+        (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })
+    };
+    let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
     let mut page = One {
         words,
         next_page: visit.next_page(&next),
@@ -89,6 +100,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         } else {
             "info"
         },
+        omissions: dossier::omissions(language, &omitted),
         content: Content::new(visit, &source, 2)?,
         decision: Decision::new(visit, &approval, &title, offer),
     };

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use comity_client::answer::{Approval, Task};
 use comity_core::MemberId;
 use comity_core::document::Title;
+use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::subject::Slug;
@@ -105,6 +106,11 @@ impl Describing<'_> {
                 let notes = holders.into_iter().flatten().chain(has_other_cases.then(|| words.other_cases.to_owned()));
                 self.say(words.recall_annulled, &[name, &entry.to_string()], format!("/records/{record}/recall"))
                     .note(Vec::from_iter(notes).join(" "))
+            }
+            TaskKind::TellAuthority { approval, authority, case, change } => {
+                let to = if is_many { self.items() } else { format!("/approvals/{approval}") };
+                let note = if is_many { fill(words.authority_many, &[count]) } else { self.dossier_change(change) };
+                self.say(words.authority, &[authority, case], to).note(note)
             }
             TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
             TaskKind::DestroyPrintouts { record, .. } if is_many => {
@@ -221,6 +227,27 @@ impl Describing<'_> {
         self.say(one, &[&self.motion(motion)], format!("/ballots/{id}"))
             .note(fill(words.tabled_by, &[proposer]))
             .button(words.respond)
+    }
+
+    fn dossier_change(&self, change: &DossierChange) -> String {
+        let words = self.words;
+        match change {
+            DossierChange::Amended { entry } => fill(words.dossier_amended, &[&entry.to_string()]),
+            DossierChange::Delisted { entry, .. } => fill(words.dossier_delisted, &[&entry.to_string()]),
+            DossierChange::Annulled { entry } => fill(words.dossier_annulled, &[&entry.to_string()]),
+            DossierChange::Merged { entry, into } => {
+                fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()])
+            }
+            DossierChange::NetworkAnnulled { entry } => fill(words.dossier_network, &[&entry.to_string()]),
+            DossierChange::MeasureAttached { measure } | DossierChange::MeasureEnded { measure } => {
+                fill(words.dossier_measure, &[measure])
+            }
+            DossierChange::ExhibitChanged { exhibit, .. } => fill(words.exhibit_changed, &[&exhibit.to_string()]),
+            DossierChange::ExhibitWithdrawn { exhibit, .. } => fill(words.exhibit_withdrawn, &[&exhibit.to_string()]),
+            DossierChange::NewEvidence { record } => {
+                fill(words.new_evidence, &[self.task.names.first().unwrap_or(&record.to_string())])
+            }
+        }
     }
 
     fn motion(&self, motion: &Motion) -> String {

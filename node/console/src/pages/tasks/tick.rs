@@ -15,6 +15,7 @@ texts! { struct Words {
     printouts: "I have destroyed them", "Je les ai détruites";
     applicant: "The applicant has been told", "Le demandeur a été informé";
     measure: "Our state keeps the measure", "Notre État maintient la mesure";
+    authority: "The authority has been told", "L’autorité a été informée";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -40,6 +41,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
     match tick {
         Tick::PrintoutsDestroyed => words.printouts,
         Tick::ApplicantTold => words.applicant,
+        Tick::AuthorityTold => words.authority,
         Tick::MeasureKept => words.measure,
     }
 }

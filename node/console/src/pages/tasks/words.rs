@@ -54,6 +54,18 @@ texts! { pub(super) struct Words {
 
     delisting: "Reply to the request to delist {}", "Répondre à la demande de radiation de {}";
     reply_to_request: "Reply to the request", "Répondre à la demande";
+    authority: "Tell the authority what has changed since its dossier: {} ({})",
+        "Informer l’autorité de ce qui a changé depuis son dossier : {} ({})";
+    authority_many: "Changes: {}", "Changements : {}";
+    dossier_amended: "Entry {} was amended", "L’inscription {} a été modifiée";
+    dossier_delisted: "Entry {} was delisted", "L’inscription {} a été radiée";
+    dossier_annulled: "Entry {} was annulled", "L’inscription {} a été annulée";
+    dossier_merged: "Entry {} was merged into {}", "L’inscription {} a été fusionnée avec {}";
+    dossier_network: "Entry {}, which is in its network, was annulled", "L’inscription liée {} a été annulée";
+    dossier_measure: "National measure {} has changed", "La mesure nationale {} a changé";
+    exhibit_changed: "Exhibit {} was changed", "La pièce {} a été modifiée";
+    exhibit_withdrawn: "Exhibit {} was withdrawn or recalled", "La pièce {} a été retirée ou rappelée";
+    new_evidence: "There is new evidence: {}", "Il existe une nouvelle pièce : {}";
     applicant: "Tell the applicant that the request to delist {} was refused",
         "Informer le demandeur du rejet de la demande de radiation de {}";
     request_not_sent: "The request to delist {} has not reached {}",

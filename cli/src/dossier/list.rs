@@ -1,0 +1,54 @@
+//! `comity dossier list`.
+
+use comity_client::dossier::{self, Dossier};
+use comity_client::{Node, StatusCode};
+use comity_core::list::EntryId;
+use serde_json::json;
+
+use crate::failure::Failure;
+use crate::page::{Page, one_line};
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::when;
+
+pub(super) async fn read(node: &Node, entry: Option<&EntryId>) -> Result<Vec<Dossier>, Failure> {
+    dossier::list(node, entry).await.map_err(|error| match error.code() {
+        Some(StatusCode::Unimplemented) => {
+            Failure::error("this member's node is older than 0.5.0, and needs an upgrade for this")
+                .next("comity approve list --all")
+        }
+        _ => Asked::about("dossiers", "comity approve list --all").refused(error),
+    })
+}
+
+pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {
+    let dossiers = read(&session.node().await?, entry).await?;
+    session.output.show(&json!({ "dossiers": dossiers }), |style| {
+        let mut page = Page::new(style);
+        dossiers.iter().for_each(|dossier| describe(&mut page, dossier));
+        if dossiers.is_empty() {
+            page.line("no dossiers");
+        }
+        page.finish()
+    })
+}
+
+fn describe(page: &mut Page, dossier: &Dossier) {
+    let Dossier { approval, entry, authority, case, changes, .. } = dossier;
+    page.heading(&one_line(&format!("{approval}  on {entry}, for {authority} ({case})")));
+    page.field("marking", &dossier.banner);
+    page.field("exhibits", dossier.exhibits.to_string());
+    page.field("approved", when::minute(dossier.approve_time));
+    let written = match dossier.write_time {
+        None if dossier.is_given => "unknown: see the access log".to_owned(),
+        None => "no".to_owned(),
+        time => when::minute(time),
+    };
+    page.field("written", written);
+    for (label, is_told) in [("told", true), ("TO TELL", false)] {
+        page.fields(label, changes.iter().filter(|it| it.is_told == is_told).map(|it| &it.message));
+    }
+    if changes.iter().any(|it| !it.is_told) {
+        page.command("once done", &format!("comity tasks tick authority_told {approval}"));
+    }
+}

@@ -1,0 +1,102 @@
+//! Links from evidence to a number that no entry has yet. Whoever gets the number would get the evidence.
+
+use std::collections::BTreeSet;
+
+use comity_core::approval::Attention;
+use comity_core::calendar::days_after;
+use comity_core::document::{Document, LinkTarget};
+use comity_core::dossier::Selection;
+use comity_core::list::{EntryId, origins};
+use comity_core::{SpiffeId, Timestamp};
+use comity_store::records::StoredRecord;
+use serde::{Deserialize, Serialize};
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::notes::Note;
+use crate::records::{ROWS_PER_PAGE, Records};
+
+/// The numbers that a record has linked to before they existed. Its key is the record's id.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct EarlyLinks {
+    entries: BTreeSet<EntryId>,
+}
+
+impl Note for EarlyLinks {
+    const KIND: &'static str = "early_links";
+}
+
+impl Records {
+    /// A caution for each number in a document's links that no entry has. A node without the list has none.
+    pub fn unknown_entries(&self, document: &Document) -> Vec<Attention> {
+        self.unknown_numbers(document).into_iter().map(|entry| Attention::UnknownEntry { entry }).collect()
+    }
+
+    fn unknown_numbers(&self, document: &Document) -> BTreeSet<EntryId> {
+        let numbers = numbers(document).filter(|_| self.agreed_list.ensure_holds_list().is_ok());
+        self.consensus.read(|list| numbers.filter(|entry| list.entry(entry).is_none()).cloned().collect())
+    }
+
+    /// Remembers the unknown numbers of a version that was just stored.
+    ///
+    /// # Errors
+    /// The store cannot be written.
+    #[boxed]
+    pub async fn note_unknown_entries(&self, author: &SpiffeId, row: &StoredRecord) -> Result<(), AppError> {
+        let mut entries = self.unknown_numbers(&row.document);
+        if entries.is_empty() {
+            return Ok(());
+        }
+        entries.extend(self.note::<EarlyLinks>(row.id).await?.unwrap_or_default().entries);
+        self.add_notes(author, vec![(row.id, EarlyLinks { entries })]).await
+    }
+
+    /// The exhibits that had the entry's number before the entry did.
+    pub(crate) async fn cautions_of_dossier(&self, selection: &Selection) -> Result<Vec<Attention>, AppError> {
+        let listed: Vec<(EntryId, Timestamp)> = self.consensus.read(|list| {
+            let entries = origins(list, &selection.entry).0.into_iter();
+            entries.filter_map(|id| list.entry(&id).map(|entry| (id, entry.listed_at))).collect()
+        });
+        let mut found = Vec::new();
+        for step in selection.exhibits.chunks(ROWS_PER_PAGE) {
+            let ids = Vec::from_iter(step.iter().map(|it| it.record));
+            for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
+                for (entry, at) in listed.iter().filter(|(entry, _)| numbers(&row.document).any(|it| it == entry)) {
+                    if self.was_linked_before(&row, entry, *at).await? {
+                        found.push(Attention::LinkedBeforeListing { record: row.id, entry: entry.clone() });
+                    }
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    async fn was_linked_before(
+        &self,
+        row: &StoredRecord,
+        entry: &EntryId,
+        listed: Timestamp,
+    ) -> Result<bool, AppError> {
+        if self.note::<EarlyLinks>(row.id).await?.is_some_and(|note| note.entries.contains(entry)) {
+            return Ok(true);
+        }
+        // Versions before 0.5.0 made no note. List time is not this node's clock, so a day is allowed between them.
+        let is_early = |at: Timestamp| days_after(at, 1) < listed;
+        if !is_early(row.created) {
+            return Ok(false);
+        }
+        let records = self.store.records();
+        for early in records.versions(row.id).await.map_err(InternalError::Store)?.iter().filter(|it| is_early(it.at)) {
+            let document = records.version(row.id, early.version).await.map_err(InternalError::Store)?;
+            if document.is_some_and(|document| numbers(&document).any(|it| it == entry)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+}
+
+fn numbers(document: &Document) -> impl Iterator<Item = &EntryId> {
+    document.links().iter().filter_map(|link| if let LinkTarget::Entry(entry) = link { Some(entry) } else { None })
+}

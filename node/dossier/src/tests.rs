@@ -1,0 +1,157 @@
+//! Dossiers that are made from a history of the list, and checked against it.
+
+use std::collections::BTreeMap;
+
+use comity_core::canonical::Hex32;
+use comity_core::contact::Contact;
+use comity_core::document::{Document, IntendedUse};
+use comity_core::dossier::{Addressee, Chosen, DossierChange, Selection};
+use comity_core::export::VerifiedList;
+use comity_core::list::{EntryId, Ground, Motion};
+use comity_core::network::Network;
+use comity_core::testing::{Depth, Federation, History};
+use comity_core::{MemberId, RecordKind, VersionId, sha256};
+use serde_json::{Value, json};
+
+use super::*;
+
+type Files = BTreeMap<String, Vec<u8>>;
+
+fn france() -> MemberId {
+    "FR".parse().unwrap()
+}
+
+fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
+    let links = Vec::from_iter(commands.iter().map(|it| json!({ "relation": "commands", "name": it })));
+    let names = json!([{ "full": name, "kind": "primary" }]);
+    let subject = json!({ "kind": "person", "names": names, "nationalities": ["SY"], "links": links });
+    let part = json!({ "subject": subject, "statement_of_case": "Took part.", "involvement": ["uses"] });
+    comity_core::canonical::to_vec(&serde_json::from_value::<comity_core::proposal::PublicPart>(part).unwrap())
+}
+
+fn proven(history: &History) -> VerifiedList {
+    history.export(Depth::Public, &history.federation.voters()).prove(&history.federation.genesis).unwrap()
+}
+
+fn delist(history: &mut History, entry: &EntryId, ground: Ground) {
+    history.decide(france(), Motion::Delist { entry: entry.clone(), ground });
+}
+
+/// A dossier with one exhibit. What must never be in it has `CANARY`.
+fn files(history: &History, id: &EntryId, with_sources: bool) -> Files {
+    let (list, at) = (proven(history), history.state.list_time());
+    let evidence = json!({
+        "title": "<b>A tape", "marking": { "tier": "secret", "releasable_to": ["DE"] }, "material": "audio",
+        "description": "See de-e-8k3m9qxt2v4n6r7w.", "locator": "CANARY", "holder": "The laboratory",
+        "sha256": Hex32([7; 32]),
+    });
+    let document = Document::from_json(RecordKind::Evidence, evidence.to_string().as_bytes()).unwrap();
+    let record = "FR-E-8K3M9QXT2V4N6R7W".parse().unwrap();
+    let chosen = Chosen { record, version: VersionId::new([1; 16]), with_sources };
+    let selection = Selection {
+        entry: id.clone(),
+        to: Addressee { authority: "The prosecutor".into(), case: "1/26".into() },
+        intended_use: IntendedUse::Lead,
+        clearance: serde_json::from_value(json!({ "tier": "secret" })).unwrap(),
+        exhibits: vec![chosen],
+        left_out: Vec::new(),
+    };
+    let exhibits = vec![Exhibit::new(&selection, 1, &chosen, &document).unwrap()];
+    let (entry, Selection { to, intended_use, clearance, .. }) = (list.list.get(id).unwrap(), selection);
+    let (approval, marking) = ("A-7K3M9QXT".to_owned(), Some(exhibits[0].marking().clone()));
+    let events = entry.history.iter().map(|(_, it)| (it.list_time, it.event.clone())).collect();
+    let dossier = Dossier {
+        genesis: &history.federation.genesis,
+        member: france(),
+        contact: Some(Contact { email: Some("desk@ministry.example".into()), ..Contact::default() }),
+        cover: Cover { approval, to, intended_use, marking, clearance, selected: at, approved: at, written: at },
+        entry: EntryFacts { id: id.clone(), text: entry.public_part.clone().unwrap(), history: events },
+        delisting: Some("Acquitted by the court.".into()),
+        measures: &[],
+        ties: &Network::of(&list.list).ties_also_if_delisted(id),
+        exhibits,
+        list: list.digest(),
+        proof_sha256: Hex32([9; 32]),
+    };
+    dossier.sign(&history.federation.keys(france()).node).unwrap()
+}
+
+fn read(history: &History, files: &Files) -> Result<Signed, Unproven> {
+    Signed::read(&files[STATEMENT], &files[CONTENTS], &history.federation.genesis)
+}
+
+/// A unit, its commander, and his superior.
+fn chain() -> (History, [EntryId; 3]) {
+    let mut history = History::new(Federation::new(3));
+    let unit = history.list_text(france(), text("Brigade Ninety", &[]));
+    let commander = history.list_text(france(), text("DARWAN, Samir", &[&unit]));
+    let superior = history.list_text(france(), text("QUIBELL, Yusuf", &[&commander]));
+    (history, [unit, commander, superior])
+}
+
+#[test]
+fn the_index_of_a_former_entry_has_its_network_its_delisting_and_states_in_words() {
+    let (mut history, [_, commander, _]) = chain();
+    delist(&mut history, &commander, Ground::CriteriaNoLongerMet);
+    let index = String::from_utf8(files(&history, &commander, false).remove("index.html").unwrap()).unwrap();
+    for words in ["Brigade Ninety", "QUIBELL", "Acquitted", "France, a member", "Syria", "desk@ministry.example"] {
+        assert!(index.contains(words), "{words}: {index}");
+    }
+    assert!(!index.contains("<b>"));
+    assert!(Network::of(&proven(&history).list).ties(&commander).is_empty());
+}
+
+#[test]
+fn no_file_has_a_locator_or_a_partner_and_sources_only_if_they_were_approved() {
+    let (history, [unit, ..]) = chain();
+    for with_sources in [false, true] {
+        let all = String::from_utf8(files(&history, &unit, with_sources).into_values().flatten().collect()).unwrap();
+        assert!(["CANARY", "de-e-", "REL TO"].iter().all(|secret| !all.contains(secret)), "{all}");
+        assert_eq!(all.contains("The laboratory"), with_sources);
+    }
+}
+
+#[test]
+fn a_file_that_is_changed_added_or_removed_is_found() {
+    let (history, [unit, ..]) = chain();
+    let mut files = files(&history, &unit, true);
+    let signed = read(&history, &files).unwrap();
+    assert_eq!(signed.check_proof(&proven(&history)), Ok(()));
+    let hashes = files.iter().map(|(name, bytes)| (name.clone(), Hex32(sha256(bytes))));
+    let hashes = BTreeMap::from_iter(hashes.chain([(PROOF.to_owned(), Hex32([9; 32]))]));
+    assert_eq!(signed.check_files(&hashes), Ok(()));
+    for name in hashes.keys().cloned().chain(["other".to_owned()]) {
+        let mut found = hashes.clone();
+        let expected =
+            if found.insert(name.clone(), Hex32([0; 32])).is_some() { Unproven::Changed } else { Unproven::Extra };
+        assert_eq!(signed.check_files(&found), Err(expected(name.clone())));
+        found.remove(&name);
+        assert_eq!(signed.check_files(&found).err(), hashes.get(&name).map(|_| Unproven::Missing(name)));
+    }
+    let mut contents: Value = serde_json::from_slice(&files[CONTENTS]).unwrap();
+    contents["cover"]["intended_use"] = "proceedings".into();
+    files.insert(CONTENTS.to_owned(), contents.to_string().into_bytes());
+    assert_eq!(read(&history, &files).err(), Some(Unproven::Changed(CONTENTS.to_owned())));
+}
+
+#[test]
+fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
+    let (mut history, [unit, commander, superior]) = chain();
+    history.amend_text(france(), commander.clone(), text("DARWAN, Samir Ali", &[&unit]));
+    let (signed, proof) = (read(&history, &files(&history, &commander, false)).unwrap(), proven(&history));
+    let changes = |history: &History| {
+        Vec::from_iter(signed.changes(&proof.list, &proven(history).list).into_iter().map(|it| it.what))
+    };
+    history.amend_text(france(), unit.clone(), text("Brigade 90", &[]));
+    assert_eq!(changes(&history), []);
+    assert_eq!(signed.check_proof(&proven(&history)), Err(Unproven::OtherEntry));
+    history.amend_text(france(), commander.clone(), text("DARWAN, Samir", &[]));
+    delist(&mut history, &superior, Ground::MistakenIdentity);
+    delist(&mut history, &commander, Ground::CourtAnnulment);
+    let expected = [
+        DossierChange::Amended { entry: commander.clone() },
+        DossierChange::Annulled { entry: commander },
+        DossierChange::NetworkAnnulled { entry: superior },
+    ];
+    assert_eq!(changes(&history), expected);
+}
