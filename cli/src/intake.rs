@@ -175,6 +175,7 @@ fn warning(warning: Warning) -> &'static str {
         Warning::UnusualPath => "its paths begin with * or ./, which other BagIt tools may refuse",
         Warning::NotFetched => "its addresses are never opened",
         Warning::UnreadHashes => "seems to have hashes, but the files are UNCHECKED against them",
+        Warning::NotListed => "UNCHECKED: no list has its hash",
         Warning::NotForWindows => "Windows cannot hold this name: a copy there may lose the file or rename it",
         Warning::NotChecked => "not checked, and not part of the delivery's sha256",
     }

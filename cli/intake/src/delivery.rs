@@ -48,7 +48,7 @@ impl Delivery {
         let mut listing = Listing::new(folder, report);
         let format = if bag::is_bag(&listing.folder) {
             bag::read(&mut listing).map(|()| Format::Bag)?
-        } else if sums::read(&mut listing)? || other_lists::read(&mut listing)? {
+        } else if sums::read(&mut listing)? || other_lists::read(&mut listing, true)? {
             Format::Sums
         } else {
             Format::Plain
@@ -89,8 +89,11 @@ impl Delivery {
 
     /// Copies it into a new bag. If it is not intact, there is no bag, so that damage never gets a new manifest.
     pub fn pack(mut self, out: &Path, progress: Progress<'_>) -> Result<Report, IntakeError> {
-        if self.format == Format::Plain {
-            nested::read(&mut self.listing, true)?;
+        // What a manifest covers was delivered so. The hashes in it are named, because the new bag covers them, too.
+        let is_covered = !self.listing.tags.is_empty();
+        nested::read(&mut self.listing, !is_covered)?;
+        if is_covered && self.format == Format::Sums {
+            other_lists::read(&mut self.listing, false)?;
         }
         let Folder { path, files } = &self.listing.folder;
         let own = path.canonicalize().map_err(unreadable(path))?;
@@ -122,7 +125,7 @@ impl Delivery {
         self.read_all(Some((bag, &|name, is_payload| is_payload.then(|| format!("{PAYLOAD}{}", place(name))))), &|_| ())
     }
 
-    fn read_all(mut self, copy: CopyTo<'_>, progress: Progress<'_>) -> Result<Report, IntakeError> {
+    pub(crate) fn read_all(mut self, copy: CopyTo<'_>, progress: Progress<'_>) -> Result<Report, IntakeError> {
         let mut report = std::mem::take(&mut self.listing.report);
         let files: Vec<_> = self.listing.folder.files.iter().collect();
         let read = map_in_parallel(&files, |(name, stamp)| self.read(name, **stamp, copy, progress))?;

@@ -55,7 +55,7 @@ impl Material {
             if !wanted.values().any(fits) && !name.ends_with(MANIFEST) {
                 continue;
             }
-            let Some(sha256) = hash(&delivery.check(&|_| ())?, is_folder) else { continue };
+            let Some(sha256) = hash(&delivery.read_all(None, &|_| ())?, is_folder) else { continue };
             let Some(bytes) = wanted.get(&sha256) else { continue };
             // INVARIANT: the manifest of a bag has the hash of the bag, and is never taken for its files.
             let is_manifest = !is_folder && is_manifest(&folder.beginning(name, 80)?);

@@ -1,28 +1,25 @@
-//! The deliveries in the subfolders of a folder that has no manifest of its own.
+//! The deliveries in the subfolders of a folder.
 
 use std::collections::BTreeSet;
 
-use crate::bag::DECLARATION;
 use crate::delivery::Delivery;
 use crate::error::IntakeError;
 use crate::folder::Folder;
 use crate::listing::Listing;
+use crate::other_lists::may_be_list;
 use crate::report::{Finding, Format, Report, Warning};
-use crate::sums;
 
 /// The subfolders that may be deliveries, each with a `/` at its end. A folder comes before those in it.
-fn candidates(folder: &Folder) -> BTreeSet<String> {
-    let is_telling =
-        |name: &str| name == DECLARATION || sums::is_named_so(name) || name.to_lowercase().contains("hash");
-    let parts = folder.files.keys().filter_map(|path| path.rsplit_once('/'));
-    parts.filter(|(_, name)| is_telling(name)).map(|(folder, _)| format!("{folder}/")).collect()
+fn candidates(Listing { folder, tags, .. }: &Listing) -> BTreeSet<String> {
+    let parts = folder.files.keys().filter(|path| !tags.contains(*path)).filter_map(|path| path.rsplit_once('/'));
+    parts.filter(|(_, name)| may_be_list(name)).map(|(folder, _)| format!("{folder}/")).collect()
 }
 
 /// Makes the manifests of subfolders count if `is_checked`, and otherwise names these folders. All their files stay
 /// files of the whole delivery.
 pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<(), IntakeError> {
     let mut outer = None::<String>;
-    for prefix in candidates(&listing.folder) {
+    for prefix in candidates(listing) {
         if outer.as_ref().is_some_and(|outer| prefix.starts_with(outer)) {
             continue;
         }
@@ -34,7 +31,12 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<(), Intake
                 listing.report.warnings.extend(below_prefix(&prefix, inner.report.warnings));
                 continue;
             }
-            Ok(inner) if is_checked => inner.listing,
+            Ok(Delivery { format: Format::Bag, listing: inner }) if is_checked => inner,
+            // A list there may be of some files only, or of another folder.
+            Ok(Delivery { listing: mut inner, .. }) if is_checked && !inner.listed.is_empty() => {
+                inner.report.allow_extra();
+                inner
+            }
             Ok(_) | Err(IntakeError::Unsupported { .. }) => {
                 listing.report.warn(Warning::UnreadHashes, &prefix);
                 outer = Some(prefix);

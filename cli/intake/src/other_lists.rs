@@ -54,38 +54,49 @@ fn form(beginning: &str) -> Option<Form> {
     lines(beginning).find_map(|(_, text)| of_line(text))
 }
 
-/// Compares the files with the lists at the top of the folder, and names those that cannot be read. Returns whether any
-/// was read.
-pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
-    let mut read = Vec::new();
-    for name in Vec::from_iter(listing.folder.top().filter(|name| !name.starts_with("._")).map(str::to_owned)) {
+/// Whether a file with this name is looked at.
+pub(crate) fn may_be_list(name: &str) -> bool {
+    let plain = name.to_lowercase();
+    let is_text = plain.contains("hash") || TEXT_ENDINGS.iter().any(|ending| plain.ends_with(ending));
+    sums::is_named_so(name) || (is_text && !name.starts_with("._"))
+}
+
+/// If `is_checked`, compares the files with the lists at the top of the folder. Names the lists that it does not compare
+/// with. Returns whether any was read.
+pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, IntakeError> {
+    let names = listing.folder.top().filter(|name| may_be_list(name) && !listing.tags.contains(*name));
+    let (mut read, mut is_whole) = (Vec::new(), false);
+    for name in Vec::from_iter(names.map(str::to_owned)) {
         let (plain, is_named_so) = (name.to_lowercase(), sums::is_named_so(&name));
-        if !is_named_so && !TEXT_ENDINGS.iter().any(|ending| plain.ends_with(ending)) {
-            continue;
-        }
         let beginning = unicode(listing.folder.beginning(&name, BEGINNING_BYTES)?);
         let form = form(&beginning);
         // A report can quote the hash of one file.
-        let found = match form.filter(|form| is_named_so || *form != Form::Headed) {
+        let found = match form.filter(|form| is_checked && (is_named_so || *form != Form::Headed)) {
             Some(form) => from_top(listing, parse(form, &unicode(listing.folder.description(&name)?))),
             None => None,
         };
         let is_telling = is_named_so && (has_hash(&beginning) || TELLING.iter().any(|part| plain.contains(part)));
         if let Some(found) = found {
             listing.add(&name, "", found)?;
-            read.push(name);
+            read.extend(sums::SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")).into_iter().chain([name]));
+            is_whole |= is_named_so;
         } else if form.is_some() || is_telling || (plain.contains("hash") && has_hash(&beginning)) {
             listing.report.warn(Warning::UnreadHashes, &name);
         }
     }
-    let has_any = !read.is_empty();
-    if has_any {
-        // A list is not an extra file.
-        listing.tags.extend(read);
-        listing.finish();
-        listing.tags.clear();
+    if read.is_empty() {
+        return Ok(false);
     }
-    Ok(has_any)
+    // The delivery's hash has the names on the disk.
+    listing.listed.values_mut().for_each(|listed| listed.name = None);
+    // A list is not an extra file.
+    listing.tags.extend(read);
+    listing.finish();
+    listing.tags.clear();
+    if !is_whole {
+        listing.report.allow_extra();
+    }
+    Ok(true)
 }
 
 type Lines = Vec<(usize, Option<Line>)>;

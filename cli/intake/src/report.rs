@@ -51,6 +51,8 @@ words! {
         NotChecked = "not_checked",
         /// A file that seems to have hashes, or a delivery in a subfolder. Nothing was compared with it.
         UnreadHashes = "unread_hashes",
+        /// A file that a list of only some files does not have.
+        NotListed = "not_listed",
         NotForWindows = "not_for_windows",
     }
 }
@@ -113,6 +115,13 @@ impl Report {
 
     pub(crate) fn problem(&mut self, code: Problem, path: &str) {
         self.problems.insert(Finding { code, path: path.to_owned(), line: None });
+    }
+
+    /// Makes each extra file a warning.
+    pub(crate) fn allow_extra(&mut self) {
+        let extra = self.problems.iter().filter(|it| it.code == Problem::Extra);
+        self.warnings.extend(extra.map(|it| Finding { code: Warning::NotListed, path: it.path.clone(), line: None }));
+        self.problems.retain(|it| it.code != Problem::Extra);
     }
 
     pub(crate) fn invalid_line(&mut self, path: &str, line: usize) {

@@ -10,7 +10,7 @@ use crate::report::Warning;
 const IN_NAME: [&str; 9] = ["sha1", "sha2", "sha384", "sha512", "md5", "sums", "checksum", "hashes", "manifest"];
 /// A file with such a name is a manifest even if nothing of it is left.
 const CERTAIN_ENDINGS: [&str; 7] = ["sha1sums", "sha256sums", "sha512sums", "md5sums", ".sha256", ".sha512", ".md5"];
-const SIGNATURE_ENDINGS: [&str; 4] = [".asc", ".sig", ".gpg", ".minisig"];
+pub(crate) const SIGNATURE_ENDINGS: [&str; 4] = [".asc", ".sig", ".gpg", ".minisig"];
 
 /// Whether the name of a file is that of a manifest. macOS writes a file `._NAME` beside each one.
 pub(crate) fn is_named_so(name: &str) -> bool {

@@ -153,7 +153,10 @@ fn lists_with_headings_or_from_other_tools_are_checked_and_stay_files_of_the_del
         let intact = check(&dir);
         assert_eq!((findings(&intact).as_str(), intact.files.len()), ("", 4), "{form}");
         shell(&dir, "echo x > 'sub/a, b'; mv c d");
-        assert_eq!(findings(&pack(&home, "in", "bag").unwrap()), "changed sub/a, b, missing c, extra d", "{form}");
+        let extra = if list.to_lowercase().contains("sums") { "extra d" } else { "(not_listed d)" };
+        assert_eq!(findings(&pack(&home, "in", "bag").unwrap()), format!("changed sub/a, b, missing c, {extra}"));
+        shell(home.path(), "mkdir usb; mv in usb");
+        assert!(!pack(&home, "usb", "bag").unwrap().is_intact(), "{form}");
         assert!(!home.path().join("bag").exists());
     }
 }
@@ -183,6 +186,13 @@ fn a_damaged_delivery_in_a_subfolder_is_not_packed_but_can_be_registered() {
     shell(home.path(), "printf x > usb/day/bag/data/a; rm usb/sums/b");
     assert_eq!(findings(&pack(&home, "usb", "second").unwrap()), "changed day/bag/data/a, missing sums/b");
     assert_eq!(findings(&check(&home.path().join("usb"))), "(unread_hashes day/bag/), (unread_hashes sums/)");
+}
+
+#[test]
+fn a_subfolder_with_a_list_of_some_files_or_of_another_folder_is_packed_with_a_warning() {
+    let home = delivery(&["x/a", "x/b", "y/c"]);
+    shell(&home.path().join("in"), "sha256sum y/c > y/SHA256SUMS; cd x; sha256sum a > a.sha256");
+    assert_eq!(findings(&pack(&home, "in", "bag").unwrap()), "(unread_hashes y/), (not_listed x/b)");
 }
 
 #[test]
