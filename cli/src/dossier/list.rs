@@ -45,10 +45,9 @@ fn describe(page: &mut Page, dossier: &Dossier) {
         time => when::minute(time),
     };
     page.field("written", written);
-    for (label, is_told) in [("told", true), ("TO TELL", false)] {
-        page.fields(label, changes.iter().filter(|it| it.is_told == is_told).map(|it| &it.message));
-    }
-    if changes.iter().any(|it| !it.is_told) {
-        page.command("once done", &format!("comity tasks tick authority_told {approval}"));
+    page.fields("told", changes.iter().filter(|it| it.is_told).map(|it| &it.message));
+    for change in changes.iter().filter(|it| !it.is_told) {
+        page.field("TO TELL", &change.message);
+        page.command("once done", &format!("comity tasks tick authority_told {}", change.task));
     }
 }

@@ -20,7 +20,7 @@ pub(super) struct TickOptions {
     /// printouts_destroyed, applicant_told, measure_kept or authority_told
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
-    /// The recalls, delisting requests, entries or approvals of dossiers that the tasks are about
+    /// The recalls, delisting requests, entries or changes of dossiers that the tasks are about
     #[arg(value_name = "ID", required_unless_present = "all")]
     about: Vec<String>,
     /// All such tasks of yours, up to 1000
@@ -58,12 +58,6 @@ pub(super) async fn run(options: TickOptions, session: &mut Session<'_>) -> Resu
         let open = found.tasks.len();
         ids.extend(found.tasks.into_iter().filter(|it| it.tick().is_some()).take(IDS_MAX).map(|it| it.about));
         left = open - ids.len();
-    }
-    if tick == Tick::AuthorityTold && ids.iter().any(|id| !id.contains('/')) {
-        // A dossier stands for the tasks of all its changes.
-        let filter =
-            TaskFilter { kind: tick.task_word().to_owned(), about: ids, ticked: undo, ..TaskFilter::default() };
-        ids = read::tasks(&node, &filter, IDS_MAX).await?.tasks.into_iter().map(|it| it.about).collect();
     }
     if !ids.is_empty() {
         let ticked = Tasks::tick(&node, tick, ids.clone(), undo).await;

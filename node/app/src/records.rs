@@ -15,6 +15,7 @@ pub(crate) mod dossier_selection;
 pub(crate) mod dossiers_given;
 mod draft_pages;
 pub(crate) mod draft_writes;
+mod dropped_links;
 mod early_links;
 pub(crate) mod former_entries;
 pub(crate) mod inquiries;
@@ -164,6 +165,7 @@ impl Records {
         }
         let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
+        self.note_dropped_links(author, &before, &document).await?;
         let revision = Revision {
             version: fresh::version()?,
             document,

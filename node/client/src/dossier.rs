@@ -84,7 +84,9 @@ pub struct OmittedRecord {
     pub is_later: bool,
 }
 
-/// A page of what a dossier omits, and the token of the next one. A node before 0.5.0 knows only what the request names.
+/// A page of what a dossier omits, and the token of the next one.
+///
+/// A node before 0.5.0 knows only what the request names.
 pub async fn omissions(
     node: &Node,
     approval: &Approval,

@@ -159,7 +159,7 @@ crate::code::codes! {
         ExhibitChanged = "EXHIBIT_CHANGED" { exhibit: u32, record: RecordId },
         #[error("exhibit {exhibit} was withdrawn or recalled")]
         ExhibitWithdrawn = "EXHIBIT_WITHDRAWN" { exhibit: u32, record: RecordId },
-        #[error("there is new evidence, {record}")]
+        #[error("{record}, which is evidence outside the dossier, is new or has changed")]
         NewEvidence = "NEW_EVIDENCE" { record: RecordId },
     }
 }

@@ -41,7 +41,12 @@ crate::code::codes! {
         },
         /// `approval` is that of the dossier.
         #[error("tell {authority} ({case}) what has changed since its dossier: {change}")]
-        TellAuthority = "TELL_AUTHORITY" { approval: String, authority: String, case: String, change: Box<DossierChange> },
+        TellAuthority = "TELL_AUTHORITY" {
+            approval: String,
+            authority: String,
+            case: String,
+            change: Box<DossierChange>,
+        },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]

@@ -130,7 +130,7 @@ async fn a_mistyped_number_is_flagged_and_later_evidence_reaches_the_writer_and_
 
     let tasks = async || ok(setup, "tasks --kind tell_authority").await["tasks"].as_array().unwrap().len();
     assert_eq!(tasks().await, 1);
-    ok(setup, &format!("tasks tick authority_told {approval}")).await;
+    ok(setup, "tasks tick authority_told --all").await;
     let change = &ok(setup, "dossier list").await["dossiers"][0]["changes"][0];
     assert_eq!((&change["code"], &change["is_told"], tasks().await), (&json!("NEW_EVIDENCE"), &json!(true), 0));
 }

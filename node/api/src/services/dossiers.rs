@@ -82,12 +82,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let (caller, scope) = context(&request)?;
         let (person, request) = (&caller.peer.id, request.into_inner());
         let (found, selection) = self.approval(person, &request.approval, &scope).await?;
-        let all = self
-            .node
-            .records
-            .dossier_omissions(person, &selection, found.approval.created)
-            .await
-            .map_err(status::of)?;
+        let all = self.node.records.dossier_omissions(person, &found.approval, &selection).await.map_err(status::of)?;
         let named = BTreeSet::from_iter(selection.records());
         let asked = (paging::limited(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (named.contains(&it.id), it.id))?;

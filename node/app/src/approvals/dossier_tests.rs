@@ -159,7 +159,7 @@ async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Val
 async fn omitted(node: &TestNode, who: &SpiffeId, id: &str) -> BTreeMap<RecordId, WhyOmitted> {
     let view = node.approvals.approval(who, id).await.unwrap();
     let Action::Record(RecordAction::Dossier(selection)) = &view.action else { panic!("{view:?}") };
-    let found = node.records.dossier_omissions(who, selection, view.approval.created).await.unwrap();
+    let found = node.records.dossier_omissions(who, &view.approval, selection).await.unwrap();
     found.into_iter().map(|it| (it.id, it.why)).collect()
 }
 
@@ -190,6 +190,7 @@ async fn evidence_on_the_attack_is_named_to_whoever_is_cleared_for_it_and_can_be
     let unlinked =
         json!({ "title": "Radar", "marking": { "tier": "official" }, "material": "audio", "sha256": Hex32([8; 32]) });
     node.edit(radar, &unlinked.to_string()).await;
+    assert_eq!(omitted(&node, &approver(), &id).await[&radar], WhyOmitted::Unlinked);
     let again = ask(&node, &entry).await.unwrap();
     assert_eq!(omitted(&node, &operator(), &again).await, [(radar, WhyOmitted::Unlinked)].into());
 }
@@ -220,4 +221,7 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
     adopt(&node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
     assert_eq!(open(&senior).await.1, [DossierChange::Annulled { entry }, DossierChange::NewEvidence { record }]);
+    node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
+    node.records.withdraw_record(&senior, record, None).await.unwrap();
+    assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
 }

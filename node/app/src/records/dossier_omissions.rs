@@ -4,12 +4,13 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
-use comity_core::dossier::{Selection, WhyOmitted};
+use comity_core::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::list::{EntryId, EntryStatus, ListState};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
+use comity_store::approvals::Approval;
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
@@ -25,105 +26,126 @@ pub struct OmittedRecord {
     pub title: String,
     pub marking: Marking,
     pub why: WhyOmitted,
-    /// Whether it came or changed after the request.
+    /// Whether it came, changed or began to concern the dossier after the request.
     pub is_later: bool,
 }
 
-impl OmittedRecord {
-    fn own(row: &StoredRecord, why: WhyOmitted, is_later: bool) -> Self {
-        let (title, marking) = (row.document.title(), row.document.marking().clone());
-        Self { id: row.id, version: row.version, title, marking, why, is_later }
-    }
+/// What one person may see of the links that the store has no index of.
+pub(super) struct OtherLinks {
+    /// The partners' evidence, each with its links.
+    partners: Vec<(Vec<LinkTarget>, RecordView)>,
+    /// The links that edits have removed from own evidence.
+    dropped: Vec<(RecordId, LinkTarget)>,
 }
-
-/// The partners' evidence that one person may see, each with its links.
-pub(super) struct PartnersEvidence(Vec<(Vec<LinkTarget>, RecordView)>);
 
 impl Records {
     /// What the request leaves out, and what it does not name. The caller has checked that the person may see it.
     ///
     /// # Errors
-    /// The store cannot be read.
+    /// The store cannot be read, or the request waits and some evidence is damaged.
     #[boxed]
     pub async fn dossier_omissions(
         &self,
         person: &SpiffeId,
+        approval: &Approval,
         selection: &Selection,
-        requested: Timestamp,
     ) -> Result<Vec<OmittedRecord>, AppError> {
-        let mut found = self.unnamed(person, selection, requested, &self.partners_evidence(person).await?).await?;
-        for step in selection.left_out.chunks(ROWS_PER_PAGE) {
-            let rows = self.visible_rows(person, &Vec::from_iter(step.iter().map(|it| it.record))).await?;
-            let rows = step.iter().filter_map(|it| Some((rows.get(&it.record)?, &it.why)));
-            found.extend(rows.map(|(row, why)| OmittedRecord::own(row, why.into(), false)));
+        let found = self.omissions(person, selection, approval.created, &self.other_links(person).await?).await?;
+        if approval.decided.is_none() {
+            self.ensure_no_damaged_evidence(person).await?;
         }
         Ok(found)
     }
 
-    pub(super) async fn partners_evidence(&self, person: &SpiffeId) -> Result<PartnersEvidence, AppError> {
-        let all = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
-        Ok(PartnersEvidence(all.into_iter().map(|view| (view.links(), view)).collect()))
+    pub(super) async fn other_links(&self, person: &SpiffeId) -> Result<OtherLinks, AppError> {
+        let partners = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
+        let partners = partners.into_iter().map(|view| (view.links(), view)).collect();
+        Ok(OtherLinks { partners, dropped: self.dropped_links(person).await? })
     }
 
-    /// The evidence on the entry, and on the incidents that such evidence links to, which the request does not name.
-    pub(super) async fn unnamed(
+    /// The evidence that is or was on the entry, or on an incident that such evidence links to, and is no exhibit.
+    pub(super) async fn omissions(
         &self,
         person: &SpiffeId,
         selection: &Selection,
         requested: Timestamp,
-        PartnersEvidence(partners): &PartnersEvidence,
+        OtherLinks { partners, dropped }: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
         let entry = self.consensus.read(|list| with_successors(list, &selection.entry).pop());
         let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
         let related = self.related(person, &entry, None).await?;
-        let mut own = self.own_linking_to(person, &related.targets).await?;
-        let of_partners = partners.iter().map(|(links, _)| links).filter(|links| related.has_any(links));
-        let links = own.iter().flat_map(|row| row.document.links()).chain(of_partners.flatten()).cloned();
-        let is_incident =
-            |link: &LinkTarget| matches!(link, LinkTarget::Record(id) if id.kind() == RecordKind::Incident);
-        let mut incidents =
-            BTreeSet::from_iter(links.chain(selection.records().map(LinkTarget::Record)).filter(is_incident));
-        let hidden = self.hidden_among(person, &Vec::from_iter(incidents.iter().cloned())).await?;
-        incidents.retain(|it| !hidden.contains(it));
-        own.extend(self.own_linking_to(person, &incidents).await?);
+        let mut own =
+            self.all_visible(person, self.linking_to(related.targets.iter().cloned().collect()).await?).await?;
+        let has_come = |view: &RecordView| matches!(view, RecordView::Received(copy) if copy.received > requested);
 
-        let (mut named, mut found) = (BTreeSet::from_iter(selection.records()), Vec::new());
-        for row in own.iter().filter(|row| named.insert(row.id)) {
-            let is_later = row.written > requested;
-            let why = match (self.ensure_may_be_exhibit(row), related.has_any(row.document.links())) {
-                (Err(_), _) => WhyOmitted::TakenBack,
-                (Ok(()), false) => WhyOmitted::OnIncident,
-                (Ok(()), true) if is_later => WhyOmitted::Later,
-                (Ok(()), true) => WhyOmitted::NotSeen,
+        let mut incidents = {
+            let of_own = own.iter().map(|row| (row.document.links(), row.written > requested));
+            let of_partners = partners.iter().filter(|(links, _)| related.has_any(links));
+            let named = Vec::from_iter(selection.records().map(LinkTarget::Record));
+            let all = of_own.chain(of_partners.map(|(links, view)| (&links[..], has_come(view))));
+            incidents_of(all.chain([(&named[..], false)]))
+        };
+        let hidden = self.hidden_among(person, &Vec::from_iter(incidents.keys().cloned())).await?;
+        incidents.retain(|incident, _| !hidden.contains(incident));
+        let concerns = |link: &LinkTarget| related.targets.contains(link) || incidents.contains_key(link);
+        let concerned_before =
+            |link: &LinkTarget| related.targets.contains(link) || incidents.get(link) == Some(&false);
+        let concerns_since = |links: &[LinkTarget]| links.iter().any(concerns) && !links.iter().any(concerned_before);
+
+        let left_out = BTreeMap::from_iter(selection.left_out.iter().map(|it| (it.record, &it.why)));
+        let mut others = self.linking_to(incidents.keys().cloned().collect()).await?;
+        others.extend(dropped.iter().filter(|(_, link)| concerns(link)).map(|(id, _)| id).chain(left_out.keys()));
+        own.extend(self.all_visible(person, others).await?);
+        let (mut seen, mut found) = (BTreeSet::from_iter(selection.exhibits.iter().map(|it| it.record)), Vec::new());
+        for row in own.iter().filter(|row| seen.insert(row.id)) {
+            let (links, is_taken_back) = (row.document.links(), self.ensure_may_be_exhibit(row).is_err());
+            let is_later = row.written > requested || (concerns_since(links) && !left_out.contains_key(&row.id));
+            let why = match left_out.get(&row.id) {
+                Some(Omission::Unlinked) | None if is_taken_back => WhyOmitted::TakenBack,
+                Some(Omission::Unlinked) | None if !links.iter().any(concerns) => WhyOmitted::Unlinked,
+                Some(Omission::Unlinked) | None if !related.has_any(links) => WhyOmitted::OnIncident,
+                Some(Omission::Unlinked) | None if is_later => WhyOmitted::Later,
+                Some(why) => WhyOmitted::from(*why),
+                None => WhyOmitted::NotSeen,
             };
-            found.push(OmittedRecord::own(row, why, is_later));
+            let (title, marking) = (row.document.title(), row.document.marking().clone());
+            found.push(OmittedRecord { id: row.id, version: row.version, title, marking, why, is_later });
         }
-        let concerns = |links: &[LinkTarget]| related.has_any(links) || links.iter().any(|it| incidents.contains(it));
-        found.extend(partners.iter().filter(|(links, _)| concerns(links)).map(|(_, view)| OmittedRecord {
+        let of_partners = partners.iter().filter(|(links, _)| links.iter().any(concerns));
+        found.extend(of_partners.map(|(links, view)| OmittedRecord {
             id: view.id(),
             version: view.version(),
             title: view.title(),
             marking: view.marking().clone(),
             why: WhyOmitted::OfPartner,
-            is_later: matches!(view, RecordView::Received(copy) if copy.received > requested),
+            is_later: has_come(view) || concerns_since(links),
         }));
         Ok(found)
     }
 
-    async fn own_linking_to(
-        &self,
-        person: &SpiffeId,
-        targets: &BTreeSet<LinkTarget>,
-    ) -> Result<Vec<StoredRecord>, AppError> {
-        let targets = Vec::from_iter(targets.iter().cloned());
-        let ids = self.store.records().linking_to(&targets).await.map_err(InternalError::Store)?;
+    async fn linking_to(&self, targets: Vec<LinkTarget>) -> Result<BTreeSet<RecordId>, AppError> {
+        Ok(self.store.records().linking_to(&targets).await.map_err(InternalError::Store)?)
+    }
+
+    async fn all_visible(&self, person: &SpiffeId, ids: BTreeSet<RecordId>) -> Result<Vec<StoredRecord>, AppError> {
         let mut rows = Vec::new();
-        for step in Vec::from_iter(ids.into_iter().filter(|id| id.kind() == RecordKind::Evidence)).chunks(ROWS_PER_PAGE)
-        {
+        for step in Vec::from_iter(ids).chunks(ROWS_PER_PAGE) {
             rows.extend(self.visible_rows(person, step).await?.into_values());
         }
         Ok(rows)
     }
+}
+
+/// The incidents among some records' links, each with whether all records that link to it are new.
+fn incidents_of<'a>(records: impl Iterator<Item = (&'a [LinkTarget], bool)>) -> BTreeMap<LinkTarget, bool> {
+    let mut incidents = BTreeMap::new();
+    for (links, is_new) in records {
+        for link in links.iter().filter(|it| matches!(it, LinkTarget::Record(id) if id.kind() == RecordKind::Incident))
+        {
+            *incidents.entry(link.clone()).or_insert(true) &= is_new;
+        }
+    }
+    incidents
 }
 
 /// An entry, and in their order those into which it was merged.

@@ -192,7 +192,7 @@ impl Records {
     }
 
     /// Lists leave out what is damaged, and a dossier must not do that unseen.
-    async fn ensure_no_damaged_evidence(&self, author: &SpiffeId) -> Result<(), AppError> {
+    pub(super) async fn ensure_no_damaged_evidence(&self, author: &SpiffeId) -> Result<(), AppError> {
         let damaged: Vec<RecordId> = self.store.watch_damaged().borrow().iter().flat_map(|id| id.parse()).collect();
         for id in damaged {
             let is_own_evidence = id.kind() == RecordKind::Evidence && id.originator() == self.members.member();

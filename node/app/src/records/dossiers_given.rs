@@ -80,28 +80,26 @@ impl Records {
         if all.is_empty() {
             return Ok(Vec::new());
         }
-        let ticks = self.store.ticks();
-        let upgraded = ticks.since().await.map_err(InternalError::Store)?;
-        let mut ticks = ticks.of(Tick::AuthorityTold, person).await.map_err(InternalError::Store)?;
-        let (partners, mut views) = (self.partners_evidence(person).await?, Vec::<DossierView>::new());
+        let mut ticks = self.store.ticks().of(Tick::AuthorityTold, person).await.map_err(InternalError::Store)?;
+        let (links, mut views) = (self.other_links(person).await?, Vec::<DossierView>::new());
         for (approval, selection) in all {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
             let Some(basis) = self.visible_basis(person, &approval, &action).await? else { continue };
             let (requested, approved) = (approval.created, approval.decided.unwrap_or(approval.created));
             let written = self.notes::<Written>(&approval.id, 1).await?.pop();
-            // Versions before 0.5.0 did not note it, and a restore can lose the note.
-            let is_given = written.is_some() || approved < upgraded || self.has_loss_since(approved).await?;
+            let is_given = written.is_some() || self.may_lack_note(approved).await?;
             let mut found = Vec::new();
             if is_given {
                 let changes = self.changes_of_list(&selection.entry, written.as_ref(), approved).await?.into_iter();
                 let changes = changes.chain(self.changes_of_exhibits(&selection).await?);
                 found.extend(changes.map(|(key, change)| (key, change, None)));
                 let newer = views.iter().filter(|it| it.is_given && it.selection.to == selection.to);
-                let sent = BTreeSet::from_iter(newer.flat_map(|it| &it.selection.exhibits).map(|it| it.record));
-                let mut new = self.unnamed(person, &selection, requested, &partners).await?;
-                new.retain(|it| it.is_later && it.why != WhyOmitted::TakenBack && !sent.contains(&it.id));
-                let new = new.into_iter();
-                found.extend(new.map(|it| (it.id.to_string(), DossierChange::NewEvidence { record: it.id }, Some(it))));
+                let sent = BTreeSet::from_iter(newer.flat_map(|it| &it.selection.exhibits).map(|it| it.version));
+                let omitted = self.omissions(person, &selection, requested, &links).await?.into_iter();
+                found.extend(omitted.filter(|it| it.is_later && !sent.contains(&it.version)).map(|it| {
+                    let key = format!("{}/{}/{}", it.id, it.version, it.why == WhyOmitted::TakenBack);
+                    (key, DossierChange::NewEvidence { record: it.id }, Some(it))
+                }));
             }
             let changes = found.into_iter().map(|(key, change, evidence)| {
                 let task = format!("{}/{:.10}", approval.id, Hex32(sha256(key.as_bytes())).to_string().to_uppercase());
@@ -178,9 +176,19 @@ impl Records {
         ties: &[Tie],
     ) -> Result<(), AppError> {
         let first = self.notes::<Written>(&approval.id, 1).await?.pop();
+        if first.is_none() && self.may_lack_note(approval.decided.unwrap_or(at)).await? {
+            return Ok(());
+        }
         let mut written = first.unwrap_or(Written { at, list_size, network: BTreeSet::new() });
         written.network.extend(named_entries(ties));
         self.add_notes(&approval.author, vec![(&approval.id, written)]).await
+    }
+
+    /// Whether a dossier of this time may have been written without a note: by a version before 0.5.0, or before a
+    /// restore.
+    async fn may_lack_note(&self, approved: Timestamp) -> Result<bool, AppError> {
+        let upgraded = self.store.ticks().since().await.map_err(InternalError::Store)?;
+        Ok(approved < upgraded || self.has_loss_since(approved).await?)
     }
 
     /// Whether a loss was declared after this time.

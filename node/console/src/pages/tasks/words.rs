@@ -65,7 +65,8 @@ texts! { pub(super) struct Words {
     dossier_measure: "National measure {} has changed", "La mesure nationale {} a changé";
     exhibit_changed: "Exhibit {} was changed", "La pièce {} a été modifiée";
     exhibit_withdrawn: "Exhibit {} was withdrawn or recalled", "La pièce {} a été retirée ou rappelée";
-    new_evidence: "There is new evidence: {}", "Il existe une nouvelle pièce : {}";
+    new_evidence: "Evidence outside the dossier is new or has changed: {}",
+        "Une pièce hors du dossier est nouvelle ou a changé : {}";
     applicant: "Tell the applicant that the request to delist {} was refused",
         "Informer le demandeur du rejet de la demande de radiation de {}";
     request_not_sent: "The request to delist {} has not reached {}",
