@@ -1,5 +1,6 @@
 //! Finds the encoding, the separator and the header of CSV, and reads its rows.
 
+use std::collections::BTreeSet;
 use std::io::{BufRead as _, Read as _};
 use std::path::Path;
 
@@ -21,11 +22,17 @@ pub(super) fn open(
     let code_page = hints.code_page.map_or_else(|| code_page(path), Ok)?;
     let open = |separator| Input::open(path, &Progress::default()).map(|input| Rows::open(input, separator, code_page));
     let (mut best, mut header) = ((0, 0), None);
+    let mut well_quoted = BTreeSet::new();
     for separator in SEPARATORS {
         let (mut rows, mut number) = (open(separator)?, 0);
         for at in 0..HEADER_MAX_ROWS {
             // With a wrong separator, the rows may be unreadable.
             let Ok(Some(row)) = next_row(&mut rows, &mut number) else { break };
+            // A quoted cell can have another separator in it, between words that are the names of columns.
+            if rows.is_misquoted() && well_quoted.contains(&rows.line()) {
+                continue;
+            }
+            well_quoted.extend((rows.columns() > 1 && !rows.is_misquoted()).then(|| rows.line()));
             let score = row.score(is_known);
             if score > best {
                 (best, header) = (score, Some((separator, at, rows.columns())));
