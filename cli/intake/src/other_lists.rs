@@ -61,8 +61,8 @@ pub(crate) fn may_be_list(name: &str) -> bool {
     sums::is_named_so(name) || (is_text && !name.starts_with("._"))
 }
 
-/// If `is_checked`, compares the files with the lists at the top of the folder. Names the lists that it does not compare
-/// with. Returns whether any was read.
+/// If `is_checked`, compares the files with the lists at the top of the folder. Names the other lists.
+/// Returns whether any was read.
 pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, IntakeError> {
     let names = listing.folder.top().filter(|name| may_be_list(name) && !listing.tags.contains(*name));
     let (mut read, mut is_whole) = (Vec::new(), false);

@@ -1,6 +1,6 @@
 //! What the approver of a dossier reads first: who gets it, and what happens to each record.
 
-use comity_client::dossier::OmittedRecord;
+use comity_client::answer::OmittedRecord;
 use comity_core::RecordId;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;

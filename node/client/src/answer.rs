@@ -28,6 +28,7 @@ mod mixed;
 mod news;
 mod node_status;
 mod official_list;
+mod omitted_record;
 mod open_ballots;
 mod policy;
 mod policy_groups;
@@ -83,6 +84,7 @@ pub use self::node_status::{
 pub use self::official_list::{
     ChangedRecord, ImportedRecord, ListChanges, NamedRecord, OfficialListStatus, RecordVersion, Snapshot,
 };
+pub use self::omitted_record::OmittedRecord;
 pub use self::open_ballots::OpenBallots;
 pub use self::policy::{BlockedAnswer, Policy, PolicyCheck};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};

@@ -10,9 +10,9 @@ use comity_core::list::EntryId;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
+use tonic::Code;
 
-use crate::StatusCode;
-use crate::answer::Approval;
+use crate::answer::{Approval, OmittedRecord};
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::{collect, full_page};
@@ -72,18 +72,6 @@ pub async fn export(
     Ok(files.into_iter().map(|file| (file.name, file.contents)).collect())
 }
 
-/// Evidence that concerns a dossier and is not in it.
-#[derive(Debug, Clone, Serialize)]
-pub struct OmittedRecord {
-    pub id: RecordId,
-    /// Empty if a partner has not released it.
-    pub title: String,
-    pub banner: String,
-    pub why: Coded<WhyOmitted>,
-    /// Whether it came or changed after the request.
-    pub is_later: bool,
-}
-
 /// A page of what a dossier omits, and the token of the next one.
 ///
 /// A node before 0.5.0 knows only what the request names.
@@ -104,7 +92,7 @@ pub async fn omissions(
     };
     match full_page(size, token, page).await {
         Ok((found, next)) => Ok((found.into_iter().map(read).collect::<Result<_, CallError>>()?, next)),
-        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {
+        Err(error) if error.code() == Some(Code::Unimplemented) => {
             Ok((approval.details.as_ref().map(left_out).unwrap_or_default(), String::new()))
         }
         Err(error) => Err(error),

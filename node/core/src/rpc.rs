@@ -34,7 +34,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecordService/ListDrafts", OPERATORS, ["read it together with other drafts", "lecture avec d’autres projets"]),
     Rpc::for_people("RecordService/ExportDrafts", OPERATORS, ["exported it to a spreadsheet", "exportation vers un tableur"]),
     Rpc::for_people("RecordService/NoteLeftOutDrafts", OPERATORS,
-        ["left it out of a selection of drafts", "exclusion d’une sélection de projets"]),
+        ["left it out of a selection of drafts", "exclusion d’une sélection de projets"]).repeatable(),
     Rpc::for_people("RecordService/SaveDrafts", OPERATORS, ["checked or saved it together with other drafts", "vérification ou enregistrement avec d’autres projets"]).repeatable().within_ms(120_000),
     Rpc::for_people("RecordService/PreviewShare", OPERATORS, ["previewed who would see it", "aperçu de qui le verrait"]),
     Rpc::for_people("RecordService/ShareRecords", OPERATORS, ["asked to share it with partners", "demande de partage avec des partenaires"]).repeatable(),

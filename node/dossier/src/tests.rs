@@ -34,7 +34,7 @@ fn proven(history: &History) -> VerifiedList {
 }
 
 fn delist(history: &mut History, entry: &EntryId, ground: Ground) {
-    history.decide(france(), Motion::Delist { entry: entry.clone(), ground });
+    history.decide("DE".parse().unwrap(), Motion::Delist { entry: entry.clone(), ground });
 }
 
 /// A dossier with one exhibit. What must never be in it has `CANARY`.

@@ -1249,6 +1249,9 @@ pub struct NoteLeftOutDraftsRequest {
     /// At most 1,000. Those that do not exist, or that the caller may not see, are ignored.
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id is carried out once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NoteLeftOutDraftsResponse {}

@@ -62,14 +62,24 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
     approved(setup, "FR", &delist).await;
     setup.refused(Exit::Conflict, "FR", Operator, &words(&delist), &["no such entry"]).await;
     setup.refused(Exit::Conflict, "FR", Operator, &words("ballot vote --all-open yes"), &["left out"]).await;
-    approved(setup, "FR", "ballot vote --delistings no").await;
-    setup.refused(Exit::Conflict, "FR", Operator, &words(&delist), &["have rejected its delisting"]).await;
-    let again = ok(setup, &format!("list delist -f {} {DELIST}", setup.file("again.txt", &dropped))).await;
-    let shown = as_approver(setup, "show", &again["id"]).await.to_string();
-    assert!(shown.contains("rejected its delisting before") && shown.contains("DELISTINGS"), "{shown}");
-    as_approver(setup, "yes", &again["id"]).await;
     approved(setup, "FR", "ballot vote --delistings yes").await;
     assert_eq!(ok(setup, &format!("list show {dropped}")).await["status"], "delisted");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_filter_does_not_table_again_what_the_members_have_kept() {
+    let setup = &Setup::start(&["FR", "DE"], "quorum(2/2)").await;
+    let entry = setup.listed("FR", &["DE", "FR"], "DOE, Ada").await;
+    let measure = "--id M --programme P --legal-act Act-1 --imposes asset_freeze --from 2017";
+    approved(setup, "FR", &format!("measure attach {entry} {measure}")).await;
+    approved(setup, "FR", &format!("measure end {entry} --all --ended 2020")).await;
+    let delist = format!("list delist --no-measure-left {DELIST}");
+    approved(setup, "FR", &delist).await;
+    approved(setup, "DE", "ballot vote --delistings no").await;
+    setup.refused(Exit::Conflict, "FR", Operator, &words(&delist), &["have rejected its delisting"]).await;
+    let again = ok(setup, &format!("list delist -f {} {DELIST}", setup.file("again.txt", &entry))).await;
+    let shown = as_approver(setup, "show", &again["id"]).await.to_string();
+    assert!(shown.contains("rejected its delisting before") && shown.contains("DELISTINGS"), "{shown}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

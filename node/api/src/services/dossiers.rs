@@ -81,6 +81,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
     ) -> Result<Response<v1::ListDossierOmissionsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let (person, request) = (&caller.peer.id, request.into_inner());
+        convert::limit("page_size", request.page_size, paging::PAGE_MAX, paging::PAGE_MAX)?;
         let (found, selection) = self.approval(person, &request.approval, &scope).await?;
         let all = self.node.records.dossier_omissions(person, &found.approval, &selection).await.map_err(status::of)?;
         let named = BTreeSet::from_iter(selection.records());

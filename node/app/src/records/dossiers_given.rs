@@ -65,7 +65,7 @@ pub struct ChangeView {
 }
 
 impl Records {
-    /// The approved dossiers that a person may see, oldest first. `is_wanted` gets the id of the approval and the entry.
+    /// The approved dossiers that a person may see, oldest first. `is_wanted` gets the approval's id and the entry.
     ///
     /// # Errors
     /// The store cannot be read.

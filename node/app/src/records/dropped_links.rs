@@ -1,4 +1,4 @@
-//! The links that edits have removed from own evidence. One person can make an edit, so a dossier still names the record.
+//! The links that edits have removed from own evidence. One person can edit, so a dossier still names the record.
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, canonical};

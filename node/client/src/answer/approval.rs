@@ -21,9 +21,9 @@ use serde_json::Value;
 
 pub use self::counts::ApprovalSet;
 use crate::answer::consequences::Consequences;
+use crate::answer::omitted_record::OmittedRecord;
 use crate::coded::Coded;
 use crate::connection::Node;
-use crate::dossier::OmittedRecord;
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
 use crate::tabled::Tabled;

@@ -6,7 +6,7 @@ use comity_core::approval::Attention;
 use comity_core::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 
-use crate::answer::SetItem;
+use crate::answer::set_item::SetItem;
 use crate::coded::Coded;
 
 /// Each is the number of an item, and a hash of the warning.

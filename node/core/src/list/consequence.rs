@@ -127,7 +127,10 @@ impl Consequence {
     /// Counts the delistings of a set by the consequences of each. Those that are done or refused do not count.
     pub fn of_delistings(each: &[Vec<Self>]) -> Self {
         let tabled = each.iter().filter(|it| it.first().is_some_and(|it| !matches!(it, Self::Refused { .. })));
-        let adopts = |it: &Self| matches!(it, Self::EndsNow { outcome } | Self::EndsLater { outcome, .. } if *outcome == BallotOutcome::Adopted);
+        let adopts = |it: &Self| match it {
+            Self::EndsNow { outcome } | Self::EndsLater { outcome, .. } => *outcome == BallotOutcome::Adopted,
+            _ => false,
+        };
         let unless_opposed = tabled.clone().filter(|it| it.iter().any(adopts)).count();
         Self::Delistings { unless_opposed, need_answers: tabled.count() - unless_opposed }
     }

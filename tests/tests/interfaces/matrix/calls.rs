@@ -127,7 +127,9 @@ impl Caller<'_> {
             "RecordService/ListDrafts" | "RecordService/ExportDrafts" => {
                 v1::ListDraftsRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
             }
-            "RecordService/NoteLeftOutDrafts" => v1::NoteLeftOutDraftsRequest { ids: vec![record] }.encode_to_vec(),
+            "RecordService/NoteLeftOutDrafts" => {
+                v1::NoteLeftOutDraftsRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
+            }
             "RecordService/SaveDrafts" => {
                 let (etag, document) = (subject.etag.clone(), document("Another title", &GRANTED));
                 let drafts = vec![v1::DraftWrite { id: record, etag, document, ..Default::default() }];

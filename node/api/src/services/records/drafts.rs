@@ -58,14 +58,18 @@ pub(super) async fn page(
 }
 
 pub(super) async fn note_left_out(
-    node: &Node,
+    node: &Arc<Node>,
     request: Request<v1::NoteLeftOutDraftsRequest>,
 ) -> Result<v1::NoteLeftOutDraftsResponse, Status> {
-    let (caller, scope) = context(&request)?;
+    let (_, scope) = context(&request)?;
+    let call = Repeatable::new(node, &request, |r| &r.request_id)?;
     let ids = distinct_ids(&request.get_ref().ids)?;
     scope.touch_all(ids.iter().map(|id| Touched::record(*id, None).by(NOTHING_SHOWN)));
-    node.records.note_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
-    Ok(v1::NoteLeftOutDraftsResponse {})
+    let note = move |node: Arc<Node>, person| async move {
+        node.records.note_left_out(&person, &ids).await.map_err(status::of)?;
+        Ok(v1::NoteLeftOutDraftsResponse {})
+    };
+    call.answer_once(note).await
 }
 
 fn distinct_ids(ids: &[String]) -> Result<Vec<RecordId>, Status> {

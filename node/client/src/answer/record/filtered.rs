@@ -53,7 +53,9 @@ impl Filtered {
     /// repeated filter would find only these. A node before 0.5.0 remembers nothing.
     pub async fn remember(node: &Node, higher: &[RecordId]) -> Result<(), CallError> {
         for ids in higher.chunks(Proposal::MAX_DRAFTS) {
-            let request = v1::NoteLeftOutDraftsRequest { ids: ids.iter().map(ToString::to_string).collect() };
+            let ids = ids.iter().map(ToString::to_string).collect();
+            // A second note changes nothing, and the id of a form is for the request that follows.
+            let request = v1::NoteLeftOutDraftsRequest { ids, request_id: String::new() };
             match node.records().note_left_out_drafts(request).await {
                 Err(status) if status.code() != Code::Unimplemented => return Err(status.into()),
                 _ => {}

@@ -1,6 +1,6 @@
 //! What the approver of a dossier must know: who gets it, and what happens to each record.
 
-use comity_client::dossier::OmittedRecord;
+use comity_client::answer::OmittedRecord;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
 use comity_core::dossier::{Selection, WhyOmitted};
