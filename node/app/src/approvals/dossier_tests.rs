@@ -96,7 +96,7 @@ async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::VersionChanged));
     let again = node.approvals.approval(&operator(), &ask(&node, &entry).await.unwrap()).await.unwrap();
     assert!(
-        again.approval.summary.ends_with("0 exhibits, 0 with sources; 1 left out"),
+        again.approval.summary.contains("0 exhibits, 0 with sources; 1 left out"),
         "the removed link shows: {again:?}"
     );
 }

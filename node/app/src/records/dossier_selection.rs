@@ -109,7 +109,7 @@ impl Records {
         self.ensure_no_damaged_evidence(author).await?;
         let NewDossier { entry, to, intended_use, with_sources, .. } = new.clone();
         let counts = format!(
-            "{}, {} with sources; {} left out",
+            "{}, {} with sources; {} left out by the request, and other evidence may concern it",
             counted(exhibits.len(), "exhibit"),
             with_sources.len(),
             left_out.len()
