@@ -23,7 +23,7 @@ pub struct RecordTitle {
 
 impl Records {
     /// The titles of those of these records that this node holds and that the person may read. An auditor with the right to titles
-    /// gets those that they could read as an operator.
+    /// gets those that they could read as an operator. They are in the order of their ids.
     ///
     /// INVARIANT: a withdrawn or recalled record has no title, like one that is hidden or does not exist.
     ///
@@ -54,6 +54,7 @@ impl Records {
                 titles.push(RecordTitle { id: copy.record, english, title, marking: copy.discover.marking });
             }
         }
+        titles.sort_unstable_by_key(|title| title.id);
         Ok(titles)
     }
 }
