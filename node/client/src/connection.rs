@@ -320,12 +320,12 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
-    pub(crate) fn dossiers(&self) -> v1::dossier_service_client::DossierServiceClient<Calls> {
+    pub fn dossiers(&self) -> v1::dossier_service_client::DossierServiceClient<Calls> {
         v1::dossier_service_client::DossierServiceClient::new(self.calls.clone())
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
-    pub(crate) fn cases(&self) -> v1::case_service_client::CaseServiceClient<Calls> {
+    pub fn cases(&self) -> v1::case_service_client::CaseServiceClient<Calls> {
         v1::case_service_client::CaseServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
