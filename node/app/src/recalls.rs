@@ -144,7 +144,10 @@ impl Recalls {
         version: VersionId,
         salts: [Hex32; 2],
     ) -> Result<Outcome, AppError> {
-        let document = Document::Recall(recall.clone());
+        // INVARIANT: a recall is hidden like its record, whose marking may have been raised since the request.
+        let record = self.store.records().get(recall.about).await.map_err(InternalError::Store)?;
+        let marking = record.map_or(recall.marking.clone(), |row| recall.marking.combine(row.document.marking()));
+        let document = Document::Recall(Recall { marking, ..recall.clone() });
         let new = NewRecord {
             id,
             version,
@@ -204,7 +207,7 @@ impl Recalls {
         Ok(views)
     }
 
-    /// A recall has the marking of its request. The record's may have been raised before the approval.
+    /// A recall that was stored before 0.5.0 has the marking of its request, which may be below the record's.
     async fn may_see_made(&self, person: &SpiffeId, made: &StoredRecall) -> Result<bool, AppError> {
         Ok(self.records.may_know(person, made.recall).await?
             && self.records.may_know_existing(person, made.record).await?)

@@ -16,7 +16,7 @@ use comity_core::marking::equivalence::Equivalences;
 use comity_core::release::Action as View;
 use comity_core::testing::{Federation, member, roster_member};
 use comity_core::view::{Change, PageItem, SealedItem, Views};
-use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use comity_store::approvals::ApprovalState;
 use comity_store::copies::{ReceivedItem, ReceivedPage};
 use comity_store::records::StoredRecord;
@@ -121,12 +121,16 @@ impl TestNode {
         self.records.update_record(&operator(), record, version, document.as_bytes()).await.unwrap();
     }
 
-    /// Stores a new version of a partner's proposal, or its retraction, without an exchange.
+    /// Stores a new version of a partner's record, or its retraction, without an exchange.
     pub(crate) async fn receive(&self, record: RecordId, document: Option<&str>) {
+        self.receive_version(record, crate::fresh::version().unwrap(), document).await;
+    }
+
+    pub(crate) async fn receive_version(&self, record: RecordId, version: VersionId, document: Option<&str>) {
         let change = document.map_or(Change::Retract, |json| {
             let document = Document::from_json(record.kind(), json.as_bytes()).unwrap();
-            let views = Views::of(record, crate::fresh::version().unwrap(), &document, [Hex32([1; 32]); 2]);
-            Change::Upsert(views.up_to(View::Read, document.marking(), None, Vec::new()))
+            let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
+            Change::Upsert(views.up_to(View::Read, document.marking(), None, document.links().to_vec()))
         });
         let (from, copies) = (record.originator(), self.store.copies());
         let item = PageItem { number: copies.progress(from).await.unwrap().last_number + 1, record, change };

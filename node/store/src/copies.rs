@@ -10,7 +10,7 @@ use comity_core::view::{PageItem, SealedItem};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
 
 pub use self::apply::{AppliedPage, CopyError, Progress, ReceivedItem, ReceivedPage};
-use self::apply::{ITEM, apply, progress};
+use self::apply::{apply, open_item, progress};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
@@ -47,7 +47,7 @@ pub struct StoredCopy {
     pub path: Vec<Hex32>,
     /// The page's DSSE envelope.
     pub page_envelope: Vec<u8>,
-    /// When this version arrived.
+    /// When this version arrived with these views and terms. A change of its links alone does not count.
     pub received: Timestamp,
 }
 
@@ -98,7 +98,8 @@ impl Copies {
         let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
         let rows = select_in(
             &mut self.database.read().await?,
-            "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
+            "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope,
+                 COALESCE(c.arrived_at, p.received_at) AS received_at
              FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
              WHERE c.retained = 0 AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed) AND c.record IN ",
             None,
@@ -118,8 +119,8 @@ impl Copies {
         limit: usize,
     ) -> Result<Vec<StoredCopy>, StoreError> {
         let kind = kind.map_or("", RecordKind::as_str);
-        let select =
-            "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
+        let select = "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope,
+                 COALESCE(c.arrived_at, p.received_at) AS received_at
              FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
              WHERE c.position < $1 AND c.retained = 0 AND ($3 = '' OR c.kind = $3)
                AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed)
@@ -179,16 +180,14 @@ impl Copies {
 
 pub(crate) fn read(row: &Row, sealer: &Sealer) -> Result<StoredCopy, StoreError> {
     let record: RecordId = columns::parsed(row, "record")?;
-    let key = sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?)?;
-    let opened = key.open(ITEM, &columns::bytes(row, ITEM)?)?;
-    let (salt, bytes) = opened.split_first_chunk::<32>().ok_or(StoreError::Corrupt { column: ITEM })?;
+    let (item, sealed) = open_item(row, sealer)?;
     let path = columns::bytes(row, "path")?;
     Ok(StoredCopy {
         record,
         origin: columns::parsed(row, "origin")?,
         position: columns::count(row, "position")?,
-        item: columns::document(bytes, ITEM)?,
-        sealed: SealedItem { salt: Hex32(*salt), bytes: bytes.to_vec() },
+        item,
+        sealed,
         leaf_index: columns::count(row, "leaf_index")?,
         path: path.chunks(32).map(|hash| columns::digest_of(hash, "path")).collect::<Result<_, _>>()?,
         page_envelope: columns::bytes(row, "envelope")?,

@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 16;
+pub const SCHEMA_VERSION: i64 = 17;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -38,6 +38,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(14, "after a restore", include_str!("../migrations/0014_after_a_restore.sql")),
         step(15, "ticks", include_str!("../migrations/0015_ticks.sql")),
         step(16, "official lists", include_str!("../migrations/0016_official_lists.sql")),
+        step(17, "arrival of copies", include_str!("../migrations/0017_arrival_of_copies.sql")),
     ]
 }
 

@@ -10,13 +10,14 @@ use comity_core::dossier::{Addressee, DossierChange, WhyOmitted};
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::task::Tick;
-use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_core::testing::member;
+use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use serde_json::json;
 
 use super::link_tests::{adopt, table};
 use super::view::{Decided, SetDecision};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
-use crate::{Enclosures, NewDossier};
+use crate::{Enclosures, NewDossier, RecordView};
 
 async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let node = TestNode::with_rules(2).await;
@@ -224,4 +225,46 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
     node.records.withdraw_record(&senior, record, None).await.unwrap();
     assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
+}
+
+#[tokio::test]
+async fn a_partners_link_to_a_hidden_record_changes_nothing_for_the_reader_of_its_evidence() {
+    let ((node, entry, _), senior) = (with_evidence().await, person("operator", "senior"));
+    lower_clearance(&node).await;
+    let [evidence, attack] =
+        [RecordKind::Evidence, RecordKind::Incident].map(|it| RecordId::new(member("DE"), it, [1; 10]));
+    let marking = |tier| json!({ "tier": tier, "releasable_to": ["FR"] });
+    let receive = async |links| {
+        let document = json!({ "title": "Radar", "marking": marking("official"), "material": "audio", "links": links });
+        node.receive_version(evidence, VersionId::new([1; 16]), Some(&document.to_string())).await;
+        let shown = node.records.record(&operator(), evidence).await.unwrap();
+        let RecordView::Received(copy) = shown else { panic!("{shown:?}") };
+        (copy.received, copy.documents)
+    };
+    assert_eq!(receive(json!([])).await, receive(json!([attack])).await);
+
+    let before = receive(json!([entry])).await;
+    let id = ask(&node, &entry).await.unwrap();
+    approve(&node, &id).await.unwrap();
+    write(&node, operator(), &id, |_| ()).await.unwrap();
+    let incident = json!({ "title": "Tellban", "marking": marking("secret"), "date": "2015", "place": "Tellban" });
+    node.receive(attack, Some(&incident.to_string())).await;
+    assert_eq!(receive(json!([entry, attack])).await, before);
+    for (reader, changes) in [(operator(), 0), (senior, 1)] {
+        assert_eq!(node.records.dossiers(&reader, &|_, _| true).await.unwrap()[0].changes.len(), changes);
+    }
+}
+
+#[tokio::test]
+async fn the_recall_of_an_exhibit_takes_a_marking_that_was_raised_after_its_request() {
+    let (node, entry, tape) = with_evidence().await;
+    approve(&node, &ask(&node, &entry).await.unwrap()).await.unwrap();
+    let asked = node.recalls.ask_recall(&operator(), tape, "A mistake.".into()).await.unwrap();
+    let raised =
+        json!({ "title": "The tape", "marking": { "tier": "secret" }, "material": "audio", "sha256": Hex32([7; 32]) });
+    node.edit(tape, &raised.to_string()).await;
+    node.approve(asked).await;
+    lower_clearance(&node).await;
+    let recall = node.recalls.recall_status(&approver(), tape).await.unwrap().recall.recall;
+    assert_eq!(node.records.record(&operator(), recall).await.unwrap_err().reason(), Reason::NotFound);
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::release::{Action as View, RecordHeader};
-use comity_core::view::{LinksView, ViewName};
+use comity_core::view::{ItemDocument, LinksView, ViewName};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;
@@ -145,14 +145,16 @@ impl Records {
     /// As [`Self::hide_links`], of a partner's record.
     pub(crate) async fn hide_links_of_copy(&self, person: &SpiffeId, copy: &mut ReceivedCopy) -> Result<(), AppError> {
         let corrupt = |problem: String| InternalError::Corrupt { what: "links of a copy", problem };
-        for document in copy.documents.iter_mut().filter(|document| document.view == ViewName::Links) {
-            let mut view: LinksView =
-                canonical::from_slice(document.text.as_bytes()).map_err(|e| corrupt(e.to_string()))?;
-            let hidden = self.hidden_among(person, &view.links).await?;
-            if !hidden.is_empty() {
-                view.links.retain(|link| !hidden.contains(link));
-                document.text = String::from_utf8(canonical::to_vec(&view)).map_err(|e| corrupt(e.to_string()))?;
-            }
+        let Some(at) = copy.documents.iter().position(|it| it.view == ViewName::Links) else { return Ok(()) };
+        let document = copy.documents.remove(at);
+        let mut view: LinksView =
+            canonical::from_slice(document.text.as_bytes()).map_err(|e| corrupt(e.to_string()))?;
+        let hidden = self.hidden_among(person, &view.links).await?;
+        view.links.retain(|link| !hidden.contains(link));
+        // INVARIANT: a record without links has no such document, so an empty one would tell of a hidden link.
+        if !view.links.is_empty() {
+            let text = String::from_utf8(canonical::to_vec(&view)).map_err(|e| corrupt(e.to_string()))?;
+            copy.documents.insert(at, ItemDocument { text, ..document });
         }
         Ok(())
     }

@@ -15,7 +15,7 @@ use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::view::RecordView;
+use crate::records::view::{ReceivedCopy, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 #[derive(Debug, Clone)]
@@ -34,6 +34,8 @@ pub struct OmittedRecord {
 pub(super) struct OtherLinks {
     /// The partners' evidence, each with its links.
     partners: Vec<(Vec<LinkTarget>, RecordView)>,
+    /// When the copies that it links to arrived. A partner releases such a link together with the copy.
+    arrivals: BTreeMap<RecordId, Timestamp>,
     /// The links that edits have removed from own evidence.
     dropped: Vec<(RecordId, LinkTarget)>,
 }
@@ -59,8 +61,16 @@ impl Records {
 
     pub(super) async fn other_links(&self, person: &SpiffeId) -> Result<OtherLinks, AppError> {
         let partners = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
-        let partners = partners.into_iter().map(|view| (view.links(), view)).collect();
-        Ok(OtherLinks { partners, dropped: self.dropped_links(person).await? })
+        let partners = Vec::from_iter(partners.into_iter().map(|view| (view.links(), view)));
+        let linked = BTreeSet::from_iter(partners.iter().flat_map(|(links, _)| records_among(links)));
+        let mut arrivals = BTreeMap::new();
+        for step in Vec::from_iter(linked).chunks(ROWS_PER_PAGE) {
+            for copy in self.store.copies().get_many(step).await.map_err(InternalError::Store)? {
+                let copy = ReceivedCopy::read(copy)?;
+                arrivals.extend(self.may_see_copy(person, &copy).then_some((copy.record, copy.received)));
+            }
+        }
+        Ok(OtherLinks { partners, arrivals, dropped: self.dropped_links(person).await? })
     }
 
     /// The evidence that is or was on the entry, or on an incident that such evidence links to, and is no exhibit.
@@ -69,20 +79,23 @@ impl Records {
         person: &SpiffeId,
         selection: &Selection,
         requested: Timestamp,
-        OtherLinks { partners, dropped }: &OtherLinks,
+        OtherLinks { partners, arrivals, dropped }: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
         let entry = self.consensus.read(|list| with_successors(list, &selection.entry).pop());
         let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
         let related = self.related(person, &entry, None).await?;
         let mut own =
             self.all_visible(person, self.linking_to(related.targets.iter().cloned().collect()).await?).await?;
-        let has_come = |view: &RecordView| matches!(view, RecordView::Received(copy) if copy.received > requested);
+        let has_come = |links: &[LinkTarget], view: &RecordView| {
+            matches!(view, RecordView::Received(copy) if copy.received > requested)
+                || records_among(links).any(|id| arrivals.get(&id).is_some_and(|at| *at > requested))
+        };
 
         let mut incidents = {
             let of_own = own.iter().map(|row| (row.document.links(), row.written > requested));
             let of_partners = partners.iter().filter(|(links, _)| related.has_any(links));
             let named = Vec::from_iter(selection.records().map(LinkTarget::Record));
-            let all = of_own.chain(of_partners.map(|(links, view)| (&links[..], has_come(view))));
+            let all = of_own.chain(of_partners.map(|(links, view)| (&links[..], has_come(links, view))));
             incidents_of(all.chain([(&named[..], false)]))
         };
         let hidden = self.hidden_among(person, &Vec::from_iter(incidents.keys().cloned())).await?;
@@ -118,7 +131,7 @@ impl Records {
             title: view.title(),
             marking: view.marking().clone(),
             why: WhyOmitted::OfPartner,
-            is_later: has_come(view) || concerns_since(links),
+            is_later: has_come(links, view) || concerns_since(links),
         }));
         Ok(found)
     }
@@ -134,6 +147,10 @@ impl Records {
         }
         Ok(rows)
     }
+}
+
+fn records_among(links: &[LinkTarget]) -> impl Iterator<Item = RecordId> {
+    links.iter().filter_map(|link| if let LinkTarget::Record(id) = link { Some(*id) } else { None })
 }
 
 /// The incidents among some records' links, each with whether all records that link to it are new.

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
-use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
+use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::markings::{self, MarkedVersion};
 use crate::seal::Sealer;
-use crate::sql::{Value, insert_rows, query, select_in};
+use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 pub(super) const ITEM: &str = "item";
 
@@ -143,6 +143,7 @@ pub(super) async fn apply(
     .await?;
     let destroyed: BTreeSet<RecordId> =
         destroyed.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+    let arrivals = earlier_arrivals(connection, sealer, &latest).await?;
     let (mut upserts, mut gone) = (Vec::new(), Vec::new());
     let mut next = next_position(connection).await?;
     let mut numbers: Vec<(Marking, i64)> = Vec::new();
@@ -161,7 +162,8 @@ pub(super) async fn apply(
                     next += 1;
                     next - 1
                 });
-                upserts.push(row(sealer, from, first, position, (version, number), received)?);
+                let arrived = arrivals.get(&record).copied().unwrap_or(at);
+                upserts.push(row(sealer, from, (first, arrived), position, (version, number), received)?);
             }
             // INVARIANT: a record that was destroyed because its originator asked for it is not stored again, whoever sends it.
             (_, not_stored) => {
@@ -181,9 +183,9 @@ pub(super) async fn apply(
     insert_rows(
         connection,
         "INSERT INTO copy (record, position, kind, origin, page, number, leaf_index, path, seal_key, item,
-             version, marking)",
+             version, marking, arrived_at)",
         " ON CONFLICT (record) DO UPDATE SET page = excluded.page, number = excluded.number,
-             version = excluded.version, marking = excluded.marking,
+             version = excluded.version, marking = excluded.marking, arrived_at = excluded.arrived_at,
              leaf_index = excluded.leaf_index, path = excluded.path, seal_key = excluded.seal_key, item = excluded.item, retained = 0",
         upserts,
     )
@@ -209,6 +211,42 @@ pub(crate) fn marked_version(item: &PageItem, since: Timestamp) -> Result<Option
     Ok(Some(MarkedVersion { version, marking, since }))
 }
 
+/// When the evidence arrived that these items bring again with nothing changed but its links.
+///
+/// INVARIANT: such a copy keeps its time. A new one would tell every reader that a linked record has come or gone.
+async fn earlier_arrivals(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    items: &BTreeMap<RecordId, ReceivedItem>,
+) -> Result<BTreeMap<RecordId, Timestamp>, StoreError> {
+    let evidence = Vec::from_iter(items.keys().filter(|id| id.kind() == RecordKind::Evidence).map(RecordId::to_string));
+    let select = "SELECT c.record, c.seal_key, c.item, COALESCE(c.arrived_at, p.received_at) AS received_at
+                  FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
+                  WHERE c.retained = 0 AND c.record IN ";
+    let mut arrivals = BTreeMap::new();
+    for row in select_in(connection, select, None, &evidence, "").await? {
+        // A damaged copy is replaced like any other.
+        let Ok((stored, _)) = open_item(&row, sealer) else { continue };
+        if items.get(&stored.record).is_some_and(|new| is_same_but_links(&new.item, &stored)) {
+            arrivals.insert(stored.record, columns::instant(&row, "received_at")?);
+        }
+    }
+    Ok(arrivals)
+}
+
+/// The item in the row of a copy: parsed, and as it was sent.
+pub(super) fn open_item(row: &Row, sealer: &Sealer) -> Result<(PageItem, SealedItem), StoreError> {
+    let key = sealer.key(&columns::text(row, "record")?, &columns::bytes(row, "seal_key")?)?;
+    let opened = key.open(ITEM, &columns::bytes(row, ITEM)?)?;
+    let (salt, bytes) = opened.split_first_chunk::<32>().ok_or(StoreError::Corrupt { column: ITEM })?;
+    Ok((columns::document(bytes, ITEM)?, SealedItem { salt: Hex32(*salt), bytes: bytes.to_vec() }))
+}
+
+fn is_same_but_links(new: &PageItem, stored: &PageItem) -> bool {
+    let (Change::Upsert(new), Change::Upsert(stored)) = (&new.change, &stored.change) else { return false };
+    new.iter().filter(|it| it.view != ViewName::Links).eq(stored.iter().filter(|it| it.view != ViewName::Links))
+}
+
 async fn next_position(connection: &mut Connection) -> Result<i64, StoreError> {
     let row = query("SELECT COALESCE(MAX(position), 0) + 1 AS next FROM copy").fetch_one(connection).await?;
     row.get("next")
@@ -218,11 +256,11 @@ async fn next_position(connection: &mut Connection) -> Result<i64, StoreError> {
 fn row(
     sealer: &Sealer,
     from: MemberId,
-    page: u64,
+    (page, arrived): (u64, Timestamp),
     position: i64,
     (version, marking): (VersionId, i64),
     received: ReceivedItem,
-) -> Result<[Value; 12], StoreError> {
+) -> Result<[Value; 13], StoreError> {
     let record = received.item.record;
     let (key, wrapped) = sealer.new_key(&record.to_string())?;
     let sealed = key.seal(ITEM, &[received.sealed.salt.0.as_slice(), &received.sealed.bytes].concat())?;
@@ -240,6 +278,7 @@ fn row(
         sealed.into(),
         version.to_string().into(),
         marking.into(),
+        arrived.as_micros().into(),
     ])
 }
 
