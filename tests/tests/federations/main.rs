@@ -66,6 +66,7 @@ mod published_lists;
 mod quorum;
 mod real_input;
 mod recipients;
+mod record_model;
 mod records;
 mod records_bad_input;
 mod replaced_node;

@@ -1,0 +1,133 @@
+//! The calls that people make, held against the table of RPCs.
+
+use std::collections::BTreeSet;
+
+use comity_client::Node;
+use comity_core::rpc::RPCS;
+use comity_proto::v1;
+use futures::future::LocalBoxFuture;
+
+use crate::record_model::answer::Answer;
+use crate::record_model::model::{Action, Approval, Record};
+use crate::record_model::plan::Kind;
+
+const SERVICES: [&str; 7] = ["Record", "Approval", "Recall", "Case", "Task", "Dossier", "Inquiry"];
+
+/// A reading call. Everybody whose role may make it does so after each step.
+pub struct Read {
+    pub rpc: &'static str,
+    pub about: About,
+    /// Makes the call with these ids.
+    pub call: for<'a> fn(&'a Node, Vec<String>) -> LocalBoxFuture<'a, Answer>,
+}
+
+/// The ids with which a call is made.
+pub enum About {
+    Nothing,
+    Entry,
+    /// Once, with the ids of all records of both members.
+    AllRecords,
+    /// Once for each record of either member that fits.
+    Record(fn(&Record) -> bool),
+    /// Once for each approval of the caller's member that fits.
+    Approval(fn(&Approval) -> bool),
+}
+
+macro_rules! read {
+    ($rpc:literal, $about:expr, $service:ident.$method:ident, |$ids:pat_param| $request:ident { $($fields:tt)* }) => {
+        Read {
+            rpc: $rpc,
+            about: $about,
+            call: |node, $ids| {
+                #[allow(clippy::needless_update, reason = "some requests have no further field")]
+                let request = v1::$request { $($fields)* ..Default::default() };
+                Box::pin(async move { Answer::of(node.$service().$method(request).await) })
+            },
+        }
+    };
+}
+
+const EACH_RECORD: About = About::Record(|_| true);
+
+#[rustfmt::skip]
+pub const READS: &[Read] = &[
+    read!("RecordService/GetRecord", EACH_RECORD, records.get_record, |ids| GetRecordRequest { id: ids.concat(), }),
+    read!("RecordService/ListRecords", About::Nothing, records.list_records, |_| ListRecordsRequest {}),
+    read!("RecordService/ListRecords", About::Record(|it| it.kind != Kind::Evidence), records.list_records,
+        |ids| ListRecordsRequest { about: ids.concat(), }),
+    read!("RecordService/ListRecords", About::Entry, records.list_records,
+        |ids| ListRecordsRequest { about: ids.concat(), }),
+    read!("RecordService/ListRecords", About::Entry, records.list_records,
+        |ids| ListRecordsRequest { about: ids.concat(), kind: v1::RecordKind::Incident.into(), }),
+    read!("RecordService/ListTitles", About::AllRecords, records.list_titles, |ids| ListTitlesRequest { ids, }),
+    read!("RecordService/ListDrafts", About::Nothing, records.list_drafts, |_| ListDraftsRequest {}),
+    read!("RecordService/ExportDrafts", About::Nothing, records.export_drafts, |_| ListDraftsRequest {}),
+    read!("RecordService/PreviewShare", EACH_RECORD, records.preview_share, |ids| ShareRecordsRequest {
+        parties: vec![if ids[0].starts_with("FR") { "DE" } else { "FR" }.to_owned()],
+        records: vec![v1::RecordVersion { id: ids.concat(), etag: String::new() }],
+    }),
+    read!("ApprovalService/ListApprovals", About::Nothing, approvals.list_approvals,
+        |_| ListApprovalsRequest { all: true, }),
+    read!("ApprovalService/ListApprovals", About::Record(|it| it.versions.len() > 1), approvals.list_approvals,
+        |ids| ListApprovalsRequest { about: ids.concat(), without_names: true, }),
+    read!("ApprovalService/GetApproval", About::Approval(|_| true), approvals.get_approval,
+        |ids| GetApprovalRequest { id: ids.concat(), }),
+    read!("RecallService/GetRecall", About::Record(|it| it.recall.is_some()), recalls.get_recall,
+        |ids| GetRecallRequest { id: ids.concat(), }),
+    read!("RecallService/ListRecalls", About::Nothing, recalls.list_recalls, |_| ListRecallsRequest {}),
+    read!("RecallService/ListLostRecords", About::Nothing, recalls.list_lost_records, |_| ListLostRecordsRequest {}),
+    read!("CaseService/GetCase", About::Entry, cases.get_case, |ids| GetCaseRequest { id: ids.concat(), }),
+    read!("CaseService/GetCase", About::Record(|it| it.kind == Kind::Proposal), cases.get_case,
+        |ids| GetCaseRequest { id: ids.concat(), }),
+    read!("CaseService/GetNews", About::Nothing, cases.get_news, |_| GetNewsRequest {}),
+    read!("TaskService/ListTasks", About::Nothing, tasks.list_tasks, |_| ListTasksRequest { wait: true, }),
+    read!("DossierService/ListDossiers", About::Nothing, dossiers.list_dossiers, |_| ListDossiersRequest {}),
+    read!("DossierService/ListDossierOmissions", About::Approval(|it| matches!(it.action, Action::Dossier { .. })),
+        dossiers.list_dossier_omissions, |ids| ListDossierOmissionsRequest { approval: ids.concat(), }),
+    read!("InquiryService/ListInquiries", About::Nothing, inquiries.list_inquiries, |_| ListInquiriesRequest {}),
+    read!("InquiryService/ListFittingRecords", About::Record(|it| it.kind == Kind::Inquiry),
+        inquiries.list_fitting_records, |ids| ListFittingRecordsRequest { id: ids.concat(), }),
+];
+
+/// The calls that steps make.
+const STEPS: &[&str] = &[
+    "RecordService/CreateRecord",
+    "RecordService/UpdateRecord",
+    "RecordService/WithdrawRecord",
+    "RecordService/ShareRecords",
+    "ApprovalService/DecideApproval",
+    "ApprovalService/WithdrawApproval",
+    "RecallService/StartRecall",
+    "RecallService/HoldCopy",
+    "RecallService/AnswerCannotComply",
+    "DossierService/RequestDossier",
+    "DossierService/ExportDossier",
+    "InquiryService/ReplyToInquiry",
+];
+
+/// The calls that nobody makes here, each with the reason.
+const EXEMPT: &[(&str, &str)] = &[
+    ("RecordService/AddCustodyEvent", "a new version that keeps its shares; `records::custody` has its tests"),
+    ("RecordService/GiveOpinion", "a draft and a share in one call; `exchange_oracle` gives opinions"),
+    ("RecordService/SaveDrafts", "many drafts and edits in one call, with the same checks"),
+    ("RecordService/NoteLeftOutDrafts", "it answers nothing, and only sets a flag of a draft"),
+    ("RecordService/TableProposal", "it publishes a text, and the list has an oracle of its own"),
+    ("ApprovalService/SignApproval", "only commands for the list are signed"),
+    ("RecallService/RecallLostRecords", "no store is lost here; `losses` and `restored` lose them"),
+    ("TaskService/TickTasks", "it answers nothing, and only ends a task that its caller was shown"),
+];
+
+/// The calls that sequences make.
+pub fn covered() -> BTreeSet<&'static str> {
+    READS.iter().map(|read| read.rpc).chain(STEPS.iter().copied()).collect()
+}
+
+#[test]
+fn every_call_of_these_services_is_made_or_exempted_with_a_reason() {
+    let is_ours = |name: &&str| name.split_once("Service/").is_some_and(|(service, _)| SERVICES.contains(&service));
+    let in_table = BTreeSet::from_iter(RPCS.iter().map(|rpc| rpc.name).filter(is_ours));
+    let exempt = BTreeSet::from_iter(EXEMPT.iter().map(|(rpc, _)| *rpc));
+    assert!(covered().is_disjoint(&exempt));
+    let differing = Vec::from_iter(in_table.symmetric_difference(&(&covered() | &exempt)).copied());
+    assert!(differing.is_empty(), "{differing:?}: add each new call to READS, STEPS or EXEMPT, and remove old ones");
+}

@@ -1,0 +1,76 @@
+//! A model test of records, approvals, recalls, requests for assistance and dossiers on two real nodes. After each step
+//! of a random sequence, people of several clearances make every reading call, and all of this must hold:
+//!
+//! - nobody gets a text or an id that they are not cleared for, or that two people and the policy did not release;
+//! - a step that is hidden from a person changes none of their answers, times aside;
+//! - whoever got a text is in `who-saw`;
+//! - what was taken back reaches no partner and no dossier;
+//! - a decided approval shows no other text than the decided one.
+//!
+//! `PROPTEST_CASES` says how many sequences are drawn, and `PROPTEST_MAX_SHRINK_TIME` for how many milliseconds a
+//! failing one is made shorter.
+
+mod answer;
+mod calls;
+mod checks;
+mod documents;
+mod ministries;
+mod model;
+mod plan;
+mod play;
+mod rules;
+
+use plan::{Actor, Decision, Edit, Kind, Level, Marking, Policy, Request, Sequence, Step, Target};
+use proptest::test_runner::{Config, TestCaseError, TestRunner};
+
+/// The number of sequences if `PROPTEST_CASES` is not set.
+const SEQUENCES: u32 = 12;
+const SHRINK_TIME_MS: u32 = 300_000;
+
+#[test]
+#[ignore = "slow"]
+fn no_order_of_steps_shows_anybody_more_than_the_model_allows() {
+    let mut config = Config { failure_persistence: None, ..Config::default() };
+    if std::env::var_os("PROPTEST_CASES").is_none() {
+        config.cases = comity_core::testing::tries(SEQUENCES);
+    }
+    if config.max_shrink_time == 0 {
+        config.max_shrink_time = SHRINK_TIME_MS;
+    }
+    config.max_shrink_iters = config.max_shrink_iters.min(1_000);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    let mut runner = TestRunner::new(config);
+    let outcome =
+        runner.run(&plan::sequence(), |it| runtime.block_on(play::play(&it)).map(drop).map_err(TestCaseError::fail));
+    if let Err(error) = outcome {
+        panic!("{error}\n{runner}");
+    }
+}
+
+/// Random sequences would pass even if the nodes refused a call every time.
+#[tokio::test]
+#[ignore = "slow"]
+async fn every_covered_call_succeeds_in_one_sequence() {
+    let marking = Marking { level: Level::LOWEST, is_releasable: true };
+    let draft = |member, kind| Step::Draft(member, kind, marking, vec![Target::Entry], Actor::Head);
+    let decided = |request, decision| Step::Request(request, Actor::Head, Some((decision, Actor::Head)));
+    let approved = |request| decided(request, Decision::Approve);
+    let steps = vec![
+        draft(0, Kind::Incident),
+        draft(0, Kind::Evidence),
+        Step::Edit(0, Edit::Link(Target::Record(0)), Actor::Head),
+        approved(Request::Dossier { member: 0, with_sources: Some(0), leave_out: None }),
+        Step::WriteDossier(0),
+        draft(1, Kind::Inquiry),
+        approved(Request::Share(vec![0])),
+        approved(Request::Answer { inquiry: 0, records: vec![0] }),
+        approved(Request::Retain(1)),
+        approved(Request::Recall(1)),
+        decided(Request::CannotComply(0), Decision::Withdraw),
+        Step::Withdraw(0, Actor::Head),
+        Step::Restart { member: 0, is_killed: true },
+    ];
+    let sequence = Sequence { clearances: [[Level::LOWEST; 2]; 2], policies: [Policy::EVERYTHING; 2], steps };
+    let answered = play::play(&sequence).await.unwrap_or_else(|fault| panic!("{fault}"));
+    assert_eq!(answered, calls::covered());
+}

@@ -1,0 +1,169 @@
+//! The steps that ask for an approval.
+
+use std::collections::BTreeSet;
+
+use comity_core::Role;
+use comity_proto::v1;
+use tonic::{Response, Status};
+
+use crate::record_model::answer::Answer;
+use crate::record_model::checks::Fault;
+use crate::record_model::documents::people;
+use crate::record_model::ministries::head;
+use crate::record_model::model::{Action, Approval, Canary, Link, Record, Versions};
+use crate::record_model::plan::{Actor, Kind, MEMBERS, Member, Person, Pick, Request, View};
+use crate::record_model::play::Play;
+
+impl Play {
+    /// Asks for an approval, and returns it if something fits and the node accepts the request.
+    pub(super) async fn request(&mut self, request: &Request, actor: Actor) -> Result<Option<usize>, Fault> {
+        let Some((author, is_allowed, action)) = self.resolve(request, actor) else { return Ok(None) };
+        let (n, planted) = (self.model.approvals.len(), self.model.canaries.len());
+        let (rpc, answer) = self.send(author, &action, request).await;
+        let answer = Answer::of(answer);
+        let id = answer.get::<v1::Approval>().map(|it| it.id.clone()).unwrap_or_default();
+        let is_accepted = self.outcome(author, &format!("request {n}, {id}, {action:?}"), is_allowed, &answer)?;
+        if is_accepted {
+            let mut requested = self.model.newest_at(author.member, action.records());
+            if let Action::CannotComply(n) = action {
+                let record = &self.model.records[n];
+                let known = record.received.iter().rfind(|version| self.model.is_cleared(author, record, **version));
+                requested.insert(n, *known.unwrap());
+            }
+            let approval = Approval { id, author, action, requested, decided: None, is_done: false, times_written: 0 };
+            self.model.approvals.push(approval);
+        } else {
+            self.forget_canaries(planted);
+        }
+        self.search(author, rpc, &answer).map(|()| is_accepted.then_some(n))
+    }
+
+    /// Who asks, whether the model lets them, and for what.
+    fn resolve(&self, request: &Request, actor: Actor) -> Option<(Person, bool, Action)> {
+        let model = &self.model;
+        let by_operator = |member, action: Action| {
+            let may = |person| match action {
+                Action::CannotComply(n) => model.may_see_recall(person, &model.records[n]),
+                _ => action.records().into_iter().all(|n| model.may_know(person, &model.records[n])),
+            };
+            let (author, is_allowed) = self.person(member, Role::Operator, actor, may);
+            Some((author, is_allowed, action))
+        };
+        let partner_of = |n: usize| 1 - model.records[n].owner;
+        match *request {
+            Request::Share(ref picks) => {
+                let first = self.record(picks[0], |it| !it.is_taken_back())?;
+                let owner = model.records[first].owner;
+                let mut records = self.own_records(owner, &picks[1..]);
+                records.extend(model.newest_at(owner, [first]));
+                by_operator(owner, Action::Share(records))
+            }
+            Request::Recall(pick) => {
+                let dossiers = model.approvals.iter().filter(|it| matches!(it.action, Action::Dossier { .. }));
+                let exhibits = dossiers.filter(|it| it.is_done).flat_map(|it| it.action.released().into_keys());
+                let exhibits = BTreeSet::from_iter(exhibits.map(|n| &model.records[n].id));
+                let has_left = |it: &Record| !it.received.is_empty() || exhibits.contains(&it.id);
+                let n = self.record(pick, |it| it.recall.is_none() && has_left(it))?;
+                by_operator(model.records[n].owner, Action::Recall(n))
+            }
+            Request::Retain(pick) => {
+                let record = self.record(pick, |it| it.copy.is_some() || it.is_retained)?;
+                let is_retained = !model.records[record].is_retained;
+                by_operator(partner_of(record), Action::Retain { record, is_retained })
+            }
+            Request::CannotComply(pick) => {
+                let n = self.record(pick, Record::is_recalled_from_partner)?;
+                by_operator(partner_of(n), Action::CannotComply(n))
+            }
+            Request::Answer { inquiry, ref records } => {
+                let inquiry = self.record(inquiry, |it| it.kind == Kind::Inquiry && it.copy >= Some(View::Read))?;
+                let records = self.own_records(partner_of(inquiry), records);
+                by_operator(partner_of(inquiry), Action::Answer { inquiry, records })
+            }
+            Request::Dossier { member, with_sources, leave_out } => {
+                let (author, _) = self.person(member, Role::Operator, actor, |_| true);
+                let (exhibits, left_out) = model.selection(author, self.to_leave_out(author, leave_out));
+                let with_sources = with_sources.and_then(|pick| super::picked(exhibits.keys().copied(), pick));
+                Some((author, true, Action::Dossier { exhibits, with_sources, left_out }))
+            }
+            Request::Policy(member, policy) => Some((head(member, Role::Policy), true, Action::Policy(policy))),
+            Request::Clearance { member, staff, level } => {
+                let mut levels = model.clearances[member];
+                levels[staff] = level;
+                Some((head(member, Role::Policy), true, Action::Clearances(levels)))
+            }
+        }
+    }
+
+    fn own_records(&self, owner: Member, picks: &[Pick]) -> Versions {
+        let fits = |it: &Record| it.owner == owner && it.kind != Kind::Inquiry && !it.is_taken_back();
+        self.model.newest_at(owner, picks.iter().filter_map(|pick| self.record(*pick, fits)))
+    }
+
+    fn to_leave_out(&self, author: Person, pick: Option<Pick>) -> Option<usize> {
+        let is_on_entry = |it: &Record| it.newest().links.contains(&Link::Entry) && !it.is_taken_back();
+        self.record(pick?, |it| is_on_entry(it) && self.model.view_of(author, it) == Some(View::Whole))
+    }
+
+    async fn send(
+        &mut self,
+        author: Person,
+        action: &Action,
+        request: &Request,
+    ) -> (&'static str, Result<Response<v1::Approval>, Status>) {
+        let approval = self.model.approvals.len();
+        let text = self.model.plant(Canary::Statement { approval });
+        let reason = self.model.plant(Canary::Reason { approval });
+        let (node, partner) = (self.ministries.node(author), MEMBERS[1 - author.member].to_owned());
+        let id = |n: &usize| self.model.records[*n].id.clone();
+        let records = action.released().into_keys().map(|n| v1::RecordVersion { id: id(&n), etag: String::new() });
+        let records = records.collect();
+        match action {
+            Action::Share(_) => {
+                let request = v1::ShareRecordsRequest { records, parties: vec![partner], ..Default::default() };
+                ("RecordService/ShareRecords", node.records().share_records(request).await)
+            }
+            Action::Answer { inquiry, records: named } => {
+                let (id, decline) = (id(inquiry), named.is_empty());
+                let request = v1::ReplyToInquiryRequest { id, records, decline, ..Default::default() };
+                ("InquiryService/ReplyToInquiry", node.inquiries().reply_to_inquiry(request).await)
+            }
+            Action::Recall(n) => {
+                let request = v1::StartRecallRequest { record: id(n), reason: text, ..Default::default() };
+                ("RecallService/StartRecall", node.recalls().start_recall(request).await)
+            }
+            Action::Retain { record, is_retained } => {
+                let because = if *is_retained { text } else { String::new() };
+                let request = v1::HoldCopyRequest { record: id(record), because, ..Default::default() };
+                ("RecallService/HoldCopy", node.recalls().hold_copy(request).await)
+            }
+            Action::CannotComply(n) => {
+                let recall = self.model.records[*n].recall.as_ref().unwrap().id.clone();
+                let request = v1::AnswerCannotComplyRequest { recall, because: text, ..Default::default() };
+                ("RecallService/AnswerCannotComply", node.recalls().answer_cannot_comply(request).await)
+            }
+            Action::Dossier { with_sources, .. } => {
+                let Request::Dossier { leave_out, .. } = *request else { panic!("{request:?} is no dossier") };
+                let left_out = self.to_leave_out(author, leave_out);
+                let request = v1::RequestDossierRequest {
+                    entry: self.ministries.entry.clone(),
+                    authority: text,
+                    case: "17/26".to_owned(),
+                    intended_use: "lead".to_owned(),
+                    with_sources: with_sources.iter().map(id).collect(),
+                    leave_out: Vec::from_iter(left_out.map(|n| v1::DossierOmission { record: id(&n), reason })),
+                    ..Default::default()
+                };
+                ("DossierService/RequestDossier", node.dossiers().request_dossier(request).await)
+            }
+            Action::Policy(policy) => {
+                let request = v1::ApplyPolicyRequest { party: partner, text: policy.cedar(), ..Default::default() };
+                ("PolicyService/ApplyPolicy", node.policies().apply_policy(request).await)
+            }
+            Action::Clearances(levels) => {
+                let request = v1::ApplyPeopleRequest { document: people(*levels), ..Default::default() };
+                ("PolicyService/ApplyPeople", node.policies().apply_people(request).await)
+            }
+        }
+    }
+}
