@@ -40,7 +40,8 @@ impl HiddenMarkings {
 const CURRENT: [&str; 2] = [
     "SELECT r.id AS record, r.version, r.written_at AS since, m.text
      FROM record r JOIN marking m ON m.id = r.marking WHERE r.id IN ",
-    "SELECT c.record, c.version, p.received_at AS since, m.text FROM copy c JOIN marking m ON m.id = c.marking
+    "SELECT c.record, c.version, COALESCE(c.arrived_at, p.received_at) AS since, m.text
+     FROM copy c JOIN marking m ON m.id = c.marking
      JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page WHERE c.record IN ",
 ];
 const FORMER: &str = "SELECT f.record, f.version, f.since, m.text
@@ -104,7 +105,7 @@ pub(crate) async fn keep(connection: &mut Connection, id: RecordId, former: &Mar
 /// INVARIANT: every transaction that replaces or deletes a copy calls this first.
 pub(crate) async fn keep_of_copies(connection: &mut Connection, records: &[String]) -> Result<(), StoreError> {
     let insert = "INSERT INTO former_marking (record, since, version, marking)
-                  SELECT c.record, p.received_at, c.version, c.marking
+                  SELECT c.record, COALESCE(c.arrived_at, p.received_at), c.version, c.marking
                   FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
                   WHERE c.marking IS NOT NULL AND c.record IN ";
     select_in(connection, insert, None, records, " ON CONFLICT DO NOTHING").await.map(drop)

@@ -1,11 +1,13 @@
 //! Who sees approvals, recalls and links after a record's marking has changed, or the record has gone.
 
 use comity_core::approval::Attention;
+use comity_core::document::GrantDecision;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind};
 use serde_json::json;
 
 use super::*;
+use crate::NewGrant;
 use crate::approvals::set_items::ItemQuery;
 use crate::ballots::set_requests::ProposalToTable;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
@@ -133,4 +135,19 @@ async fn a_struck_draft_does_not_name_a_hidden_set() {
     let (again, query) = (ask_set(&node, &ids[..1]).await, ItemQuery { size: 1, ..ItemQuery::default() });
     let items = node.approvals.approval_items(&high, &again, &query).await.unwrap().0;
     assert_eq!(items[0].attention.last(), Some(&Attention::Struck));
+}
+
+#[tokio::test]
+async fn an_onward_release_is_not_refused_under_a_marking_that_was_raised_since() {
+    let (node, de) = (node().await, member("DE"));
+    let (record, about) = (draft(&node, RESTRICTED).await, RecordId::new(de, RecordKind::Request, [1; 10]));
+    let marking = json!({"tier": "restricted", "releasable_to": ["FR"]});
+    let request = json!({"marking": marking, "about": record, "to": "DE", "purpose": "A trial"});
+    node.receive(about, Some(&request.to_string())).await;
+    let (decision, purpose) = (GrantDecision::Refused, Some("A source".to_owned()));
+    let refusal = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
+    let id = ask(&node, node.records.ask_grant(&operator(), refusal).await).await;
+    node.edit(record, &marked(TIGER)).await;
+    let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
+    assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
 }

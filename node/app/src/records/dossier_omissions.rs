@@ -11,11 +11,12 @@ use comity_core::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::list::{EntryId, EntryStatus, ListState};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
+use comity_store::markings::MarkedVersion;
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::view::{ReceivedCopy, RecordView};
+use crate::records::view::RecordView;
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 #[derive(Debug, Clone)]
@@ -34,7 +35,7 @@ pub struct OmittedRecord {
 pub(super) struct OtherLinks {
     /// The partners' evidence, each with its links.
     partners: Vec<(Vec<LinkTarget>, RecordView)>,
-    /// When the copies that it links to arrived. A partner releases such a link together with the copy.
+    /// When the person could first know of each copy that it links to. Such a link comes together with the copy.
     arrivals: BTreeMap<RecordId, Timestamp>,
     /// The links that edits have removed from own evidence.
     dropped: Vec<(RecordId, LinkTarget)>,
@@ -63,11 +64,13 @@ impl Records {
         let partners = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
         let partners = Vec::from_iter(partners.into_iter().map(|view| (view.links(), view)));
         let linked = BTreeSet::from_iter(partners.iter().flat_map(|(links, _)| records_among(links)));
+        let linked = linked.into_iter().filter(|id| id.originator() != self.members.member());
         let mut arrivals = BTreeMap::new();
         for step in Vec::from_iter(linked).chunks(ROWS_PER_PAGE) {
-            for copy in self.store.copies().get_many(step).await.map_err(InternalError::Store)? {
-                let copy = ReceivedCopy::read(copy)?;
-                arrivals.extend(self.may_see_copy(person, &copy).then_some((copy.record, copy.received)));
+            for (id, history) in self.store.markings().histories(step).await.map_err(InternalError::Store)? {
+                let is_cleared =
+                    |it: &&MarkedVersion| self.policies.is_cleared(person, id.originator(), &it.marking, it.since);
+                arrivals.extend(history.iter().find(is_cleared).map(|first| (id, first.since)));
             }
         }
         Ok(OtherLinks { partners, arrivals, dropped: self.dropped_links(person).await? })

@@ -19,7 +19,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
-use crate::records::{Records, ensure_not_taken_back};
+use crate::records::{Records, changed, ensure_not_taken_back};
 
 /// How many requests or grants are read in one step, and the most steps.
 const READ_AT_ONCE: usize = 200;
@@ -254,6 +254,12 @@ impl Records {
         salts: [Hex32; 2],
     ) -> Result<Outcome, AppError> {
         let (id, version, grant_version) = ids;
+        // INVARIANT: a refusal, too, has the marking of one version, and a later one may be more secret. The answer
+        // exists if this is carried out again after a crash.
+        let found = self.store.records().get_many(&[id, grant.about]).await.map_err(InternalError::Store)?;
+        if matches!(&found[..], [only] if only.id == grant.about && only.version != version) {
+            return Err(changed(grant.about));
+        }
         let now = comity_system::now();
         let document = Document::Grant(grant.clone());
         let new = NewRecord {
