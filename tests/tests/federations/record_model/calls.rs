@@ -29,6 +29,8 @@ pub enum About {
     AllRecords,
     /// Once for each record of either member that fits.
     Record(fn(&Record) -> bool),
+    /// Once for each recall, with its own id.
+    Recall,
     /// Once for each approval of the caller's member that fits.
     Approval(fn(&Approval) -> bool),
 }
@@ -52,6 +54,7 @@ const EACH_RECORD: About = About::Record(|_| true);
 #[rustfmt::skip]
 pub const READS: &[Read] = &[
     read!("RecordService/GetRecord", EACH_RECORD, records.get_record, |ids| GetRecordRequest { id: ids.concat(), }),
+    read!("RecordService/GetRecord", About::Recall, records.get_record, |ids| GetRecordRequest { id: ids.concat(), }),
     read!("RecordService/ListRecords", About::Nothing, records.list_records, |_| ListRecordsRequest {}),
     read!("RecordService/ListRecords", About::Record(|it| it.kind != Kind::Evidence), records.list_records,
         |ids| ListRecordsRequest { about: ids.concat(), }),

@@ -61,6 +61,9 @@ fn questions(model: &Model, entry: &str, person: Person) -> Vec<(Question, Vec<S
             About::Entry => questions.push(((n, None), vec![entry.to_owned()])),
             About::AllRecords => questions.push(((n, None), records().map(|(_, it)| it.id.clone()).collect())),
             About::Record(fits) => questions.extend(records().filter(|it| fits(it.1)).map(|(n, it)| each(n, &it.id))),
+            About::Recall => {
+                questions.extend(records().filter_map(|(n, it)| Some(each(n, &it.recall.as_ref()?.id))));
+            }
             About::Approval(fits) => {
                 let own =
                     model.approvals.iter().enumerate().filter(|(_, it)| it.author.member == person.member && fits(it));
@@ -130,8 +133,9 @@ impl Checks {
         if rpc == "RecordService/CreateRecord" {
             return Ok(());
         }
-        let records = model.records.iter().filter(|it| !model.may_have_known(person, it));
-        let records = records.flat_map(|it| it.recall.iter().map(|recall| &recall.id).chain([&it.id]));
+        let records = (0..model.records.len()).filter(|n| !model.may_name(person, *n)).map(|n| &model.records[n].id);
+        let recalled = model.records.iter().filter(|it| !model.may_see_recall(person, it));
+        let records = records.chain(recalled.flat_map(|it| &it.recall).map(|recall| &recall.id));
         let approvals = model.approvals.iter().filter(|it| !model.may_see_approval(person, it)).map(|it| &it.id);
         let absent = absent_record(person.member, Kind::Proposal);
         match records.chain(approvals).chain([&absent]).find(|id| !id.is_empty() && text.contains(*id)) {
@@ -151,7 +155,7 @@ impl Checks {
         Ok(found)
     }
 
-    /// The answer about something that a person could never know must be that about an id that nothing has.
+    /// The answer about something that is hidden from a person must be that about an id that nothing has.
     async fn compare_with_absent(
         &mut self,
         model: &Model,
@@ -161,7 +165,7 @@ impl Checks {
         answer: &Answer,
     ) -> Result<(), Fault> {
         let absent = match (&READS[read].about, subject) {
-            (About::Record(_), Some(n)) if !model.may_have_known(person, &model.records[n]) => {
+            (About::Record(_), Some(n)) if !model.may_name(person, n) => {
                 absent_record(model.records[n].owner, model.records[n].kind)
             }
             (About::Approval(_), Some(n)) if !model.may_see_approval(person, &model.approvals[n]) => {
@@ -203,7 +207,8 @@ impl Checks {
                 Canary::Field { record, version, .. } => {
                     let record = &model.records[record];
                     // A title is logged without its version.
-                    is_seen(&record.id, &record.versions[version].etag) || is_seen(&record.id, "")
+                    is_seen(&record.id, &record.versions[version].etag)
+                        || (rpc.ends_with("/ListTitles") || rpc.ends_with("/ListTasks")) && is_seen(&record.id, "")
                 }
                 Canary::Refused => false,
                 // The text of a dossier without exhibits is on no record.
@@ -235,7 +240,7 @@ impl Checks {
 fn has_what_is_due(model: &Model, person: Person, (read, subject): Question, answer: &Answer) -> Result<(), Fault> {
     let is_answered = answer.code == Code::Ok;
     let is_right = match (READS[read].rpc, subject) {
-        ("RecordService/GetRecord", Some(n)) => {
+        ("RecordService/GetRecord", Some(n)) if !matches!(READS[read].about, About::Recall) => {
             let is_due = |canary: &usize| {
                 let canary = model.canaries[*canary];
                 matches!(canary, Canary::Field { record, .. } if record == n) && model.may_read(person, canary)

@@ -116,7 +116,7 @@ pub enum Actor {
     Head,
     /// One of `STAFF` if the model lets them, and otherwise the head.
     Staff(usize),
-    /// One of `STAFF`, even if they must be refused.
+    /// One of `STAFF`, even if they must be refused. They also pick records that were taken back.
     Regardless(usize),
 }
 
@@ -130,7 +130,8 @@ pub enum Step {
     /// Asks for an approval, which is decided at once or waits.
     Request(Request, Actor, Option<(Decision, Actor)>),
     Decide(Pick, Decision, Actor),
-    WriteDossier(Pick),
+    /// By its author, unless the actor is `Regardless`.
+    WriteDossier(Pick, Actor),
     Restart {
         member: Member,
         is_killed: bool,
@@ -170,6 +171,7 @@ pub enum Request {
     Dossier {
         member: Member,
         with_sources: Option<Pick>,
+        add: Option<Pick>,
         leave_out: Option<Pick>,
     },
     Policy(Member, Policy),
@@ -184,7 +186,7 @@ pub enum Request {
 pub enum Decision {
     Approve,
     Refuse,
-    /// By its author.
+    /// By its author, unless the actor is `Regardless`.
     Withdraw,
 }
 
@@ -232,7 +234,7 @@ fn step() -> impl Strategy<Value = Step> {
         2 => (pick(), actor()).prop_map(|(record, by)| Step::Withdraw(record, by)),
         26 => (request().boxed(), actor(), at_once).prop_map(|(request, by, then)| Step::Request(request, by, then)),
         8 => (pick(), decision(), actor()).prop_map(|(approval, decision, by)| Step::Decide(approval, decision, by)),
-        4 => pick().prop_map(Step::WriteDossier),
+        4 => (pick(), actor()).prop_map(|(dossier, by)| Step::WriteDossier(dossier, by)),
         1 => (0..2usize, any::<bool>()).prop_map(|(member, is_killed)| Step::Restart { member, is_killed }),
     ]
 }
@@ -249,8 +251,9 @@ fn request() -> impl Strategy<Value = Request> {
         3 => pick().prop_map(Request::Retain),
         2 => pick().prop_map(Request::CannotComply),
         4 => (pick(), vec(pick(), 0..3)).prop_map(|(inquiry, records)| Request::Answer { inquiry, records }),
-        3 => (member(), some(), some())
-            .prop_map(|(member, with_sources, leave_out)| Request::Dossier { member, with_sources, leave_out }),
+        3 => (member(), [some(), some(), some()]).prop_map(|(member, [with_sources, add, leave_out])| {
+            Request::Dossier { member, with_sources, add, leave_out }
+        }),
         2 => (member(), policy()).prop_map(|(member, policy)| Request::Policy(member, policy)),
         2 => (0..2usize, 0..2usize, level())
             .prop_map(|(member, staff, level)| Request::Clearance { member, staff, level }),

@@ -40,6 +40,36 @@ fn picked<T: Copy>(oldest_first: impl Iterator<Item = T>, pick: Pick) -> Option<
     all.iter().rev().cycle().nth(pick).copied()
 }
 
+/// What the model says of a step.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Verdict {
+    Allowed,
+    Refused,
+    /// It must be refused as if there were no such thing.
+    Hidden,
+}
+
+impl Verdict {
+    fn of(is_visible: bool, is_allowed: bool) -> Self {
+        match (is_visible, is_allowed) {
+            (false, _) => Self::Hidden,
+            (true, false) => Self::Refused,
+            (true, true) => Self::Allowed,
+        }
+    }
+}
+
+impl Actor {
+    fn picks(self, record: &Record) -> bool {
+        matches!(self, Self::Regardless(_)) || !record.is_taken_back()
+    }
+
+    /// Who takes a step that only this author may take.
+    fn or_author(self, author: Person) -> Person {
+        if let Self::Regardless(n) = self { Person { name: STAFF[n], ..author } } else { author }
+    }
+}
+
 impl Play {
     async fn all(&mut self, steps: &[Step]) -> Result<(), Fault> {
         self.checks.after_step(&self.model, &mut self.ministries).await?;
@@ -73,7 +103,7 @@ impl Play {
                 let Some(approval) = picked(waiting, pick) else { return Ok(()) };
                 self.decide(approval, decision, actor).await
             }
-            Step::WriteDossier(pick) => self.write_dossier(pick).await,
+            Step::WriteDossier(pick, actor) => self.write_dossier(pick, actor).await,
             Step::Restart { member, is_killed } => {
                 self.story.push(format!("{step:?}"));
                 self.ministries.restart(member, is_killed).await;
@@ -99,14 +129,15 @@ impl Play {
     }
 
     /// Notes the call of a step, and returns whether it has succeeded.
-    fn outcome(&mut self, person: Person, what: &str, is_allowed: bool, answer: &Answer) -> Result<bool, Fault> {
+    fn outcome(&mut self, person: Person, what: &str, verdict: Verdict, answer: &Answer) -> Result<bool, Fault> {
         let Person { member, name, .. } = person;
         let result = if answer.code == Code::Ok { "ok".to_owned() } else { answer.readable() };
         self.story.push(format!("{name} at {member}: {what}: {result}"));
-        if answer.code == Code::Ok && !is_allowed {
-            return Err("the last step had to be refused".to_owned());
+        match (verdict, answer.code) {
+            (Verdict::Refused, Code::Ok) => Err("the last step had to be refused".to_owned()),
+            (Verdict::Hidden, code) if code != Code::NotFound => Err("the last step had to find nothing".to_owned()),
+            (_, code) => Ok(code == Code::Ok),
         }
-        Ok(answer.code == Code::Ok)
     }
 
     /// Searches the answer to a step. The model must have taken the step.
@@ -139,7 +170,7 @@ impl Play {
         let request = v1::CreateRecordRequest { document, kind: wire_kind.into(), ..Default::default() };
         let answer = Answer::of(self.ministries.node(author).records().create_record(request).await);
         let v1::Record { id, etag, .. } = answer.get().cloned().unwrap_or_default();
-        if self.outcome(author, &format!("draft {n}, {id}, {version}"), is_allowed, &answer)? {
+        if self.outcome(author, &format!("draft {n}, {id}, {version}"), Verdict::of(true, is_allowed), &answer)? {
             self.model.records.push(Record::new(id, owner, kind, Version { etag, ..version }));
         } else {
             self.forget_canaries(planted);
@@ -148,7 +179,7 @@ impl Play {
     }
 
     async fn edit(&mut self, pick: Pick, edit: Edit, actor: Actor) -> Result<(), Fault> {
-        let fits = |it: &Record| !it.is_taken_back() && (it.kind == Kind::Evidence || !matches!(edit, Edit::Link(_)));
+        let fits = |it: &Record| actor.picks(it) && (it.kind == Kind::Evidence || !matches!(edit, Edit::Link(_)));
         let Some(n) = self.record(pick, fits) else { return Ok(()) };
         let (model, record) = (&self.model, &self.model.records[n]);
         let Version { etag, marking, links } = record.newest().clone();
@@ -159,6 +190,7 @@ impl Play {
         };
         let may = |person| model.may_know(person, record) && model.clearance(person).covers(marking.level);
         let (author, is_allowed) = self.person(record.owner, Role::Operator, actor, may);
+        let verdict = Verdict::of(model.may_know(author, record), is_allowed && !record.is_taken_back());
         // The author writes the links that they were shown. The node keeps the others.
         let (shown, hidden): (BTreeSet<_>, _) = links.into_iter().partition(|it| model.may_know_link(author, *it));
         let mut version = Version { etag: String::new(), marking, links: &shown ^ &BTreeSet::from_iter(link) };
@@ -167,7 +199,7 @@ impl Play {
         let request = v1::UpdateRecordRequest { id, etag, document, ..Default::default() };
         let answer = Answer::of(self.ministries.node(author).records().update_record(request).await);
         version.links.extend(hidden);
-        if self.outcome(author, &format!("edit {n}, {version}"), is_allowed, &answer)? {
+        if self.outcome(author, &format!("edit {n}, {version}"), verdict, &answer)? {
             self.model.edit(n, Version { etag: answer.get::<v1::Record>().unwrap().etag.clone(), ..version });
         } else {
             self.forget_canaries(planted);
@@ -182,7 +214,7 @@ impl Play {
             self.person(record.owner, Role::Operator, actor, |it| self.model.may_know(it, record));
         let request = v1::WithdrawRecordRequest { id: record.id.clone(), ..Default::default() };
         let answer = Answer::of(self.ministries.node(author).records().withdraw_record(request).await);
-        if self.outcome(author, &format!("withdraw {n}"), is_allowed, &answer)? {
+        if self.outcome(author, &format!("withdraw {n}"), Verdict::of(is_allowed, true), &answer)? {
             self.model.withdraw(n);
         }
         self.search(author, "RecordService/WithdrawRecord", &answer)
@@ -195,10 +227,11 @@ impl Play {
             self.model.may_see_approval(it, approval) && (decision != Decision::Approve || it.name != author.name)
         };
         let (person, may_decide) = match decision {
-            Decision::Withdraw => (author, may(author)),
+            Decision::Withdraw => (actor.or_author(author), actor.or_author(author) == author && may(author)),
             Decision::Approve | Decision::Refuse => self.person(author.member, Role::Approver, actor, may),
         };
         let is_allowed = may_decide && (decision != Decision::Approve || self.model.may_carry_out(approval));
+        let verdict = Verdict::of(self.model.may_see_approval(person, approval), is_allowed);
         let (mut approvals, planted) = (self.ministries.node(person).approvals(), self.model.canaries.len());
         let (rpc, answer) = if decision == Decision::Withdraw {
             let request = v1::WithdrawApprovalRequest { id: id.clone(), ..Default::default() };
@@ -210,7 +243,7 @@ impl Play {
             ("ApprovalService/DecideApproval", approvals.decide_approval(request).await)
         };
         let answer = Answer::of(answer);
-        match (self.outcome(person, &format!("{decision:?} {n}"), is_allowed, &answer)?, decision) {
+        match (self.outcome(person, &format!("{decision:?} {n}"), verdict, &answer)?, decision) {
             (true, Decision::Approve) => self.model.carry_out(n),
             (true, Decision::Refuse | Decision::Withdraw) => self.model.close(n),
             (false, _) => {
@@ -226,13 +259,14 @@ impl Play {
         self.search(person, rpc, &answer)
     }
 
-    async fn write_dossier(&mut self, pick: Pick) -> Result<(), Fault> {
+    async fn write_dossier(&mut self, pick: Pick, actor: Actor) -> Result<(), Fault> {
         let approvals = self.model.approvals.iter().enumerate();
         let dossiers = approvals.filter(|(_, it)| matches!(it.action, Action::Dossier { .. }));
         let Some((n, approval)) = picked(dossiers, pick) else { return Ok(()) };
-        let (author, node) = (approval.author, self.ministries.node(approval.author));
-        let is_allowed =
-            approval.is_done && self.model.may_see_approval(author, approval) && self.model.may_carry_out(approval);
+        let author = actor.or_author(approval.author);
+        let is_allowed = author == approval.author && approval.is_done && self.model.may_carry_out(approval);
+        let verdict = Verdict::of(self.model.may_see_approval(author, approval), is_allowed);
+        let node = self.ministries.node(author);
         let status = node.list().get_list_status(v1::GetListStatusRequest {}).await.unwrap().into_inner();
         let request = v1::ExportDossierRequest {
             approval: approval.id.clone(),
@@ -243,7 +277,7 @@ impl Play {
         };
         let answer = Answer::of(node.dossiers().export_dossier(request).await);
         let rpc = "DossierService/ExportDossier";
-        if !self.outcome(author, &format!("write dossier {n}"), is_allowed, &answer)? {
+        if !self.outcome(author, &format!("write dossier {n}"), verdict, &answer)? {
             return self.search(author, rpc, &answer);
         }
         self.model.approvals[n].times_written += 1;

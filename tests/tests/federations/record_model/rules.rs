@@ -32,9 +32,18 @@ impl Model {
         record.versions_at(person.member).pop().is_some_and(|version| self.is_cleared(person, record, version))
     }
 
-    /// Whether a person is cleared for any version that their node has had. Only then can they have its id.
-    pub fn may_have_known(&self, person: Person, record: &Record) -> bool {
+    /// Whether a person is cleared for any version that their node has had.
+    fn may_have_known(&self, person: Person, record: &Record) -> bool {
         record.versions_at(person.member).into_iter().any(|version| self.is_cleared(person, record, version))
+    }
+
+    /// Whether an answer to a person may have the id of a record.
+    pub fn may_name(&self, person: Person, n: usize) -> bool {
+        let record = &self.records[n];
+        // A reply keeps the marking that its inquiry had, and names it.
+        self.may_know(person, record)
+            || self.may_see_recall(person, record)
+            || (record.kind == Kind::Inquiry && self.may_have_known(person, record))
     }
 
     /// How much of the newest version a person can open.
@@ -136,14 +145,14 @@ impl Model {
     }
 
     /// The exhibits of a dossier that this person requests now, and the records that it names as left out.
-    pub fn selection(&self, author: Person, leave_out: Option<usize>) -> (Versions, BTreeSet<usize>) {
+    pub fn selection(&self, author: Person, [add, leave_out]: [Option<usize>; 2]) -> (Versions, BTreeSet<usize>) {
         let own = |kind| {
             let is_own = move |it: &Record| it.kind == kind && self.view_of(author, it) == Some(View::Whole);
             self.records.iter().enumerate().filter(move |(_, it)| is_own(it))
         };
         let goes_in = |n: &usize| !self.records[*n].is_taken_back() && leave_out != Some(*n);
         let on_entry = own(Kind::Evidence).filter(|(_, it)| it.newest().links.contains(&Link::Entry));
-        let mut named = BTreeSet::from_iter(on_entry.map(|(n, _)| n));
+        let mut named = BTreeSet::from_iter(on_entry.map(|(n, _)| n).chain(add));
         let links = named.iter().filter(|n| goes_in(n)).flat_map(|n| self.records[*n].newest().links.clone());
         let mut targets = BTreeSet::from_iter(links);
         targets.retain(|link| own(Kind::Incident).any(|(n, _)| *link == Link::Record(n)));

@@ -12,17 +12,17 @@ use crate::record_model::documents::people;
 use crate::record_model::ministries::head;
 use crate::record_model::model::{Action, Approval, Canary, Link, Record, Versions};
 use crate::record_model::plan::{Actor, Kind, MEMBERS, Member, Person, Pick, Request, View};
-use crate::record_model::play::Play;
+use crate::record_model::play::{Play, Verdict};
 
 impl Play {
     /// Asks for an approval, and returns it if something fits and the node accepts the request.
     pub(super) async fn request(&mut self, request: &Request, actor: Actor) -> Result<Option<usize>, Fault> {
-        let Some((author, is_allowed, action)) = self.resolve(request, actor) else { return Ok(None) };
+        let Some((author, verdict, action)) = self.resolve(request, actor) else { return Ok(None) };
         let (n, planted) = (self.model.approvals.len(), self.model.canaries.len());
         let (rpc, answer) = self.send(author, &action, request).await;
         let answer = Answer::of(answer);
         let id = answer.get::<v1::Approval>().map(|it| it.id.clone()).unwrap_or_default();
-        let is_accepted = self.outcome(author, &format!("request {n}, {id}, {action:?}"), is_allowed, &answer)?;
+        let is_accepted = self.outcome(author, &format!("request {n}, {id}, {action:?}"), verdict, &answer)?;
         if is_accepted {
             let mut requested = self.model.newest_at(author.member, action.records());
             if let Action::CannotComply(n) = action {
@@ -38,23 +38,26 @@ impl Play {
         self.search(author, rpc, &answer).map(|()| is_accepted.then_some(n))
     }
 
-    /// Who asks, whether the model lets them, and for what.
-    fn resolve(&self, request: &Request, actor: Actor) -> Option<(Person, bool, Action)> {
+    /// Who asks, what the model says of it, and for what.
+    fn resolve(&self, request: &Request, actor: Actor) -> Option<(Person, Verdict, Action)> {
         let model = &self.model;
         let by_operator = |member, action: Action| {
-            let may = |person| match action {
-                Action::CannotComply(n) => model.may_see_recall(person, &model.records[n]),
-                _ => action.records().into_iter().all(|n| model.may_know(person, &model.records[n])),
+            let may_know = |person, n: usize| match action {
+                Action::CannotComply(_) => model.may_see_recall(person, &model.records[n]),
+                _ => model.may_know(person, &model.records[n]),
             };
+            let may = |person| action.records().into_iter().all(|n| may_know(person, n));
             let (author, is_allowed) = self.person(member, Role::Operator, actor, may);
-            Some((author, is_allowed, action))
+            // If they know one of several records, the node may find fault with that one first.
+            let knows_any = action.records().into_iter().any(|n| may_know(author, n));
+            Some((author, Verdict::of(knows_any, is_allowed && model.may_leave(&action.released())), action))
         };
         let partner_of = |n: usize| 1 - model.records[n].owner;
         match *request {
             Request::Share(ref picks) => {
-                let first = self.record(picks[0], |it| !it.is_taken_back())?;
+                let first = self.record(picks[0], |it| actor.picks(it))?;
                 let owner = model.records[first].owner;
-                let mut records = self.own_records(owner, &picks[1..]);
+                let mut records = self.own_records(owner, &picks[1..], actor);
                 records.extend(model.newest_at(owner, [first]));
                 by_operator(owner, Action::Share(records))
             }
@@ -77,32 +80,36 @@ impl Play {
             }
             Request::Answer { inquiry, ref records } => {
                 let inquiry = self.record(inquiry, |it| it.kind == Kind::Inquiry && it.copy >= Some(View::Read))?;
-                let records = self.own_records(partner_of(inquiry), records);
+                let records = self.own_records(partner_of(inquiry), records, actor);
                 by_operator(partner_of(inquiry), Action::Answer { inquiry, records })
             }
-            Request::Dossier { member, with_sources, leave_out } => {
+            Request::Dossier { member, with_sources, add, leave_out } => {
                 let (author, _) = self.person(member, Role::Operator, actor, |_| true);
-                let (exhibits, left_out) = model.selection(author, self.to_leave_out(author, leave_out));
+                let (exhibits, left_out) = model.selection(author, self.choices(author, add, leave_out));
                 let with_sources = with_sources.and_then(|pick| super::picked(exhibits.keys().copied(), pick));
-                Some((author, true, Action::Dossier { exhibits, with_sources, left_out }))
+                Some((author, Verdict::Allowed, Action::Dossier { exhibits, with_sources, left_out }))
             }
-            Request::Policy(member, policy) => Some((head(member, Role::Policy), true, Action::Policy(policy))),
+            Request::Policy(member, policy) => {
+                Some((head(member, Role::Policy), Verdict::Allowed, Action::Policy(policy)))
+            }
             Request::Clearance { member, staff, level } => {
                 let mut levels = model.clearances[member];
                 levels[staff] = level;
-                Some((head(member, Role::Policy), true, Action::Clearances(levels)))
+                Some((head(member, Role::Policy), Verdict::Allowed, Action::Clearances(levels)))
             }
         }
     }
 
-    fn own_records(&self, owner: Member, picks: &[Pick]) -> Versions {
-        let fits = |it: &Record| it.owner == owner && it.kind != Kind::Inquiry && !it.is_taken_back();
+    fn own_records(&self, owner: Member, picks: &[Pick], actor: Actor) -> Versions {
+        let fits = |it: &Record| it.owner == owner && it.kind != Kind::Inquiry && actor.picks(it);
         self.model.newest_at(owner, picks.iter().filter_map(|pick| self.record(*pick, fits)))
     }
 
-    fn to_leave_out(&self, author: Person, pick: Option<Pick>) -> Option<usize> {
-        let is_on_entry = |it: &Record| it.newest().links.contains(&Link::Entry) && !it.is_taken_back();
-        self.record(pick?, |it| is_on_entry(it) && self.model.view_of(author, it) == Some(View::Whole))
+    /// The evidence that the author of a dossier adds, and that which they leave out.
+    fn choices(&self, author: Person, add: Option<Pick>, leave_out: Option<Pick>) -> [Option<usize>; 2] {
+        let is_own = |it: &Record| it.kind == Kind::Evidence && self.model.view_of(author, it) == Some(View::Whole);
+        let is_on_entry = |it: &Record| is_own(it) && it.newest().links.contains(&Link::Entry) && !it.is_taken_back();
+        [add.and_then(|pick| self.record(pick, is_own)), leave_out.and_then(|pick| self.record(pick, is_on_entry))]
     }
 
     async fn send(
@@ -143,14 +150,15 @@ impl Play {
                 ("RecallService/AnswerCannotComply", node.recalls().answer_cannot_comply(request).await)
             }
             Action::Dossier { with_sources, .. } => {
-                let Request::Dossier { leave_out, .. } = *request else { panic!("{request:?} is no dossier") };
-                let left_out = self.to_leave_out(author, leave_out);
+                let Request::Dossier { add, leave_out, .. } = *request else { panic!("{request:?} is no dossier") };
+                let [add, left_out] = self.choices(author, add, leave_out);
                 let request = v1::RequestDossierRequest {
                     entry: self.ministries.entry.clone(),
                     authority: text,
                     case: "17/26".to_owned(),
                     intended_use: "lead".to_owned(),
                     with_sources: with_sources.iter().map(id).collect(),
+                    add: add.iter().map(id).collect(),
                     leave_out: Vec::from_iter(left_out.map(|n| v1::DossierOmission { record: id(&n), reason })),
                     ..Default::default()
                 };
