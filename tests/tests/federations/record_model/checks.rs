@@ -23,6 +23,16 @@ use crate::record_model::rules::Knowledge;
 pub type Fault = String;
 
 const ABSENT_APPROVAL: &str = "A-ABSENT00";
+/// The calls that show no more than a title, and log its record without a version.
+const TITLE_WITHOUT_VERSION: &[&str] = &[
+    "RecordService/ListTitles",
+    "RecordService/ShareRecords",
+    "RecallService/StartRecall",
+    "DossierService/RequestDossier",
+    "ApprovalService/DecideApproval",
+    "InquiryService/ReplyToInquiry",
+    "TaskService/ListTasks",
+];
 
 /// One of `READS`, and the record or approval that it is made for.
 type Question = (usize, Option<usize>);
@@ -206,9 +216,8 @@ impl Checks {
             let is_logged = match model.canaries[canary] {
                 Canary::Field { record, version, .. } => {
                     let record = &model.records[record];
-                    // A title is logged without its version.
                     is_seen(&record.id, &record.versions[version].etag)
-                        || (rpc.ends_with("/ListTitles") || rpc.ends_with("/ListTasks")) && is_seen(&record.id, "")
+                        || (TITLE_WITHOUT_VERSION.contains(&rpc) && is_seen(&record.id, ""))
                 }
                 Canary::Refused => false,
                 // The text of a dossier without exhibits is on no record.
