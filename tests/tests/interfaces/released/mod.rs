@@ -5,6 +5,7 @@ mod answers;
 mod backup;
 pub(crate) mod both_versions;
 mod command_lines;
+mod consensus;
 mod document_versions;
 mod handed_out;
 mod interface;
