@@ -61,8 +61,8 @@ pub const FARTHEST_ROUND_TRIP_MS: u64 = 400;
 /// How fast failures are noticed, in milliseconds. All nodes must have the same values.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Timing {
-    /// How often a leader sends a heartbeat. openraft ignores an answer that takes longer than this. If a round trip takes longer, no node
-    /// can lead.
+    /// How often a leader sends a heartbeat. It waits no longer than this for the answer. If a round trip takes
+    /// longer, no node can lead.
     pub heartbeat_ms: u64,
     /// The shortest time without a heartbeat after which a node asks for an election. Also how long it waits for votes.
     pub election_min_ms: u64,

@@ -1,6 +1,7 @@
 //! Sends the messages of openraft to other nodes.
 //!
 //! Answers are checked before openraft gets them, because openraft trusts them, and some answers would stop this node.
+//! Every call has a time limit here: openraft ends none, and sends a node no heartbeat until the last one has ended.
 
 use std::future::Future;
 use std::time::Duration;
@@ -9,9 +10,9 @@ use comity_core::fault::{self, Fault};
 use futures::Stream;
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
-use openraft::network::{Backoff, RPCOption};
-use openraft::raft::{SnapshotResponse, StreamAppendResult};
-use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory, RaftNetworkV2};
+use openraft::network::{Backoff, NetBackoff, NetSnapshot, NetStreamAppend, NetTransferLeader, NetVote, RPCOption};
+use openraft::raft::{AppendResult, SnapshotResponse};
+use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory};
 use tonic::metadata::MetadataValue;
 
 use crate::list_age::QuorumAge;
@@ -165,28 +166,21 @@ impl Follower for PeerNetwork {
     }
 }
 
-impl RaftNetworkV2<TypeConfig> for PeerNetwork {
-    type SnapshotData = SnapshotData;
-
-    async fn append_entries(&mut self, rpc: AppendRequest, option: RPCOption) -> Result<AppendResponse, RpcError> {
-        let asked = SentEntries::from(&rpc);
-        let FollowerAnswer { answer, .. } = self.append(rpc, option, false).await?;
-        self.check_answer(&asked, &answer)?;
-        Ok(answer)
-    }
-
+impl NetStreamAppend<TypeConfig> for PeerNetwork {
     fn stream_append<'s, S>(
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<StreamAppendResult<TypeConfig>, RpcError>>, RpcError>>
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Result<AppendResult<TypeConfig>, RpcError>>, RpcError>>
     where
         S: Stream<Item = AppendRequest> + OptionalSend + Unpin + 'static,
     {
         let answers: BoxStream<'s, _> = Box::pin(underway::answers(self.clone(), input, option));
         Box::pin(std::future::ready(Ok(answers)))
     }
+}
 
+impl NetVote<TypeConfig> for PeerNetwork {
     async fn vote(&mut self, rpc: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         self.ask_for_vote(rpc, option, false).await
     }
@@ -194,6 +188,10 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
     async fn pre_vote(&mut self, rpc: VoteRequest, option: RPCOption) -> Result<VoteResponse, RpcError> {
         self.ask_for_vote(rpc, option, true).await
     }
+}
+
+impl NetSnapshot<TypeConfig> for PeerNetwork {
+    type SnapshotData = SnapshotData;
 
     async fn full_snapshot(
         &mut self,
@@ -211,7 +209,9 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
             answer = self.offer(&offer) => answer.map_err(StreamingError::from),
         }
     }
+}
 
+impl NetTransferLeader<TypeConfig> for PeerNetwork {
     async fn transfer_leader(&mut self, req: TransferRequest, option: RPCOption) -> Result<TransferResponse, RpcError> {
         let message = wire::from_transfer_request(self.peers.own(), &req);
         let answer = self
@@ -226,7 +226,9 @@ impl RaftNetworkV2<TypeConfig> for PeerNetwork {
             .map_err(|error| self.rpc_error(RPCTypes::TransferLeader, error))?;
         wire::transfer_response(&req, answer).map_err(|problem| self.nonsense(problem))
     }
+}
 
+impl NetBackoff<TypeConfig> for PeerNetwork {
     fn backoff(&self) -> Option<Backoff> {
         let doubling = std::iter::successors(Some(50u64), |ms| Some((ms * 2).min(BACKOFF_MAX_MS)));
         Some(Backoff::new(doubling.map(|ms| Duration::from_millis(jitter(ms)))))

@@ -54,12 +54,9 @@ impl ConfirmedEntries {
                 }
                 Ok(())
             }
-            // This node never asks for partial success.
-            (AppendResponse::PartialSuccess(_), _) | (AppendResponse::Conflict, None) => {
-                // openraft would search for the conflicting position and not find it.
-                Err(ImplausibleAnswer::ConflictAtTheBeginning)
-            }
-            // openraft stops the node if a confirmed entry is missing at the peer.
+            // openraft panics at it.
+            (AppendResponse::Conflict, None) => Err(ImplausibleAnswer::ConflictAtTheBeginning),
+            // openraft goes on counting the peer for such an entry, or panics if its assertions are on.
             (AppendResponse::Conflict, Some(prev)) if confirmed.is_some_and(|confirmed| prev <= confirmed) => {
                 Err(ImplausibleAnswer::LostItsLog(prev))
             }

@@ -28,7 +28,7 @@ use crate::rejection::PeerRejection;
 use crate::sender::KnownSender;
 use crate::snapshot::Snapshot;
 use crate::state_machine::Raft;
-use crate::types::{Command, Keys, Membership, NodeId, TypeConfig};
+use crate::types::{Command, Keys, Membership, NodeId, TypeConfig, Vote};
 use crate::verify;
 use crate::wire::{
     self, AppendRequest, AppendResponse, BATCH_MAX_BYTES, MESSAGE_MAX_BYTES, SnapshotAnswer, SnapshotOffer,
@@ -122,8 +122,12 @@ impl PeerConsensus {
             .max_encoding_message_size(MESSAGE_MAX_BYTES)
     }
 
+    fn own_vote(&self) -> Vote {
+        self.0.raft.server_metrics().borrow_watched().vote
+    }
+
     fn term(&self) -> u64 {
-        self.0.raft.server_metrics().borrow_watched().vote.leader_id.term
+        self.own_vote().leader_id.term
     }
 }
 
@@ -160,7 +164,7 @@ impl ConsensusService for PeerConsensus {
             guard.append(from, &mut part, self.term()).await?;
             answer = match self.0.membership(from, &part).await? {
                 Some(refused) => refused,
-                None => raft.append_entries(self.0.without_known(part).await?).await.map_err(stopped)?,
+                None => raft.append_entries(self.0.without_known(part).await?).await.map_err(stopped)?.into(),
             };
             if !matches!(answer, AppendResponse::Success) {
                 break;
@@ -178,7 +182,7 @@ impl ConsensusService for PeerConsensus {
         let Inner { raft, guard, .. } = &*self.0;
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
-        let message = wire::vote_request(request.into_inner()).map_err(PeerRejection::from)?;
+        let message = wire::vote_request(request.into_inner(), self.own_vote()).map_err(PeerRejection::from)?;
         guard.vote_request(from, &message, self.term())?;
         #[cfg(feature = "simulation")]
         let asked = message.vote;
@@ -194,7 +198,7 @@ impl ConsensusService for PeerConsensus {
         let Inner { raft, guard, .. } = &*self.0;
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
-        let message = wire::vote_request(request.into_inner()).map_err(PeerRejection::from)?;
+        let message = wire::vote_request(request.into_inner(), self.own_vote()).map_err(PeerRejection::from)?;
         guard.vote_request(from, &message, self.term())?;
         let answer = raft.pre_vote(message).await.map_err(stopped)?;
         Ok(Response::new(wire::from_vote_response(&answer)))
@@ -374,7 +378,7 @@ impl Inner {
         let due = committed.min(entry.log_id.index);
         // An earlier message may say that more is committed than openraft knows.
         let told = AppendRequest { entries: Vec::new(), ..part.clone() };
-        match self.raft.append_entries(told).await.map_err(stopped)? {
+        match self.raft.append_entries(told).await.map_err(stopped)?.into() {
             AppendResponse::Success => {}
             refused => return Ok(Some(refused)),
         }

@@ -6,13 +6,12 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
-use openraft::BasicNode;
 use openraft::storage::RaftSnapshotBuilder;
 
 use crate::staged::Staged;
-use crate::types::{NodeId, RaftLeaderId, TypeConfig};
+use crate::types::{Membership, RaftLeaderId, TypeConfig};
 
-pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, NodeId, BasicNode, SnapshotData>;
+pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, Membership, SnapshotData>;
 
 /// The contents of a snapshot.
 #[derive(Debug, Clone)]

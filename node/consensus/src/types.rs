@@ -25,11 +25,11 @@ pub(crate) type NodeId = u64;
 pub(crate) type RaftLeaderId = LeaderId<u64, NodeId>;
 pub(crate) type LogId = openraft::LogId<RaftLeaderId>;
 pub(crate) type Vote = openraft::Vote<RaftLeaderId>;
-pub(crate) type Payload = openraft::EntryPayload<Command, NodeId, BasicNode>;
+pub(crate) type Payload = openraft::EntryPayload<Command, Membership>;
 pub(crate) type Entry = openraft::Entry<RaftLeaderId, Payload>;
 pub(crate) type Membership = openraft::Membership<NodeId, BasicNode>;
-pub(crate) type StoredMembership = openraft::StoredMembership<RaftLeaderId, NodeId, BasicNode>;
-pub(crate) type SnapshotMeta = openraft::storage::SnapshotMeta<RaftLeaderId, NodeId, BasicNode>;
+pub(crate) type StoredMembership = openraft::StoredMembership<RaftLeaderId, Membership>;
+pub(crate) type SnapshotMeta = openraft::storage::SnapshotMeta<RaftLeaderId, Membership>;
 
 /// The command in a log entry, as it was submitted, and the result of its check. Cheap to clone.
 #[derive(Clone)]

@@ -9,7 +9,7 @@ use std::time::Duration;
 use futures::stream::{FuturesOrdered, Stream, StreamExt as _};
 use openraft::errors::RPCError;
 use openraft::network::RPCOption;
-use openraft::raft::{StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendError, AppendResult};
 use tokio::time::Instant;
 
 use crate::peer_answer::SentEntries;
@@ -23,7 +23,7 @@ const APART: Duration = Duration::from_millis(20);
 const UNDERWAY_MAX_BYTES: usize = 2 * 1024 * 1024;
 
 type RpcError = RPCError<TypeConfig>;
-type Answered = Result<StreamAppendResult<TypeConfig>, RpcError>;
+type Answered = Result<AppendResult<TypeConfig>, RpcError>;
 type Call = Pin<Box<dyn Future<Output = Answer> + Send>>;
 
 /// The answer of a follower.
@@ -158,10 +158,9 @@ where
             return Some(Err(error));
         }
         Some(Ok(match (answer, prev) {
-            (AppendResponse::HigherVote(vote), _) => Err(StreamAppendError::HigherVote(vote)),
-            (AppendResponse::Conflict, Some(prev)) => Err(StreamAppendError::Conflict(prev)),
-            // `check_answer` has rejected both.
-            (AppendResponse::Conflict, None) | (AppendResponse::PartialSuccess(_), _) => return None,
+            (AppendResponse::HigherVote(vote), _) => Err(AppendError::HigherVote(vote)),
+            // `check_answer` has rejected a conflict without a previous entry.
+            (AppendResponse::Conflict, prev) => Err(AppendError::Conflict { log_id: prev?, hint: None }),
             (AppendResponse::Success, _) => Ok(last),
         }))
     }

@@ -74,7 +74,7 @@ async fn taken(follower: &FakeFollower) -> Vec<Result<u64, u64>> {
     let answers = answers(follower.clone(), messages, RPCOption::new(Duration::from_millis(600)));
     let taken = answers.map(|answer| match answer.unwrap() {
         Ok(last) => Ok(last.unwrap().index),
-        Err(StreamAppendError::Conflict(at)) => Err(at.index),
+        Err(AppendError::Conflict { log_id: at, .. }) => Err(at.index),
         Err(other) => panic!("{other}"),
     });
     taken.collect().await

@@ -7,6 +7,7 @@ use comity_core::dsse::Envelope;
 use comity_core::list::{PublicText, Submission};
 use comity_core::proposal::PublicPart;
 use comity_proto::v1;
+use openraft::raft::{AppendError, AppendResult};
 use openraft::{BasicNode, EntryPayload};
 
 use crate::snapshot::SnapshotData;
@@ -15,7 +16,6 @@ use crate::types::{
 };
 
 pub(crate) type AppendRequest = openraft::raft::AppendEntriesRequest<TypeConfig>;
-pub(crate) type AppendResponse = openraft::raft::AppendEntriesResponse<TypeConfig>;
 pub(crate) type VoteRequest = openraft::raft::VoteRequest<TypeConfig>;
 pub(crate) type VoteResponse = openraft::raft::VoteResponse<TypeConfig>;
 pub(crate) type TransferRequest = openraft::raft::TransferLeaderRequest<TypeConfig>;
@@ -38,6 +38,27 @@ pub(crate) const FOLLOWS: &str = "comity-follows";
 /// Metadata of the answer: this node processes such messages in the order of the log. Nodes that do not set it get no
 /// such messages.
 pub(crate) const IN_ORDER: &str = "comity-in-order";
+
+/// A follower's answer to entries or to a heartbeat. Unlike openraft's, it repeats no position of the request, and
+/// has no hint about the follower's log that the leader would have to check.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum AppendResponse {
+    /// It has all entries of the message on disk.
+    Success,
+    /// It lacks the entry before them.
+    Conflict,
+    HigherVote(Vote),
+}
+
+impl From<AppendResult<TypeConfig>> for AppendResponse {
+    fn from(result: AppendResult<TypeConfig>) -> Self {
+        match result {
+            Ok(_) => Self::Success,
+            Err(AppendError::Conflict { .. }) => Self::Conflict,
+            Err(AppendError::HigherVote(vote)) => Self::HigherVote(vote),
+        }
+    }
+}
 
 /// Why a message is not valid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -232,8 +253,7 @@ pub(crate) fn from_append_response(response: &AppendResponse) -> v1::AppendEntri
     use v1::append_entries_response::Result as Wire;
     let result = match response {
         AppendResponse::Success => Wire::Success(v1::AppendedAll {}),
-        // This node never answers with partial success. As a conflict, it confirms nothing.
-        AppendResponse::PartialSuccess(_) | AppendResponse::Conflict => Wire::Conflict(v1::AppendConflict {}),
+        AppendResponse::Conflict => Wire::Conflict(v1::AppendConflict {}),
         AppendResponse::HigherVote(vote) => Wire::HigherVote(from_vote(vote)),
     };
     v1::AppendEntriesResponse { result: Some(result) }
@@ -253,17 +273,20 @@ pub(crate) fn from_vote_request(sender: Sender, request: &VoteRequest) -> v1::Vo
         sender: Some(sender.into()),
         vote: Some(from_vote(&request.vote)),
         last_log_id: request.last_log_id.as_ref().map(from_log_id),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     }
 }
 
-pub(crate) fn vote_request(wire: v1::VoteRequest) -> Result<VoteRequest, InvalidMessage> {
+/// `own` is the receiver's vote. The wire says only that a leader has handed over, not which one. The candidate's term
+/// is the one after that leader's, so a late request from an earlier handover does not end the present leader's lease.
+pub(crate) fn vote_request(wire: v1::VoteRequest, own: Vote) -> Result<VoteRequest, InvalidMessage> {
     let vote = vote("vote", wire.vote)?;
     let last_log_id = optional_log_id("last_log_id", wire.last_log_id)?;
     if last_log_id.as_ref().is_some_and(|id| id.leader_id > vote.leader_id) {
         return Err(InvalidMessage::FromTheFuture("last_log_id"));
     }
-    Ok(VoteRequest { leadership_transfer: wire.leadership_transfer, ..VoteRequest::new(vote, last_log_id) })
+    let is_handed_over = wire.leadership_transfer && vote.leader_id.term == own.leader_id.term + 1;
+    Ok(VoteRequest { leadership_transfer_from: is_handed_over.then_some(own), vote, last_log_id })
 }
 
 pub(crate) fn from_vote_response(response: &VoteResponse) -> v1::VoteResponse {

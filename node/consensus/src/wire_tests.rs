@@ -44,8 +44,13 @@ fn messages_decode_unchanged() {
     };
     assert_eq!(text(&read), text(&sent));
 
-    let sent = VoteRequest { leadership_transfer: true, ..VoteRequest::new(Vote::new(8, 2), Some(id(7, 12))) };
-    assert_eq!(vote_request(from_vote_request(SENDER, &sent)).unwrap(), sent);
+    let (leader, plain) = (Vote::new_committed(7, 1), VoteRequest::new(Vote::new(8, 2), Some(id(7, 12))));
+    let handed_over = VoteRequest { leadership_transfer_from: Some(leader), ..plain.clone() };
+    for sent in [&plain, &handed_over] {
+        assert_eq!(&vote_request(from_vote_request(SENDER, sent), leader).unwrap(), sent);
+    }
+    let late = vote_request(from_vote_request(SENDER, &handed_over), Vote::new_committed(8, 1));
+    assert_eq!(late.unwrap(), plain, "the handover of an earlier leader counts as none");
     let sent = VoteResponse::new(Vote::new(8, 2), None, true);
     assert_eq!(vote_response(from_vote_response(&sent)).unwrap(), sent);
     let higher = AppendResponse::HigherVote(Vote::new(9, 1));

@@ -160,7 +160,8 @@ impl Consensus {
             snapshot_policy: SnapshotPolicy::LogsSinceLast(tuning.snapshot_every_entries),
             max_in_snapshot_log_to_keep: tuning.keep_entries,
             max_payload_entries: 512,
-            // A restarted leader needs a new election, because the others may have elected another one.
+            // A restarted leader would ask for votes at once and without a pre-vote, and so depose one that the
+            // others have elected meanwhile.
             enable_leader_restore: Some(false),
             ..openraft::Config::default()
         };
