@@ -28,6 +28,11 @@ impl Invariant for ListTime {
         {
             return Err(format!("{} was at {then} and is at {time}", node.member));
         }
+        // A liar whose colleagues have all been suspended or expelled is the majority, and the time is theirs to say.
+        let lies = |member: &MemberId| node.world.machines.iter().any(|it| it.member == *member && it.lies);
+        if node.list.roster().voters_history().any(|voters| voters.keys().all(lies)) {
+            return Ok(());
+        }
         let created = node.list.genesis().document().created;
         let honest = node.world.machines.iter().filter(|machine| !machine.lies);
         let furthest = honest.map(|machine| machine.clock.at(node.now)).max().unwrap_or(created);
