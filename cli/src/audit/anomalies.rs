@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comity_core::Timestamp;
-use comity_core::anomaly::{Detector, Finding, Rules};
+use comity_core::anomaly::{Detector, Finding, NewKey, Rules};
 use comity_core::counted;
 use jiff::SignedDuration;
 use serde::Serialize;
@@ -19,6 +19,8 @@ use crate::when::{self, Last, When};
 
 /// The most findings that are kept. Further ones are only counted.
 const FINDINGS_MAX: usize = 10_000;
+/// How many new keys are printed. JSON has more.
+const KEYS_SHOWN: usize = 20;
 
 pub(super) async fn run(
     session: &mut Session<'_>,
@@ -35,8 +37,9 @@ pub(super) async fn run(
     let (mut detector, mut found) = (Detector::new(rules), Found::new(since));
     each(session, &filter, |access| found.take(detector.take(access.leaf, &access.record))).await?;
     let forgotten = detector.forgotten();
+    let new_keys = detector.new_keys().filter(|key| since.is_none_or(|since| key.at >= since)).cloned().collect();
     found.take(detector.finish());
-    let view = found.view(time, forgotten);
+    let view = AnomaliesView { new_keys, ..found.view(time, forgotten) };
     session.output.show(&view, |style| view.page(style))?;
     if view.left_out > 0 {
         session.output.note(&format!(
@@ -63,8 +66,8 @@ fn scan_start(rules: &Rules, since: Option<When>) -> Option<When> {
         rules.denial_run.map(|rule| rule.window_micros),
         rules.mass_export.map(|rule| rule.window_micros),
     ];
-    // This rule needs the whole log, to know what somebody read before a change.
-    if rules.policy_change_then_reads.is_some() {
+    // These rules need the whole log, to know what somebody read before a change, and which keys they have used.
+    if rules.policy_change_then_reads.is_some() || rules.older_key {
         return None;
     }
     let before = spans.into_iter().flatten().max().unwrap_or_default();
@@ -102,6 +105,7 @@ impl Found {
             findings: self.findings.iter().map(FindingView::from).collect(),
             left_out: self.left_out,
             forgotten,
+            new_keys: Vec::new(),
         }
     }
 }
@@ -113,6 +117,7 @@ struct AnomaliesView {
     findings: Vec<FindingView>,
     left_out: u64,
     forgotten: u64,
+    new_keys: Vec<NewKey>,
 }
 
 #[derive(Debug, Serialize)]
@@ -157,6 +162,21 @@ impl AnomaliesView {
             page.line(&format!("  from    {}", when::stated(finding.from.to_jiff())));
             page.line(&format!("  to      {}", when::stated(finding.to.to_jiff())));
             page.line(&format!("  leaves  {}", finding.leaves()));
+        }
+        if !self.new_keys.is_empty() {
+            let (count, hidden) = (self.new_keys.len(), self.new_keys.len().saturating_sub(KEYS_SHOWN));
+            let more =
+                if hidden > 0 { format!(": the last {KEYS_SHOWN} of {count}; -o json has all") } else { String::new() };
+            let row = |it: &NewKey| {
+                let key = format!("{:.16}", it.key.to_string());
+                [it.who.to_string(), it.port.to_string(), key, when::stated(it.at.to_jiff()), it.leaf.to_string()]
+            };
+            let rows = self.new_keys.iter().skip(hidden).map(row).collect();
+            page.table(
+                &format!("New keys, which are no findings{more}"),
+                ["WHO", "PORT", "KEY", "FIRST", "LEAF"],
+                rows,
+            );
         }
         if !self.findings.is_empty() {
             page.line("");
@@ -224,7 +244,7 @@ mod tests {
         let mut rules = rules(None).unwrap();
         let since = When("2026-11-23T00:00:00Z".parse().unwrap());
         assert_eq!(scan_start(&rules, Some(since)), None, "what somebody ever had is in all of it");
-        rules.policy_change_then_reads = None;
+        (rules.policy_change_then_reads, rules.older_key) = (None, false);
         assert_eq!(scan_start(&rules, Some(since)).unwrap().0.to_string(), "2026-10-24T00:00:00Z");
         assert_eq!(scan_start(&rules, None), None);
     }

@@ -8,9 +8,12 @@ use clap::{Args, ValueEnum};
 use comity_client::Node;
 use comity_client::accesses::AccessFilter;
 use comity_core::access::Outcome;
+use comity_core::access::certificate::{KEY_PREFIX, SERIAL_PREFIX};
+use comity_core::canonical::Hex32;
 use comity_core::gaps::GapId;
 use comity_core::subject::Slug;
 use comity_core::{MemberId, Role, SpiffeId};
+use comity_identity::revocation::Serial;
 use comity_import::text;
 
 use super::calls;
@@ -125,7 +128,7 @@ impl Person {
 /// accessed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Touched {
-    /// The id of a record, an entry, a ballot, an approval, a gap or a policy.
+    /// The id of a record, an entry, a ballot, an approval, a gap, a policy, a key or a certificate.
     Id(String),
     /// Any other text. It can be the name of an imported list or of a part of the node, such as `scope`.
     Word(String),
@@ -134,7 +137,8 @@ pub(crate) enum Touched {
 /// The text is only a part of an id.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the log is searched for whole ids: expected a record id such as FR-P-8K3M9QXT2V4N6R7W, or all 64 digits of a ballot's"
+    "the log is searched for whole ids: expected a record id such as FR-P-8K3M9QXT2V4N6R7W, or all 64 digits of a ballot's \
+     or a key's"
 )]
 pub(crate) struct PartOfId;
 
@@ -143,6 +147,12 @@ impl FromStr for Touched {
 
     fn from_str(text: &str) -> Result<Self, PartOfId> {
         let typed = text::clean(text, false);
+        if let Some(key) = typed.to_lowercase().strip_prefix(KEY_PREFIX) {
+            return key.parse::<Hex32>().map(|key| Self::Id(format!("{KEY_PREFIX}{key}"))).map_err(|_| PartOfId);
+        }
+        if let Some(serial) = typed.to_lowercase().strip_prefix(SERIAL_PREFIX) {
+            return serial.parse::<Serial>().map(|it| Self::Id(format!("{SERIAL_PREFIX}{it}"))).map_err(|_| PartOfId);
+        }
         let record = typed::record(&typed).map(|id| id.to_string()).ok();
         let entry = || typed::entry(&typed).map(|id| id.to_string()).ok();
         let found = record.or_else(entry).or_else(|| typed::approval_id(&typed)).or_else(|| {

@@ -44,6 +44,7 @@ fn parse(text: &str) -> Result<Rules, Failure> {
         denial_run: file.denial_run.rule()?,
         mass_export: file.mass_export.rule()?,
         policy_change_then_reads: file.policy_change_then_reads.rule()?,
+        older_key: file.older_key.enabled,
     })
 }
 
@@ -55,6 +56,19 @@ struct File {
     denial_run: DenialRunSection,
     mass_export: MassExportSection,
     policy_change_then_reads: PolicyChangeSection,
+    older_key: OlderKeySection,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct OlderKeySection {
+    enabled: bool,
+}
+
+impl Default for OlderKeySection {
+    fn default() -> Self {
+        Self { enabled: true }
+    }
 }
 
 #[derive(Debug, Deserialize)]

@@ -35,6 +35,7 @@ pub(crate) fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Failure>
             page.field("names", certificate.names.join(", "));
             page.field("serial", &certificate.serial);
             page.field("sha256", &certificate.sha256);
+            page.field("key", &certificate.key);
         }
         page.finish()
     })
@@ -79,6 +80,8 @@ struct CertificateView {
     names: Vec<String>,
     serial: String,
     sha256: String,
+    /// SHA-256 of its public key, as the access log has it.
+    key: String,
 }
 
 impl CertificateView {
@@ -135,6 +138,7 @@ impl CertificateView {
             names,
             serial: certificate.raw_serial_as_string(),
             sha256: hex::encode(comity_core::sha256(der)),
+            key: hex::encode(comity_core::sha256(certificate.public_key().raw)),
         })
     }
 }

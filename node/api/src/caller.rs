@@ -4,8 +4,11 @@ use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use comity_app::Node;
 use comity_core::access::Touched;
+use comity_core::access::certificate::Port;
 use comity_identity::peer::Peer;
+use tokio::sync::OnceCell;
 use tonic::Status;
 
 use crate::connection::Lifetime;
@@ -21,6 +24,22 @@ pub struct Caller {
     pub request_id: String,
     /// How long the connection may live: no stream outlives it.
     pub lifetime: Lifetime,
+    pub(crate) port: Port,
+    /// Set once the access log has the connection's certificate. All calls of a connection share it.
+    pub(crate) connection_leaf: Arc<OnceCell<()>>,
+}
+
+impl Caller {
+    /// INVARIANT: a connection's certificate has a leaf before any other leaf names one of its calls. Counted calls
+    /// need none, so an idle log does not grow by it.
+    pub(crate) async fn record_connection(&self, node: &Node) {
+        // Otherwise the call is refused and only counted, and the next one tries again.
+        if node.access_log.can_record() {
+            let (who, from) = ((&self.peer.id, self.peer.member), self.remote);
+            let record = || node.access_log.record_connection(who, from.to_string(), self.port, &self.peer.logged);
+            self.connection_leaf.get_or_init(record).await;
+        }
+    }
 }
 
 /// Collects the resources that a handler touched. The layer records them durably before the answer is sent.

@@ -14,6 +14,7 @@ use comity_core::{MemberId, Timestamp};
 use comity_identity::peer::Peer;
 use comity_identity::{SharedTrust, TrustStore};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::sync::OnceCell;
 use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
 use tonic::transport::server::Connected;
@@ -105,6 +106,8 @@ pub struct ConnectionInfo {
     pub(crate) remote: SocketAddr,
     pub(crate) opened: Instant,
     pub(crate) lifetime: Lifetime,
+    /// Set once the access log has its certificate.
+    pub(crate) leaf: Arc<OnceCell<()>>,
     counts: Arc<Counts>,
 }
 
@@ -151,7 +154,7 @@ impl<S> ServedConnection<S> {
         let counts = Counts::begin(peer.clone(), remote, tally);
         Self {
             connection,
-            info: ConnectionInfo { peer, remote, opened: Instant::now(), lifetime, counts },
+            info: ConnectionInfo { peer, remote, opened: Instant::now(), lifetime, leaf: Arc::default(), counts },
             ending: Box::pin(ended.clone().cancelled_owned()),
             ended,
             _registration: registration,

@@ -14,6 +14,7 @@ use std::task::{Context, Poll};
 
 use comity_app::{Node, ServingState, Unrecorded};
 use comity_core::MemberId;
+use comity_core::access::certificate::Port;
 use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_identity::SharedTrust;
 use futures::FutureExt as _;
@@ -35,6 +36,7 @@ use crate::table::{self, Listener, Recording, Rpc};
 
 /// The lowest limit of concurrent calls for a member.
 const SHARE_MIN: usize = 16;
+const DECIDE_APPROVAL: &Rpc = Rpc::named("ApprovalService/DecideApproval");
 
 /// Puts the access layer around a listener's services.
 #[derive(Debug, Clone)]
@@ -47,6 +49,7 @@ struct Shared {
     node: Arc<Node>,
     trust: SharedTrust,
     revocations: Revocations,
+    port: Port,
     listener: Listener,
     max_calls: usize,
     /// Calls at one time: each member has a share of its own, so that none can use up the others'.
@@ -62,14 +65,9 @@ struct Shares {
 
 impl AccessLayer {
     /// A layer for one listener, which lets at most `max_calls` run at one time, in equal shares for the members.
-    pub fn new(
-        node: Arc<Node>,
-        trust: SharedTrust,
-        revocations: Revocations,
-        listener: Listener,
-        max_calls: usize,
-    ) -> Self {
-        Self { shared: Arc::new(Shared { node, trust, revocations, listener, max_calls, calls: Mutex::default() }) }
+    pub fn new(node: Arc<Node>, trust: SharedTrust, revocations: Revocations, port: Port, max_calls: usize) -> Self {
+        let (listener, calls) = (port.listener(), Mutex::default());
+        Self { shared: Arc::new(Shared { node, trust, revocations, port, listener, max_calls, calls }) }
     }
 }
 
@@ -154,10 +152,16 @@ impl Shared {
             remote: info.remote,
             request_id: request_id.clone(),
             lifetime: info.lifetime.clone(),
+            port: self.port,
+            connection_leaf: Arc::clone(&info.leaf),
         };
         let row = table::find(self.listener, &path);
         if row.is_some_and(needs_log) {
             self.node.access_log.wait_if_recovering().await;
+        }
+        // Before the handler, so that a person's first call already tells them of an older key.
+        if row.is_none_or(|rpc| rpc.recording == Recording::EachCall) {
+            caller.record_connection(&self.node).await;
         }
         let mut admitted = self.admit(row, &info, &path);
         if admitted.as_ref().is_ok_and(|rpc| needs_revocations(rpc)) {
@@ -205,6 +209,11 @@ impl Shared {
             let unnamed: Vec<Touched> = unnamed.map(Touched::resource).collect();
             touched.extend(unnamed);
         }
+        // INVARIANT: the leaf of a decision names the key itself. Two connections can have the same address.
+        if action == DECIDE_APPROVAL.name {
+            touched.push(caller.peer.logged.touched_key());
+        }
+        caller.record_connection(&self.node).await;
         let record = AccessRecord {
             who: Some(caller.peer.id.clone()),
             member: Some(caller.peer.member),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::{Ends, Node};
+use comity_core::access::certificate::Port;
 use comity_identity::tls::{ServerConfig, TlsSetupError, operator_config, server_config};
 use comity_identity::{
     Acceptor, AcceptorLimits, Expectation, Peer, RefusedHandshakes, SharedCredentials, SharedDnsCredentials,
@@ -98,7 +99,7 @@ impl ListenerParts {
             .add_service(checkpoint.max_decoding_message_size(MESSAGE_MAX_BYTES));
         // INVARIANT: no DNS name is ever shown to another member's node.
         let tls = server_config(&self.credentials, self.trust.clone(), Expectation::peers())?;
-        Ok(self.serve(listener, limits, Listener::Peer, tls, routes))
+        Ok(self.serve(listener, limits, Port::Peer, tls, routes))
     }
 
     /// Serves this member's people.
@@ -111,13 +112,13 @@ impl ListenerParts {
             Some(dns) => operator_config(&self.credentials, dns, trust, member)?,
             None => server_config(&self.credentials, trust, Expectation::people_of(member))?,
         };
-        Ok(self.serve(listener, limits, Listener::Operator, tls, self.services_for_people()))
+        Ok(self.serve(listener, limits, Port::Operator, tls, self.services_for_people()))
     }
 
     /// Serves the same calls to the console within this process. `refused` are the browsers that its port did not admit.
     pub fn serve_in_process(&self, limits: ListenerLimits, refused: RefusedHandshakes) -> (InProcess, JoinHandle<()>) {
         let (in_process, incoming) = InProcess::new();
-        (in_process, self.serve_connections(incoming, refused, limits, Listener::Operator, self.services_for_people()))
+        (in_process, self.serve_connections(incoming, refused, limits, Port::Console, self.services_for_people()))
     }
 
     fn services_for_people(&self) -> Routes {
@@ -153,14 +154,14 @@ impl ListenerParts {
         &self,
         listener: TcpListener,
         limits: ListenerLimits,
-        name: Listener,
+        port: Port,
         tls: Arc<ServerConfig>,
         routes: Routes,
     ) -> JoinHandle<()> {
         let (acceptor, refused) =
             Acceptor::start(listener, tls, self.trust.clone(), limits.acceptor, self.shutdown.clone());
         let incoming = acceptor.map(|connection| (connection.peer.clone(), connection.remote, connection));
-        self.serve_connections(incoming, refused, limits, name, routes)
+        self.serve_connections(incoming, refused, limits, port, routes)
     }
 
     fn serve_connections<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
@@ -168,9 +169,10 @@ impl ListenerParts {
         incoming: impl Stream<Item = (Peer, SocketAddr, S)> + Send + 'static,
         refused: RefusedHandshakes,
         limits: ListenerLimits,
-        name: Listener,
+        port: Port,
         routes: Routes,
     ) -> JoinHandle<()> {
+        let name = port.listener();
         let (tally, to_write) = Tally::new();
         let records = [
             tokio::spawn(record_connections(Arc::clone(&self.node), to_write, self.counts_interval)),
@@ -194,7 +196,7 @@ impl ListenerParts {
             ))
         });
         let revocations = self.revocations.clone();
-        let access = AccessLayer::new(Arc::clone(&self.node), self.trust.clone(), revocations, name, limits.max_calls);
+        let access = AccessLayer::new(Arc::clone(&self.node), self.trust.clone(), revocations, port, limits.max_calls);
         let server = Server::builder()
             .http2_keepalive_interval(Some(Duration::from_secs(20)))
             .http2_keepalive_timeout(Some(Duration::from_secs(10)))

@@ -6,9 +6,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use comity_app::Node;
-use comity_core::access::{AccessRecord, Outcome};
+use comity_core::access::certificate::PRESENTED;
+use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_core::canonical;
-use comity_identity::RefusedHandshakes;
+use comity_identity::{Presented, RefusedHandshakes};
 
 use crate::quota::Quota;
 use crate::table::Listener;
@@ -38,8 +39,8 @@ impl RefusedHandshakeQuota {
     }
 }
 
-/// The source and the reason, by which handshakes are grouped.
-type Kind = (String, String);
+/// The source, the reason and a revoked certificate, by which handshakes are grouped.
+type Kind = (String, String, Option<Box<Presented>>);
 
 /// Records refused handshakes until the acceptor ends. The first of a kind is written at once; the rest of that minute
 /// share one more leaf. Counts that cannot be written are kept for the next try.
@@ -64,7 +65,7 @@ pub(crate) async fn record_refused(
             gathered.unnamed(refused.take_dropped());
             return write_all(&node, listener, &mut gathered, &quota).await;
         };
-        let kind = (handshake.remote.ip().to_string(), handshake.reason);
+        let kind = (handshake.remote.ip().to_string(), handshake.reason, handshake.presented);
         if let Some(record) = gathered.refused(kind.clone(), listener, |bytes| quota.take(bytes))
             && !written(&node, record).await
         {
@@ -148,12 +149,15 @@ impl Gathered {
 }
 
 fn unnamed() -> Kind {
-    ("others".to_owned(), "not_told_apart".to_owned())
+    ("others".to_owned(), "not_told_apart".to_owned(), None)
 }
 
-fn record(listener: Listener, (source, reason): &Kind, count: u64) -> AccessRecord {
+fn record(listener: Listener, (source, reason, presented): &Kind, count: u64) -> AccessRecord {
     let now = comity_system::now();
+    // INVARIANT: it is not in `who`. Certificates are no secret, and this one was refused before its key had signed.
+    let named = |it: &Presented| [vec![Touched::resource(it.id.to_string())], it.certificate.touched()].concat();
     AccessRecord {
+        touched: presented.as_deref().into_iter().flat_map(named).map(|it| it.by(PRESENTED)).collect(),
         outcome: Outcome::Denied,
         reason: Some(reason.clone()),
         count,
@@ -176,7 +180,7 @@ mod tests {
     const PER_DAY: u64 = 1_000_000;
 
     fn kind(n: u64) -> Kind {
-        (format!("10.{}.{}.{}", n >> 16, (n >> 8) & 255, n & 255), "not_tls".to_owned())
+        (format!("10.{}.{}.{}", n >> 16, (n >> 8) & 255, n & 255), "not_tls".to_owned(), None)
     }
 
     /// Two days of handshakes, each from a new source. All are counted, and the quota is exceeded by at most one leaf a

@@ -283,7 +283,19 @@ mod tests {
     fn peer() -> Peer {
         let id = "spiffe://de.comity.example/node/berlin-1".parse().unwrap();
         let not_after = comity_core::Timestamp::from_micros(0).unwrap();
-        Peer { member: "DE".parse().unwrap(), id, not_after, certificate_sha256: [0; 32], chain: Arc::default() }
+        let logged = comity_core::access::certificate::LoggedCertificate {
+            key: comity_core::canonical::Hex32([0; 32]),
+            serial: String::new(),
+            issued: not_after,
+        };
+        Peer {
+            member: "DE".parse().unwrap(),
+            id,
+            not_after,
+            certificate_sha256: [0; 32],
+            logged,
+            chain: Arc::default(),
+        }
     }
 
     fn written(to_write: &mut TallyWriter, only_refusals: bool) -> Vec<(String, u64)> {

@@ -2,6 +2,7 @@
 
 pub(crate) mod archive;
 mod archive_file;
+mod connections;
 pub(crate) mod export;
 pub(crate) mod reading;
 mod recording;
@@ -19,7 +20,9 @@ use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::roster::Voter;
 use comity_core::{KnownSync, MemberId};
+use comity_store::NationalStore;
 use comity_store::access_log::AccessLog as StoredLog;
+use comity_store::used_keys::UsedKeys;
 
 use crate::access_log::unwritten::Unwritten;
 use crate::boxed::boxed;
@@ -42,6 +45,8 @@ impl std::fmt::Debug for AccessLog {
 /// The state that clones of [`AccessLog`] share.
 pub struct Fields {
     pub(crate) stored: StoredLog,
+    /// Held while a key is compared with earlier ones.
+    used_keys: tokio::sync::Mutex<UsedKeys>,
     members: Members,
     readers: Readers,
     settings: LogSettings,
@@ -67,9 +72,10 @@ pub(crate) struct LogSettings {
 }
 
 impl AccessLog {
-    pub(crate) fn new(stored: StoredLog, members: Members, readers: Readers, settings: LogSettings) -> Self {
+    pub(crate) fn new(store: &NationalStore, members: Members, readers: Readers, settings: LogSettings) -> Self {
         Self(KnownSync::new(Fields {
-            stored,
+            stored: store.access_log().clone(),
+            used_keys: tokio::sync::Mutex::new(store.used_keys()),
             members,
             readers,
             settings,

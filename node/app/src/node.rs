@@ -127,7 +127,7 @@ impl Node {
             archive_dir: parts.archive_dir,
             archive_age: parts.archive_age,
         };
-        let access_log = AccessLog::new(store.access_log().clone(), members.clone(), readers.clone(), log_settings);
+        let access_log = AccessLog::new(&store, members.clone(), readers.clone(), log_settings);
         let confirmation = Confirmation::new(members.clone(), consensus.clone(), access_log.clone());
         let in_force = (parts.policies, parts.people);
         let policies = Policies::new(

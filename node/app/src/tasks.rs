@@ -7,6 +7,7 @@
 
 mod approvals;
 mod ballots;
+mod certificates;
 mod dossiers;
 mod entries;
 pub(crate) mod item;
@@ -141,7 +142,7 @@ impl Tasks {
             S::Imports | S::Dossiers | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
-            S::Certificates => role == Role::Admin,
+            S::Certificates => true,
         };
         S::ALL.iter().copied().filter(|source| is_for_role(source) && (has_list || !reads_list(*source))).collect()
     }
@@ -209,7 +210,7 @@ impl Tasks {
                 TaskSource::Messages => self.blocked_messages(of).await?,
                 TaskSource::Policies => self.expiring_policies(of),
                 TaskSource::Groups => self.new_group_members(of).await?,
-                TaskSource::Certificates => self.expiring_certificates(of),
+                TaskSource::Certificates => [self.older_keys(of).await?, self.expiring_certificates(of)].concat(),
             }))
         })
     }

@@ -3,6 +3,8 @@
 
 mod attestation;
 pub mod bundle;
+pub mod certificate;
+pub mod key_history;
 mod loss;
 mod origin;
 mod quorum;

@@ -10,16 +10,20 @@ mod change;
 mod episodes;
 mod finding;
 mod first_time;
+mod keys;
 mod rules;
 mod track;
 
 pub use self::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
+pub use self::keys::NewKey;
 pub use self::rules::{DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rule, Rules};
+use crate::access::certificate::Port;
 use crate::access::{AccessRecord, Outcome};
 
 use self::access::Access;
 use self::change::Changes;
 use self::first_time::Readers;
+use self::keys::Keys;
 use self::track::{Measure, Tracks, Weight};
 
 /// Applies the rules to the records of an access log, which must be given in order.
@@ -32,6 +36,7 @@ pub struct Detector {
     by_person: Tracks,
     to_partner: Tracks,
     changes: Changes,
+    keys: Keys,
 }
 
 impl Detector {
@@ -62,12 +67,18 @@ impl Detector {
                 window(rules.mass_export.map(|rule| rule.window_micros)),
             ),
             changes: Changes::default(),
+            keys: Keys::default(),
             rules,
         }
     }
 
     /// Reads the next record. Returns the findings that end with it.
     pub fn take(&mut self, leaf: u64, record: &AccessRecord) -> Vec<Finding> {
+        // Every command connects anew, so such a leaf must not end a run of denials.
+        if Port::of_action(&record.action).is_some() {
+            self.readers.begin(record.at);
+            return Vec::from_iter(self.keys.take(leaf, record).filter(|_| self.rules.older_key));
+        }
         let mut findings = Vec::new();
         let access = Access::of(leaf, record);
         if let (Some(rule), Some(who)) = (self.rules.first_time_reader, access.reader()) {
@@ -108,6 +119,11 @@ impl Detector {
         findings
     }
 
+    /// The last keys that people have used for the first time, oldest first. They are no findings.
+    pub fn new_keys(&self) -> impl Iterator<Item = &NewKey> {
+        self.keys.new.iter()
+    }
+
     /// Returns the findings that had not ended.
     pub fn finish(mut self) -> Vec<Finding> {
         let mut findings = Vec::new();
@@ -133,6 +149,7 @@ impl Detector {
         tracks.iter().map(|tracks| tracks.forgotten()).sum::<u64>()
             + self.readers.forgotten()
             + self.changes.forgotten()
+            + self.keys.forgotten
     }
 }
 

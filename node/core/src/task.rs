@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 
 use jiff::civil::Date;
 
+use crate::access::certificate::Port;
 use crate::code::Code as _;
 use crate::dossier::DossierChange;
 use crate::gaps::GapKind;
@@ -18,6 +19,13 @@ crate::code::codes! {
     /// stands for several items, the arguments are those of the first.
     #[derive(thiserror::Error)]
     pub enum TaskKind {
+        /// `who` is the reader in one of their roles. It cannot be ticked off, since the other holder could do that.
+        #[error(
+            "tell an auditor, unless both keys are your own: as {}, your older key {key:.16} was used on the {port} \
+             port after the newer key {newer:.16}",
+            who.role()
+        )]
+        ReportKey = "REPORT_KEY" { who: SpiffeId, port: Port, key: String, newer: String, at: Timestamp },
         /// Some of its items may be done. It does not expire, and cannot be refused.
         #[error("approve an interrupted set again, so that it continues")]
         ContinueSet = "CONTINUE_SET",

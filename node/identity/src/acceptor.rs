@@ -31,6 +31,7 @@ use crate::anchors::SharedTrust;
 use crate::explain::refused_certificate;
 use crate::handshake::{self, HandshakeTimedOut};
 use crate::peer::Peer;
+use crate::refusal::{Presented, RefusedCertificate};
 use crate::verifier::client_of;
 use slots::{Slots, Source};
 
@@ -67,6 +68,8 @@ pub struct RefusedHandshake {
     pub remote: SocketAddr,
     /// A short name of the reason that never changes, such as `certificate_expired`, `not_tls` or `timed_out`.
     pub reason: String,
+    /// The certificate, if it was refused as revoked.
+    pub presented: Option<Box<Presented>>,
     pub at: Timestamp,
 }
 
@@ -92,9 +95,13 @@ impl RefusalReporter {
     }
 
     pub fn report(&self, remote: SocketAddr, reason: &'static str) {
+        self.report_presented(remote, reason, None);
+    }
+
+    pub fn report_presented(&self, remote: SocketAddr, reason: &'static str, presented: Option<Box<Presented>>) {
         tracing::debug!(%remote, reason, "handshake refused");
         let at = comity_system::now();
-        if self.queue.try_send(RefusedHandshake { remote, reason: reason.to_owned(), at }).is_err() {
+        if self.queue.try_send(RefusedHandshake { remote, reason: reason.to_owned(), presented, at }).is_err() {
             self.dropped.fetch_add(1, Ordering::Relaxed);
         }
     }
@@ -282,7 +289,7 @@ impl Shared {
         match self.establish(socket, remote, &mut refused).await {
             // The receiver is gone only during shutdown.
             Ok(connection) => drop(self.ready.try_send(connection)),
-            Err(reason) => self.reporter.report(remote, reason),
+            Err((reason, presented)) => self.reporter.report_presented(remote, reason, presented),
         }
         if let Some(socket) = refused {
             let _ = tokio::time::timeout(REFUSAL_READ_WITHIN, end_after_alert(socket)).await;
@@ -295,9 +302,9 @@ impl Shared {
         socket: TcpStream,
         remote: SocketAddr,
         refused: &mut Option<TcpStream>,
-    ) -> Result<Connection, &'static str> {
+    ) -> Result<Connection, (&'static str, Option<Box<Presented>>)> {
         // Otherwise small frames wait for acknowledgements. This fails only if the socket is already closed.
-        socket.set_nodelay(true).map_err(|_| "closed")?;
+        socket.set_nodelay(true).map_err(|_| ("closed", None))?;
         let timeout = Duration::from_millis(self.limits.handshake_timeout_ms);
         let accepting = async {
             self.tls.accept(socket).into_fallible().await.map_err(|(error, socket)| {
@@ -305,10 +312,15 @@ impl Shared {
                 error
             })
         };
-        let stream = handshake::run(accepting, timeout).await.map_err(|error| reason(&error))?;
+        let presented = |refusal: &RefusedCertificate| match refusal {
+            RefusedCertificate::Revoked(presented) => Some(presented.clone()),
+            _ => None,
+        };
+        let stream = handshake::run(accepting, timeout).await;
+        let stream = stream.map_err(|error| (reason(&error), refused_certificate(&error).and_then(presented)))?;
         let (_, session) = stream.get_ref();
-        let peer = client_of(session, &self.trust).map_err(|refusal| refusal.reason())?;
-        let permit = self.permits.acquire(&peer.id)?;
+        let peer = client_of(session, &self.trust).map_err(|refusal| (refusal.reason(), presented(&refusal)))?;
+        let permit = self.permits.acquire(&peer.id).map_err(|limit| (limit, None))?;
         Ok(Connection { stream, peer, remote, permit })
     }
 }

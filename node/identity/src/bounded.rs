@@ -34,7 +34,7 @@ impl<S> Bounded<S> {
         let end = Box::pin(async move {
             tokio::select! {
                 () = expired => RefusedCertificate::Expired { not_after },
-                () = revoked => RefusedCertificate::Revoked,
+                () = revoked => RefusedCertificate::revoked(&peer.id, &peer.logged),
             }
         });
         Ok(Self { stream, end, ended: None })

@@ -17,7 +17,7 @@ use crate::certificate::Leaf;
 use crate::credentials::Credentials;
 use crate::peer::Peer;
 use crate::provider::crypto_provider;
-use crate::refusal::RefusedCertificate;
+use crate::refusal::{Presented, RefusedCertificate};
 use crate::verifier::{Expectation, MemberVerifier, unix_time};
 
 /// The certificates of a finished handshake, the leaf first. Empty if the browser showed none.
@@ -33,7 +33,7 @@ pub struct BrowserPeer {
 }
 
 /// Why a browser is not admitted.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RefusedBrowser {
     NoCertificate,
     /// No trusted authority issued it, or it is not for a client.
@@ -43,7 +43,7 @@ pub enum RefusedBrowser {
     NotAPerson,
     Expired,
     NotYetValid,
-    Revoked,
+    Revoked(Box<Presented>),
 }
 
 impl PresentedChain {
@@ -77,7 +77,7 @@ impl From<RefusedCertificate> for RefusedBrowser {
             RefusedCertificate::WrongRole { .. } => Self::NotAPerson,
             RefusedCertificate::Expired { .. } => Self::Expired,
             RefusedCertificate::NotYetValid { .. } => Self::NotYetValid,
-            RefusedCertificate::Revoked => Self::Revoked,
+            RefusedCertificate::Revoked(presented) => Self::Revoked(presented),
             _ => Self::Untrusted,
         }
     }
@@ -85,7 +85,7 @@ impl From<RefusedCertificate> for RefusedBrowser {
 
 impl RefusedBrowser {
     /// A short name that never changes, for access records.
-    pub fn reason(self) -> &'static str {
+    pub fn reason(&self) -> &'static str {
         match self {
             Self::NoCertificate => "no_certificate",
             Self::Untrusted => "certificate_wrong_issuer",
@@ -93,7 +93,7 @@ impl RefusedBrowser {
             Self::NotAPerson => "certificate_wrong_role",
             Self::Expired => "certificate_expired",
             Self::NotYetValid => "certificate_not_yet_valid",
-            Self::Revoked => "certificate_revoked",
+            Self::Revoked(_) => "certificate_revoked",
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Reads the certificate of a node or person (a leaf). It must have exactly one SPIFFE id and no other name for its holder.
 
+use comity_core::access::certificate::LoggedCertificate;
 use comity_core::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp, sha256};
 use rustls_pki_types::CertificateDer;
@@ -13,6 +14,7 @@ use x509_parser::oid_registry::{
 use x509_parser::time::ASN1Time;
 
 use crate::refusal::RefusedCertificate;
+use crate::revocation::ids::Serial;
 
 /// The content of a leaf certificate. Its signature is not verified here: the verifier does that.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,6 +26,8 @@ pub struct Leaf {
     /// The end of its validity.
     pub not_after: Timestamp,
     pub sha256: [u8; 32],
+    /// How the access log names it.
+    pub logged: LoggedCertificate,
 }
 
 impl Leaf {
@@ -67,7 +71,9 @@ impl Leaf {
     fn new(certificate: &X509Certificate<'_>, uri: &str, der: &[u8]) -> Result<Self, RefusedCertificate> {
         let id = uri.parse().map_err(RefusedCertificate::MalformedSpiffe)?;
         let (not_before, not_after) = validity(certificate)?;
-        Ok(Self { id, not_before, not_after, sha256: sha256(der) })
+        let (key, serial) = (Hex32(sha256(certificate.public_key().raw)), Serial::new(certificate.raw_serial()));
+        let logged = LoggedCertificate { key, serial: serial.to_string(), issued: not_before };
+        Ok(Self { id, not_before, not_after, sha256: sha256(der), logged })
     }
 }
 

@@ -58,7 +58,7 @@ pub use passphrase::Passphrase;
 pub use peer::Peer;
 pub use pki::{Authority, Issued, PkiError};
 pub use proxy::{InvalidProxy, Proxy, ProxyProblem};
-pub use refusal::RefusedCertificate;
+pub use refusal::{Presented, RefusedCertificate};
 pub use shared::{SharedCredentials, SharedDnsCredentials};
 pub use signing_key::{SigningKeyError, SigningKeyFile};
 pub use verifier::{Expectation, ExpectedMembers, MemberVerifier};

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use comity_core::access::certificate::LoggedCertificate;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp};
 
 use crate::anchors::TrustStore;
@@ -18,6 +19,8 @@ pub struct Peer {
     /// The end of the certificate's validity. The connection must end by then.
     pub not_after: Timestamp,
     pub certificate_sha256: [u8; 32],
+    /// How the access log names its certificate.
+    pub logged: LoggedCertificate,
     /// Its certificate and the intermediates. The connection must end if one of them is revoked.
     pub chain: Arc<[CertificateId]>,
 }
@@ -34,13 +37,14 @@ impl Peer {
             .member_of(trust_domain)
             .ok_or_else(|| RefusedCertificate::UnknownTrustDomain { trust_domain: trust_domain.clone() })?;
         if trust.revocations().revokes(member, &chain) {
-            return Err(RefusedCertificate::Revoked);
+            return Err(RefusedCertificate::revoked(&leaf.id, &leaf.logged));
         }
         Ok(Self {
             member,
             id: leaf.id,
             not_after: leaf.not_after,
             certificate_sha256: leaf.sha256,
+            logged: leaf.logged,
             chain: chain.into(),
         })
     }
@@ -59,7 +63,7 @@ impl Peer {
             return Err(RefusedCertificate::UnknownTrustDomain { trust_domain: self.id.trust_domain().clone() });
         }
         if trust.revocations().revokes(self.member, &self.chain) {
-            return Err(RefusedCertificate::Revoked);
+            return Err(RefusedCertificate::revoked(&self.id, &self.logged));
         }
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! Why a certificate was refused.
 
+use comity_core::access::certificate::LoggedCertificate;
 use comity_core::spiffe::InvalidSpiffeId;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 
@@ -52,7 +53,7 @@ pub enum RefusedCertificate {
     #[error(
         "the certificate, or the intermediate that issued it, was revoked: its holder needs a new one, with a new key"
     )]
-    Revoked,
+    Revoked(Box<Presented>),
     #[error("the certificate is not valid before {not_before}: check the clocks on both sides")]
     NotYetValid { not_before: Timestamp },
     #[error("{id} belongs to {actual}, and only {expected} is admitted here: check the address and the certificate")]
@@ -61,7 +62,18 @@ pub enum RefusedCertificate {
     WrongRole { id: SpiffeId, expected: &'static [Role] },
 }
 
+/// A certificate that a trusted authority has issued. Whoever showed it may not hold its key.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Presented {
+    pub id: SpiffeId,
+    pub certificate: LoggedCertificate,
+}
+
 impl RefusedCertificate {
+    pub(crate) fn revoked(id: &SpiffeId, certificate: &LoggedCertificate) -> Self {
+        Self::Revoked(Box::new(Presented { id: id.clone(), certificate: certificate.clone() }))
+    }
+
     /// A short name of the reason that never changes, for access records and metrics.
     pub fn reason(&self) -> &'static str {
         match self {
@@ -80,7 +92,7 @@ impl RefusedCertificate {
             Self::RootNotValid { .. } => "certificate_root_not_valid",
             Self::Chain(_) => "certificate_chain",
             Self::Expired { .. } => "certificate_expired",
-            Self::Revoked => "certificate_revoked",
+            Self::Revoked(_) => "certificate_revoked",
             Self::NotYetValid { .. } => "certificate_not_yet_valid",
             Self::WrongMember { .. } => "certificate_wrong_member",
             Self::WrongRole { .. } => "certificate_wrong_role",

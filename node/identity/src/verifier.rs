@@ -216,7 +216,7 @@ fn with_alert(refusal: RefusedCertificate, now: UnixTime) -> CertificateError {
         // access_denied: "a valid certificate was received, but the sender decided not to proceed" (RFC 8446, 6.2)
         R::WrongMember { .. } | R::WrongRole { .. } => CertificateError::ApplicationVerificationFailure,
         // certificate_revoked
-        R::Revoked => CertificateError::Revoked,
+        R::Revoked(_) => CertificateError::Revoked,
         // unsupported_certificate
         R::WrongPurpose => CertificateError::InvalidPurpose,
         // bad_certificate

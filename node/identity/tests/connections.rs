@@ -260,10 +260,10 @@ async fn a_revocation_ends_a_connection_to_that_node_and_refuses_new_ones_in_bot
     tokio::task::yield_now().await;
     store.add(&list, None, Removals::Refused, now()).unwrap();
     let ended = tokio::time::timeout(PATIENCE, reading).await.unwrap().unwrap().unwrap_err();
-    assert_eq!(refused_certificate(&ended), Some(&RefusedCertificate::Revoked));
+    assert!(matches!(refused_certificate(&ended), Some(RefusedCertificate::Revoked(_))), "{ended}");
     drop(connection);
     let refused = federation.de_node().connect(&listener.address.to_string()).await.unwrap_err();
-    assert_eq!(refused_certificate(&refused), Some(&RefusedCertificate::Revoked));
+    assert!(matches!(refused_certificate(&refused), Some(RefusedCertificate::Revoked(_))), "{refused}");
 
     let mut other = federation.listen(AcceptorLimits::default()).await;
     let error = client_error(federation.connector(&shown).connect(&other.address.to_string()).await).await;

@@ -28,6 +28,7 @@ pub mod recalls;
 pub mod records;
 pub mod request_id;
 pub mod ticks;
+pub mod used_keys;
 pub mod witness;
 
 mod backend;

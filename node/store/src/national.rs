@@ -35,6 +35,7 @@ use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::ticks::Ticks;
+use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{approvals, identity, incremental_vacuum, marking_backfill, rotation, schema, taken_back};
 
@@ -200,6 +201,10 @@ impl NationalStore {
     /// Small facts about the store itself.
     pub fn ticks(&self) -> Ticks {
         Ticks::new(self.inner.database.clone())
+    }
+
+    pub fn used_keys(&self) -> UsedKeys {
+        UsedKeys::new(self.inner.database.clone())
     }
 
     pub fn notes(&self) -> &Notes {

@@ -10,6 +10,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::simulation::Dialler;
+use comity_core::access::certificate::LoggedCertificate;
+use comity_core::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_identity::Peer;
 use hyper_util::rt::TokioIo;
@@ -177,7 +179,8 @@ impl Network {
 fn peer(member: MemberId) -> io::Result<Peer> {
     let id = format!("spiffe://{}/node/one", host(member)).parse().map_err(io::Error::other)?;
     let not_after = Timestamp::from_micros(4_102_444_800_000_000).ok_or(io::ErrorKind::InvalidData)?;
-    Ok(Peer { member, id, not_after, certificate_sha256: [0; 32], chain: Default::default() })
+    let logged = LoggedCertificate { key: Hex32([0; 32]), serial: String::new(), issued: not_after };
+    Ok(Peer { member, id, not_after, certificate_sha256: [0; 32], logged, chain: Default::default() })
 }
 
 /// The name of a member's machine in the simulated network.

@@ -86,6 +86,7 @@ mod snapshots;
 mod suggested_commands;
 #[path = "../support/mod.rs"]
 mod support;
+mod two_holders;
 mod two_people;
 mod unfit_keys;
 mod watch;

@@ -62,7 +62,10 @@ impl Revocations {
         let member = node.members.member();
         let revoking = || versions.0.iter().filter(|list| !list.serials.is_empty());
         let is_revoked = revoking().any(|list| list.member == member)
-            && own.load().verify(trust, member, now()) == Err(ChainError::Refused(RefusedCertificate::Revoked));
+            && matches!(
+                own.load().verify(trust, member, now()),
+                Err(ChainError::Refused(RefusedCertificate::Revoked(_)))
+            );
         node.upkeep.note_setting("revoked", is_revoked.then_some(Warning::CertificateRevoked));
         node.upkeep.note_setting("overdue revocations", self.0.store.overdue_warning(member, now()));
         let partners = revoking().next().map(|_| self.partners_with(Enforcement::Impossible, &versions));

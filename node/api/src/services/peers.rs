@@ -306,6 +306,7 @@ impl Sender {
     }
 
     async fn record(&self, page: ExchangedPage, touched: Vec<Touched>) -> Result<(), Status> {
+        self.caller.record_connection(&self.node).await;
         let now = comity_system::now();
         let record = AccessRecord {
             who: Some(self.caller.peer.id.clone()),

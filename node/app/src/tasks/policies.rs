@@ -1,4 +1,4 @@
-//! The tasks of policy officers and administrators.
+//! The tasks of policy officers.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::error::AppError;
 use crate::tasks::item::Item;
 use crate::tasks::rooms::{Asking, Rooms};
 
-/// How many days before it expires a policy or a certificate is a task.
+/// How many days before it expires a policy is a task.
 const EXPIRY_DAYS: u32 = 14;
 
 impl Rooms {
@@ -45,13 +45,5 @@ impl Rooms {
             (!keys.is_empty()).then(|| Item { keys, ..Item::new(kind, name) })
         });
         Ok(items.collect())
-    }
-
-    pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {
-        let ends = self.upkeep.own_ends_until(days_after(of.now, EXPIRY_DAYS)).into_iter();
-        let items = ends.map(|(certificate, warning, at)| {
-            Item::new(TaskKind::RenewCertificate { certificate }, warning).expiring("certificate", Deadline::At(at))
-        });
-        items.collect()
     }
 }

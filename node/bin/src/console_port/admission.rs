@@ -49,8 +49,9 @@ impl IdentifiedPages {
         let BrowserPeer { peer, not_before } = match self.admitter.identify(&self.chain) {
             Ok(browser) => browser,
             Err(refused) => {
-                self.admitter.reporter.report(self.remote, refused.reason());
-                return Admission::refused(not_admitted(refused));
+                let presented = if let RefusedBrowser::Revoked(it) = &refused { Some(it.clone()) } else { None };
+                self.admitter.reporter.report_presented(self.remote, refused.reason(), presented);
+                return Admission::refused(not_admitted(&refused));
             }
         };
         let (members, channel) = (&self.admitter.node.members, self.channel_of(&peer));
@@ -86,7 +87,7 @@ where
     }
 }
 
-fn not_admitted(refused: RefusedBrowser) -> NotAdmitted {
+fn not_admitted(refused: &RefusedBrowser) -> NotAdmitted {
     match refused {
         RefusedBrowser::NoCertificate => NotAdmitted::NoCertificate,
         RefusedBrowser::Untrusted => NotAdmitted::Untrusted,
@@ -94,6 +95,6 @@ fn not_admitted(refused: RefusedBrowser) -> NotAdmitted {
         RefusedBrowser::NotAPerson => NotAdmitted::NotAPerson,
         RefusedBrowser::Expired => NotAdmitted::Expired,
         RefusedBrowser::NotYetValid => NotAdmitted::NotYetValid,
-        RefusedBrowser::Revoked => NotAdmitted::Revoked,
+        RefusedBrowser::Revoked(_) => NotAdmitted::Revoked,
     }
 }

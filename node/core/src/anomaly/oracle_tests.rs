@@ -26,6 +26,7 @@ const BASE: i64 = 1_800_000_000 * SECOND;
 
 fn rules() -> Rules {
     Rules {
+        older_key: false,
         first_time_reader: Some(FirstTimeReader { baseline_micros: 60 * SECOND }),
         out_of_hours: Some(OutOfHours {
             zone: jiff::tz::TimeZone::UTC,
@@ -302,5 +303,5 @@ fn the_generated_logs_have_findings_of_every_rule() {
         let log = log().new_tree(&mut runner).unwrap().current();
         fired.extend(naive(&log).into_iter().map(|(rule, ..)| rule));
     }
-    assert_eq!(fired, Rule::ALL.into_iter().collect());
+    assert_eq!(fired, Rule::ALL.into_iter().filter(|rule| *rule != Rule::OlderKey).collect());
 }

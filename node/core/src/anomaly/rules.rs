@@ -14,11 +14,19 @@ pub enum Rule {
     MassExport,
     /// After a policy was changed, many records are read for the first time.
     PolicyChangeThenReads,
+    /// A person's older key is used after a newer one.
+    OlderKey,
 }
 
 impl Rule {
-    pub const ALL: [Self; 5] =
-        [Self::FirstTimeReader, Self::OutOfHours, Self::DenialRun, Self::MassExport, Self::PolicyChangeThenReads];
+    pub const ALL: [Self; 6] = [
+        Self::FirstTimeReader,
+        Self::OutOfHours,
+        Self::DenialRun,
+        Self::MassExport,
+        Self::PolicyChangeThenReads,
+        Self::OlderKey,
+    ];
 
     /// The name in the file of thresholds.
     pub const fn as_str(self) -> &'static str {
@@ -28,6 +36,7 @@ impl Rule {
             Self::DenialRun => "denial_run",
             Self::MassExport => "mass_export",
             Self::PolicyChangeThenReads => "policy_change_then_reads",
+            Self::OlderKey => "older_key",
         }
     }
 }
@@ -46,6 +55,8 @@ pub struct Rules {
     pub denial_run: Option<DenialRun>,
     pub mass_export: Option<MassExport>,
     pub policy_change_then_reads: Option<PolicyChangeThenReads>,
+    /// It has no threshold.
+    pub older_key: bool,
 }
 
 /// Finds readers who had not read for `baseline_micros`.

@@ -135,3 +135,24 @@ fn memory_is_bounded_and_forgotten_identities_are_counted() {
     found += detector.finish().len();
     assert_eq!(found, IDENTITIES_MAX * 2);
 }
+
+#[test]
+fn a_connection_ends_no_run_of_denials_and_an_older_key_counts_on_its_own_port() {
+    use crate::access::certificate::{LoggedCertificate, Port};
+    let denial_run = Some(DenialRun { denials: 5, window_micros: 10 * MINUTE });
+    let mut detector = Detector::new(Rules { denial_run, older_key: true, ..Rules::default() });
+    let (now, who) = (at("2026-11-23T09:00:00Z"), "spiffe://fr.comity.example/approver/desk-2".parse().ok());
+    let by_desk = |action| AccessRecord { who: Option::clone(&who), ..AccessRecord::new(now, "192.0.2.7:1", action) };
+    let connections = [(Port::Operator, 1), (Port::Console, 2), (Port::Operator, 1), (Port::Operator, 3)];
+    let mut found = Vec::new();
+    for (n, (port, key)) in (0..).zip(connections.into_iter().chain([(Port::Operator, 1)])) {
+        let key = crate::canonical::Hex32([key; 32]);
+        let touched = LoggedCertificate { key, serial: "4f".to_owned(), issued: now }.touched();
+        found.extend(detector.take(2 * n, &AccessRecord { touched, ..by_desk(port.action()) }));
+        found.extend(detector.take(2 * n + 1, &AccessRecord { outcome: Outcome::Denied, ..by_desk("a call") }));
+    }
+    assert_eq!(Vec::from_iter(detector.new_keys().map(|it| it.leaf)), [0, 2, 6]);
+    found.extend(detector.finish());
+    let found = Vec::from_iter(found.iter().map(|it| (it.rule, it.last_leaf)));
+    assert_eq!(found, [(Rule::OlderKey, 8), (Rule::DenialRun, 9)]);
+}

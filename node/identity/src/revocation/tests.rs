@@ -129,7 +129,7 @@ impl Node {
     }
 
     fn refuses(&self, holder: &Holder) -> bool {
-        self.verify(holder).inspect_err(|refusal| assert_eq!(*refusal, RefusedCertificate::Revoked)).is_err()
+        self.verify(holder).inspect_err(|refusal| assert_eq!(refusal.reason(), "certificate_revoked")).is_err()
     }
 }
 
@@ -141,7 +141,8 @@ fn an_overdue_list_revokes_what_it_names_and_nothing_of_another_issuer_or_member
     let open = node.verify(&fr.node("fr", 200)).unwrap();
     assert_eq!(node.add(&fr.list(1, &[200])), Ok(true));
     assert!(node.refuses(&fr.node("fr", 200)));
-    assert_eq!(open.check_again(&node.trust.load(), now()), Err(RefusedCertificate::Revoked));
+    let revoked = RefusedCertificate::revoked(&open.id, &open.logged);
+    assert_eq!(open.check_again(&node.trust.load(), now()), Err(revoked));
     for other in [fr.node("fr", 8), de.node("de", 200), issuing.node("fr", 200)] {
         assert!(!node.refuses(&other));
     }

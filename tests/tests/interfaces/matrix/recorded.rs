@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use comity_api::table::{RPCS, Recording};
 use comity_app::WATCH_ENDED;
+use comity_core::access::certificate::LoggedCertificate;
 use comity_core::access::{AccessRecord, Outcome, PAGE_SENT};
 use comity_core::dsse::Envelope;
 use comity_core::view::PageStatement;
@@ -88,6 +89,10 @@ impl Journal {
                 let ours = callers.contains(&(who.role(), who.name()));
                 // Counts are written when the node stops, also those of the fixture's connections without a call.
                 if record.at < self.begun || !ours || record.action == "handshake" {
+                    continue;
+                }
+                // The leaf of a connection is no call.
+                if LoggedCertificate::of_connection(&record).is_some() {
                     continue;
                 }
                 let who = who.to_string();

@@ -2,6 +2,7 @@
 
 use comity_client::accesses::{Part, Seen, Touch};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
+use comity_core::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
 use comity_core::rpc::Rpc;
 use comity_core::{RecordId, Role, SpiffeId};
 
@@ -33,6 +34,9 @@ texts! { struct Words {
     towards: "partner: {}", "partenaire : {}";
     own_node: "your ministry’s node itself", "le nœud de votre ministère lui-même";
     ballot: "Ballot", "Scrutin";
+    key: "Key", "Clé";
+    certificate: "Certificate", "Certificat";
+    issued: "valid from {}", "valable à partir du {}";
     approval: "Approval", "Approbation";
     entry: "Entry on the agreed list", "Inscription sur la liste commune";
     policy: "What {} may see", "Accès d’un partenaire : {}";
@@ -174,6 +178,10 @@ fn done(language: Language, touch: &Touch) -> Cell {
 fn sees(language: Language, touch: &Touch) -> Cell {
     let policies = touch.policies.iter().map(|policy| match policy.strip_prefix("error:") {
         Some(policy) => fill(Words::of(language).failed_policy, &[policy]),
+        None if policy.starts_with(ISSUED_PREFIX) => {
+            let issued = policy.trim_start_matches(ISSUED_PREFIX).parse().ok();
+            fill(Words::of(language).issued, &[&language.time(issued)])
+        }
         None => policy
             .strip_prefix(comity_core::dossier::AUTHORITY_PREFIX)
             .map_or_else(|| in_words(language, "because", policy), str::to_owned),
@@ -209,6 +217,12 @@ fn named(language: Language, name: &str) -> Cell {
     let words = Words::of(language);
     if let Some(member) = name.strip_prefix("member/") {
         return fill(words.member, &[language.member(member)]).into();
+    }
+    if let Some(key) = name.strip_prefix(KEY_PREFIX) {
+        return Cell::from(words.key).long_note(key, &short(key));
+    }
+    if let Some(serial) = name.strip_prefix(SERIAL_PREFIX) {
+        return Cell::from(words.certificate).note(serial);
     }
     if let Some(group) = name.strip_prefix("group/") {
         return fill(words.group, &[group]).into();

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use comity_core::access::certificate::{PRESENTED, Port};
 use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::reason::Reason;
 use comity_core::recall;
@@ -126,6 +127,8 @@ fn every_name_in_the_access_log_has_a_translation() {
     let actions = [PAGE_SENT, PAGE_RECEIVED, TABLED, LOG_WRITTEN_AGAIN, SEGMENT_ARCHIVED, "handshake"];
     add("action", actions.map(str::to_owned).into());
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
+    add("action", Port::ALL.iter().map(|port| port.action().to_owned()).collect());
+    add("view", vec![PRESENTED.to_owned()]);
     add("because", HardRule::ALL.map(|rule| rule.as_str().to_owned()).into());
     add("view", recall::Answer::ALL.map(|answer| answer.as_str().to_owned()).into());
     add("view", Tick::ALL.iter().map(ToString::to_string).collect());

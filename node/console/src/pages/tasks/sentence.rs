@@ -198,6 +198,9 @@ impl Describing<'_> {
             TaskKind::ImportList { list, imported } => self
                 .say(words.import_list, &[&language.term("official_list", list.as_str())], String::new())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
+            TaskKind::ReportKey { at, .. } => self
+                .say(words.report_key, &[], String::new())
+                .note(fill(words.older_key, &[&language.time(Some(at.to_jiff()))])),
             TaskKind::RenewCertificate { certificate } => {
                 self.say(words.certificate, &[&language.term("own_certificate", certificate.as_str())], String::new())
             }

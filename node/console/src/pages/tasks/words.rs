@@ -143,5 +143,9 @@ texts! { pub(super) struct Words {
         "Renouveler la politique de partage pour {}, qui expire bientôt";
     group: "Decide whether to extend the policy of the group {} {}",
         "Décider s’il faut étendre la politique du groupe {} {}";
+    report_key: "Tell an auditor: somebody else may have a certificate in your name",
+        "Prévenir un auditeur : quelqu’un d’autre détient peut-être un certificat à votre nom";
+    older_key: "An older key of yours was used after a newer one ({}). This is harmless only if both are your own",
+        "Une de vos anciennes clés a servi après une plus récente ({}). C’est anodin si les deux sont les vôtres";
     certificate: "Renew {}", "Renouveler {}";
 } }

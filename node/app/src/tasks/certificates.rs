@@ -1,0 +1,40 @@
+//! The tasks about certificates: an administrator renews the node's, and everybody hears of an older key of their own.
+
+use comity_core::Role;
+use comity_core::access::certificate::KEY_PREFIX;
+use comity_core::calendar::days_after;
+use comity_core::task::{Deadline, TaskKind};
+use comity_store::used_keys::OlderKey;
+
+use crate::error::{AppError, InternalError};
+use crate::tasks::item::Item;
+use crate::tasks::rooms::{Asking, Rooms};
+
+/// How many days before it expires a certificate is a task.
+const EXPIRY_DAYS: u32 = 14;
+/// For how many days the use of an older key is a task.
+const OLDER_KEY_DAYS: u32 = 14;
+
+impl Rooms {
+    /// One for each role and port of this person's name.
+    pub(super) async fn older_keys(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let all = self.store.used_keys().of(of.person).await.map_err(InternalError::Store)?;
+        let items = all.into_iter().filter_map(|(who, port, uses)| {
+            let OlderKey { key, newer, at } = uses.older.filter(|it| of.now < days_after(it.at, OLDER_KEY_DAYS))?;
+            let kind = TaskKind::ReportKey { who, port, key: key.to_string(), newer: newer.to_string(), at };
+            Some(Item::new(kind, format!("{KEY_PREFIX}{key}")).due(Deadline::At(at)).notified("older"))
+        });
+        Ok(items.collect())
+    }
+
+    pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {
+        if of.person.role() != Role::Admin {
+            return Vec::new();
+        }
+        let ends = self.upkeep.own_ends_until(days_after(of.now, EXPIRY_DAYS)).into_iter();
+        let items = ends.map(|(certificate, warning, at)| {
+            Item::new(TaskKind::RenewCertificate { certificate }, warning).expiring("certificate", Deadline::At(at))
+        });
+        items.collect()
+    }
+}

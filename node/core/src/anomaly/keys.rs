@@ -1,0 +1,72 @@
+//! Finds people's older keys that are used after newer ones, and lists their new keys.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use serde::Serialize;
+
+use crate::access::AccessRecord;
+use crate::access::certificate::{LoggedCertificate, Port};
+use crate::access::key_history::{KeyHistory, KeyUse};
+use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity};
+use crate::anomaly::rules::Rule;
+use crate::canonical::Hex32;
+use crate::spiffe::SpiffeId;
+use crate::timestamp::Timestamp;
+
+/// The first use of a person's key in a role and on a port.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct NewKey {
+    pub who: SpiffeId,
+    pub port: Port,
+    pub key: Hex32,
+    pub serial: String,
+    pub at: Timestamp,
+    pub leaf: u64,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Keys {
+    histories: BTreeMap<(SpiffeId, Port), KeyHistory>,
+    /// The last ones, at most [`IDENTITIES_MAX`].
+    pub(super) new: VecDeque<NewKey>,
+    pub(super) forgotten: u64,
+}
+
+impl Keys {
+    pub(super) fn take(&mut self, leaf: u64, record: &AccessRecord) -> Option<Finding> {
+        // Nodes are not people: a member may run a second one as a standby.
+        let (port, certificate) = LoggedCertificate::of_connection(record).filter(|(port, _)| *port != Port::Peer)?;
+        let (who, at) = (record.who.clone()?, record.at);
+        if self.histories.len() >= IDENTITIES_MAX && !self.histories.contains_key(&(who.clone(), port)) {
+            self.histories.pop_first();
+            self.forgotten += 1;
+        }
+        let used = self.histories.entry((who.clone(), port)).or_default().take(&certificate);
+        let LoggedCertificate { key, serial, .. } = certificate;
+        match used {
+            KeyUse::Usual => None,
+            KeyUse::New => {
+                if self.new.len() >= IDENTITIES_MAX {
+                    self.new.pop_front();
+                }
+                self.new.push_back(NewKey { who, port, key, serial, at, leaf });
+                None
+            }
+            KeyUse::Older { newer } => Some(Finding {
+                rule: Rule::OlderKey,
+                sentence: format!(
+                    "{who} used the key {key} on the {port} port after the newer key {newer}: \
+                     two people may have a certificate in this name"
+                ),
+                who: Identity::Id(who),
+                from: at,
+                to: at,
+                count: 1,
+                threshold: 0,
+                leaves: vec![leaf],
+                last_leaf: leaf,
+            }),
+        }
+    }
+}
