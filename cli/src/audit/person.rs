@@ -2,6 +2,7 @@
 
 use comity_client::accesses::host;
 use comity_core::access::Outcome;
+use comity_core::access::certificate::Port;
 use comity_core::counted;
 use serde::Serialize;
 
@@ -50,7 +51,9 @@ struct Kind {
 impl Activity {
     fn take(&mut self, access: &Access) {
         let record = &access.record;
-        self.by_outcome.add(record.outcome.as_str(), access);
+        if Port::of_action(&record.action).is_none() {
+            self.by_outcome.add(record.outcome.as_str(), access);
+        }
         self.by_address.add(host(&record.from).to_owned(), access);
         let mut resources: Vec<&str> = record.touched.iter().map(|touched| touched.resource.as_str()).collect();
         resources.sort_unstable();

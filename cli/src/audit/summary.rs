@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::ValueEnum;
 use comfy_table::Table;
 use comity_client::accesses::host;
+use comity_core::access::certificate::{Port, names_certificate};
 use comity_core::access::routine::calls_by_member;
 use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_core::counted;
@@ -113,8 +114,12 @@ impl Summary {
         Self { by, zone, counts: BTreeMap::new(), days: BTreeMap::new(), accesses: 0, left_out: 0 }
     }
 
-    /// A leaf that several nodes share is counted for each of their members.
+    /// A leaf that several nodes share is counted for each of their members. That of a connection is no access, and is
+    /// only counted among the actions.
     fn take(&mut self, access: &Access) {
+        if self.by != By::Action && Port::of_action(&access.record.action).is_some() {
+            return;
+        }
         let Some(calls) = calls_by_member(&access.record) else { return self.count(access) };
         for (member, count) in calls {
             let from = format!("node of {member}");
@@ -159,7 +164,8 @@ impl Summary {
                 several
             }
             By::Record => {
-                record.touched.iter().for_each(|t| several.entry(t.resource.clone()).or_default().push(t));
+                let things = record.touched.iter().filter(|touched| !names_certificate(&touched.resource));
+                things.for_each(|t| several.entry(t.resource.clone()).or_default().push(t));
                 several
             }
             By::Action => one(record.action.clone()),
@@ -324,11 +330,12 @@ mod tests {
             access(1, "operator/desk-1", "Get", vec![touched(p, &["a", "b"]), touched(q, &["a"])]),
             access(2, "operator/desk-1", "Get", vec![touched(p, &["b"])]),
             denied,
+            access(4, "operator/desk-1", "connection operator", vec![touched("key/00", &[])]),
         ] {
             summary.take(&access);
         }
         let view = summary.view(Period::default());
-        assert_eq!(view.days.iter().map(|day| day.accesses).sum::<u64>(), 9);
+        assert_eq!(view.days.iter().map(|day| day.accesses).sum::<u64>(), 9 + u64::from(by == By::Action));
         view.rows.into_iter().map(|row| (wire::short_id(&row.key), row.accesses, row.denied, row.records)).collect()
     }
 
@@ -339,7 +346,8 @@ mod tests {
         assert_eq!(counted(By::Partner), [row("nobody known", 7, 7, 0), row("FR", 2, 0, 2)]);
         assert_eq!(counted(By::Policy), [row("b", 2, 0, 1), row("a", 1, 0, 2)]);
         assert_eq!(counted(By::Record), [row("FR-P-0000000000000000", 2, 0, 1), row("FR-P-0000000000000001", 1, 0, 1)]);
-        assert_eq!(counted(By::Action), [row("handshake", 7, 7, 0), row("Get", 2, 0, 2)]);
+        let actions = [row("handshake", 7, 7, 0), row("Get", 2, 0, 2), row("connection operator", 1, 0, 0)];
+        assert_eq!(counted(By::Action), actions);
     }
 
     #[test]

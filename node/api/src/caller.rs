@@ -33,11 +33,11 @@ impl Caller {
     /// INVARIANT: a connection's certificate has a leaf before any other leaf names one of its calls. Counted calls
     /// need none, so an idle log does not grow by it.
     pub(crate) async fn record_connection(&self, node: &Node) {
-        // Otherwise the call is refused and only counted, and the next one tries again.
+        // A log that cannot take this leaf refuses the call, too, and the next call tries again.
         if node.access_log.can_record() {
             let (who, from) = ((&self.peer.id, self.peer.member), self.remote);
             let record = || node.access_log.record_connection(who, from.to_string(), self.port, &self.peer.logged);
-            self.connection_leaf.get_or_init(record).await;
+            self.connection_leaf.get_or_try_init(record).await.ok();
         }
     }
 }

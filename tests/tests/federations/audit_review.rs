@@ -288,7 +288,8 @@ async fn hostile_input_makes_one_record_each_and_prints_no_terminal_codes() {
     // Calls between nodes are recorded, too, at any time. So only those of people are counted.
     let of_people = |records: &[Value]| {
         let who = |record: &Value| record["who"].as_str().unwrap_or_default().to_owned();
-        records.iter().filter(|record| ["/desk-1", "/audit-1"].iter().any(|name| who(record).ends_with(name))).count()
+        let calls = records.iter().filter(|record| record["action"] != "connection operator");
+        calls.filter(|record| ["/desk-1", "/audit-1"].iter().any(|name| who(record).ends_with(name))).count()
     };
     let before = of_people(&log(&setup, &[]).await);
     let filter = |resource: &str, action: &str| {

@@ -36,6 +36,7 @@ pub(super) async fn report(
     if ids.len() > IDS_MAX {
         return Err(status::field("ids", FieldProblem::TooMany { max: IDS_MAX }));
     }
+    caller.record_connection(node).await;
     let (now, action) = (comity_system::now(), format!("{PAGE_REFUSED} {page}"));
     let record = AccessRecord {
         who: Some(caller.peer.id.clone()),

@@ -8,11 +8,14 @@ use comity_store::StoreError;
 use comity_store::used_keys::OlderKey;
 
 use crate::access_log::AccessLog;
+use crate::access_log::unwritten::Unrecorded;
 use crate::boxed::boxed;
 
 impl AccessLog {
-    /// Writes the leaf of a connection, now or as soon as the log can be written. A call that follows is answered only
-    /// if its own leaf is written.
+    /// Writes the leaf of a connection, and returns when it is durable.
+    ///
+    /// # Errors
+    /// The log cannot be written. The leaf is then written later, as withheld.
     #[boxed]
     pub async fn record_connection(
         &self,
@@ -20,7 +23,7 @@ impl AccessLog {
         from: String,
         port: Port,
         certificate: &LoggedCertificate,
-    ) {
+    ) -> Result<(), Unrecorded> {
         let record = AccessRecord {
             who: Some(who.clone()),
             member: Some(member),
@@ -28,12 +31,13 @@ impl AccessLog {
             ..AccessRecord::new(comity_system::now(), from, port.action())
         };
         let at = record.at;
-        self.record_now_or_later(record).await;
+        self.record_call(record, true).await?;
         if port != Port::Peer
             && let Err(error) = self.note_key(who, port, certificate, at).await
         {
             tracing::error!(%error, "a key was not compared with earlier ones: only the access log shows it");
         }
+        Ok(())
     }
 
     async fn note_key(

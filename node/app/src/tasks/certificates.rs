@@ -22,7 +22,8 @@ impl Rooms {
         let items = all.into_iter().filter_map(|(who, port, uses)| {
             let OlderKey { key, newer, at } = uses.older.filter(|it| of.now < days_after(it.at, OLDER_KEY_DAYS))?;
             let kind = TaskKind::ReportKey { who, port, key: key.to_string(), newer: newer.to_string(), at };
-            Some(Item::new(kind, format!("{KEY_PREFIX}{key}")).due(Deadline::At(at)).notified("older"))
+            let item = Item::new(kind, format!("{KEY_PREFIX}{key}")).due(Deadline::At(at));
+            Some(item.notified(&format!("older/{newer}")))
         });
         Ok(items.collect())
     }

@@ -48,6 +48,8 @@ impl Inner {
 
     async fn hand_over(&self) -> Option<MemberId> {
         let successor = self.successor()?;
+        // Otherwise this node would stand for election again if the transfer expires, just before it stops.
+        self.raft.runtime_config().elect(false);
         self.raft.trigger().transfer_leader(successor).await.ok()?;
         // This node stops even if that failed. The others then hold an election.
         let changed = self.raft.wait(Some(self.election_max()));

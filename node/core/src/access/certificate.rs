@@ -15,6 +15,11 @@ pub const ISSUED_PREFIX: &str = "issued:";
 /// The view of what a refused caller has shown. Nobody has proven that they hold it.
 pub const PRESENTED: &str = "presented";
 
+/// Whether a resource of a leaf is a key or a serial number, and so says who called instead of what was touched.
+pub fn names_certificate(resource: &str) -> bool {
+    resource.starts_with(KEY_PREFIX) || resource.starts_with(SERIAL_PREFIX)
+}
+
 crate::words! {
     /// Where a connection arrives.
     #[derive(serde::Deserialize)]

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
 use comity_core::access::Outcome;
+use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
@@ -180,6 +181,7 @@ impl Question {
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
             Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) => None,
+            Kind::Refused if names_certificate(&touch.resource) => None,
             Kind::Person if touch.resource.is_empty() && !is_routine(&touch) => None,
             Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
             // The port does not identify the caller.
