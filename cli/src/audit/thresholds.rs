@@ -264,7 +264,7 @@ mod tests {
         assert_eq!(format!("{example:?}"), format!("{none:?}"));
         let file: toml::Table = EXAMPLE.parse().unwrap();
         let keys: usize = file.values().map(|section| section.as_table().unwrap().len()).sum();
-        assert_eq!((file.len(), keys), (5, 2 + 7 + 3 + 4 + 3));
+        assert_eq!((file.len(), keys), (6, 2 + 7 + 3 + 4 + 3 + 1));
         // Each key has a comment before it.
         for line in EXAMPLE.lines().filter(|line| line.contains(" = ")) {
             assert!(line.starts_with("enabled") || !line.starts_with(' '), "{line}");
