@@ -14,6 +14,7 @@ mod local_node;
 mod new_authority;
 mod node_lists;
 mod overwrite;
+mod pack;
 mod passphrase;
 mod person;
 mod renew;
@@ -97,6 +98,12 @@ pub(crate) enum PkiCommand {
         after_long_help = "Examples:\n  comity pki sign operator-desk-7.csr --member FR --role operator --name desk-7 --fingerprint 4be1c07a93d25f68"
     )]
     Sign(sign::SignOptions),
+    /// Pack your certificate and your own key as a .p12 file, which a browser imports
+    ///
+    /// Run it where `comity pki request` made the key, and again for each renewed certificate. The file is written beside
+    /// the key.
+    #[command(after_long_help = "Examples:\n  comity pki pack operator-desk-7.pem")]
+    Pack(pack::PackOptions),
     /// Revoke certificates of a person or node, for example after a theft
     ///
     /// Adds them to the authority's revocation list (an X.509 CRL, DIR/fr/revoked.crl), and submits the list to the node
@@ -147,6 +154,7 @@ pub(crate) async fn run(command: PkiCommand, session: &mut Session<'_>) -> Resul
         PkiCommand::Renew(options) => Box::pin(renew::run(session, &options, comity_system::now())).await,
         PkiCommand::Request(options) => request::run(session, options),
         PkiCommand::Sign(options) => Box::pin(sign::run(session, &options)).await,
+        PkiCommand::Pack(options) => pack::run(session, &options),
         PkiCommand::Revoke(options) => Box::pin(revoke::run(session, &options)).await,
         PkiCommand::SubmitCrl(options) => Box::pin(submit_crl::run(session, &options)).await,
         PkiCommand::Revocations => Box::pin(revocations::run(session)).await,

@@ -49,8 +49,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
     let issued = issued.map_err(|error| holder.not_issued(&error))?;
     let (path, key) = if options.browser {
         let password = new_text(session, options.p12_password_file.as_deref(), "--p12-password-file")?;
-        let path =
-            holder.save_for_browser(session, &issued.id, &issued.chain_pem, &browser::pack(&issued, &password)?)?;
+        let packed = browser::pack(&issued.id, issued.chain_pem.as_bytes(), issued.key_pem.as_bytes(), &password)?;
+        let path = holder.save_for_browser(session, &issued.id, &issued.chain_pem, &packed)?;
         (path.clone(), path.with_extension("p12"))
     } else {
         let path = holder.save(session, &issued.id, &issued.chain_pem, Some(issued.key_pem.as_str()))?;
