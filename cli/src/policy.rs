@@ -3,6 +3,7 @@
 mod file;
 mod groups;
 mod people;
+mod pins;
 mod several;
 mod trials;
 
@@ -150,6 +151,12 @@ pub(crate) enum PolicyCommand {
         #[arg(long, conflicts_with_all = ["apply", "example"])]
         document: bool,
     },
+    /// Show the keys that the node admits under each name and role, or change them; another person must approve a change
+    ///
+    /// Whoever has your authority's key can issue a certificate in any name. With pinning on, it opens nothing.
+    #[command(after_long_help = "Examples:\n  comity policy pins\n  comity policy pins --document > pins.yaml\n  \
+        comity policy pins --apply pins.yaml")]
+    Pins(pins::PinsOptions),
 }
 
 pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -189,6 +196,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
         PolicyCommand::Confirm => confirm(session).await,
         PolicyCommand::Group(command) => groups::run(command, session).await,
         PolicyCommand::History { party } => history(session, party).await,
+        PolicyCommand::Pins(options) => pins::run(options, session).await,
         PolicyCommand::People { example: true, .. } => session.output.line(people::EXAMPLE),
         PolicyCommand::People { apply: Some(file), .. } => people::apply(session, &file).await,
         PolicyCommand::People { document, .. } => people::show(session, document).await,

@@ -26,7 +26,7 @@ impl Asked {
 
     /// Converts the error of a call into a failure for the user.
     pub(crate) fn refused(&self, error: CallError) -> Failure {
-        let Refusal { code, reason, raw_reason, message, fields, more } = match error {
+        let Refusal { code, reason, raw_reason, message, fields, more, .. } = match error {
             CallError::Unreachable(unreachable) => return unreachable.into(),
             CallError::InvalidAnswer { .. } => {
                 return Failure::error(format!("{}: {error}", self.what)).next("comity node status");
@@ -99,6 +99,11 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
         Reason::OwnRights => "repeat this with the context of another approver",
+        Reason::KeyNotPinned => "give the fingerprint to your policy officer, for  comity policy pins --apply FILE",
+        Reason::ImportsOnly => "comity context list, then repeat this with --context NAME of a person",
+        Reason::AuthorNotPinned => "comity approve no APPROVAL --reason TEXT",
+        Reason::KeyTooNew => "repeat this with the context of an auditor whose key was pinned, or wait until then",
+        Reason::WouldLockOut => "a policy officer corrects the file, for  comity policy pins --apply FILE",
         Reason::NoSuchEntry => "comity list list --all",
         Reason::SegmentsMissing => "comity node status, and repeat this once no segment is missing",
         Reason::NodeKeyNeeded => {
@@ -163,7 +168,15 @@ mod tests {
 
     fn refusal(code: Code, reason: &str) -> Refusal {
         let (reason, raw_reason) = (reason.parse().ok(), reason.to_owned());
-        Refusal { code, reason, raw_reason, message: "in English".to_owned(), fields: Vec::new(), more: 0 }
+        Refusal {
+            code,
+            reason,
+            raw_reason,
+            message: "in English".to_owned(),
+            fields: Vec::new(),
+            more: 0,
+            fingerprint: None,
+        }
     }
 
     fn refused(code: Code, reason: &str) -> Failure {

@@ -93,7 +93,8 @@ mod tests {
     #[test]
     fn a_released_node_and_a_set_that_is_too_large_are_explained() {
         let (code, raw_reason, message) = (StatusCode::Unimplemented, String::new(), String::new());
-        let refusal = Refusal { code, reason: None, raw_reason, message, fields: Vec::new(), more: 0 };
+        let refusal =
+            Refusal { code, reason: None, raw_reason, message, fields: Vec::new(), more: 0, fingerprint: None };
         assert!(set_refused("votes", refusal.into()).next_command().unwrap().contains("one id at a time"));
         assert!(ensure_fits(1_000, "ballots", "").is_ok());
         assert!(ensure_fits(1_001, "ballots", "").unwrap_err().message().starts_with("1001 ballots"));

@@ -170,6 +170,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::CloseGap { .. } => format!("comity gaps --gap {}", task.about),
         TaskKind::FinishDraft { proposal, .. } => format!("comity proposal show {proposal}"),
         TaskKind::ExtendGroupPolicy { .. } => "comity policy group list".to_owned(),
+        TaskKind::ConfirmPins { .. } => "comity audit log --record pins;  comity policy pins --confirm".to_owned(),
         TaskKind::ReportKey { .. } => "comity pki show YOUR-CERTIFICATE".to_owned(),
         TaskKind::RenewCertificate { .. } => "comity node status".to_owned(),
     }

@@ -99,6 +99,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         | Outcome::SetCarriedOut { .. }
         | Outcome::PolicyApplied { .. }
         | Outcome::PoliciesApplied { .. }
+        | Outcome::PinsApplied { .. }
         | Outcome::ClearancesApplied { .. } => None,
     }
 }

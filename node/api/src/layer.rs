@@ -199,7 +199,7 @@ impl Shared {
         let mut touched = scope.take();
         if let Some(rpc) = row.filter(|rpc| is_counted(rpc, outcome, &touched)) {
             info.count(rpc.name, outcome != Outcome::Denied);
-            return self.recorded(row, answer);
+            return self.recorded(row, &info, answer);
         }
         let action = row.map_or_else(|| format!("unlisted {}", bounded(&path)), |rpc| rpc.name.to_owned());
         if outcome != Outcome::Allowed {
@@ -224,18 +224,16 @@ impl Shared {
             ..AccessRecord::new(comity_system::now(), caller.remote.to_string(), action)
         };
         match self.node.access_log.record_call(record, reached_handler).await {
-            Ok(()) => self.recorded(row, answer),
+            Ok(()) => self.recorded(row, &info, answer),
             Err(Unrecorded::Unwritable) => self.log_unavailable().into_http(),
             Err(Unrecorded::TooLarge) => status::record_too_large().into_http(),
         }
     }
 
-    /// Returns an answer whose record is durable. A stream is made to end if the log later fails.
-    fn recorded(&self, row: Option<&Rpc>, answer: Answer) -> Answer {
-        if !row.is_some_and(|rpc| rpc.ends_with_log) {
-            return answer;
-        }
-        answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), self.listener, body)))
+    /// Returns an answer whose record is durable. A stream is made to end if the log later fails, or its key is unpinned.
+    fn recorded(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, answer: Answer) -> Answer {
+        let Some(rpc) = row.filter(|rpc| rpc.ends_with_log) else { return answer };
+        answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.peer.clone(), body)))
     }
 
     /// Whether the call may reach its handler.
@@ -254,6 +252,11 @@ impl Shared {
         }
         if self.listener == Listener::Operator && info.peer.member != self.node.members.member() {
             return Err(status::certificate_lapsed("the certificate is another member's"));
+        }
+        // INVARIANT: the operator port and the console both pass here, so no certificate gets round the pinned keys.
+        if self.listener == Listener::Operator {
+            let admitted = self.node.pins.admit(&info.peer.id, info.peer.logged.key, rpc);
+            admitted.map_err(|why| status::not_admitted(why, &info.peer))?;
         }
         if !rpc.roles.contains(&info.peer.role()) {
             return Err(status::role_not_allowed(rpc.name, info.peer.role(), rpc.roles));

@@ -1,5 +1,5 @@
 //! Ends streamed answers when the access log cannot be written. Only their start is recorded, so they must not go on
-//! sending data during a failure of unknown length.
+//! sending data during a failure of unknown length. They also end when the pinned keys stop admitting their reader.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use comity_app::Node;
+use comity_identity::Peer;
 use http::HeaderMap;
 use http_body::Frame;
 use tonic::body::Body;
 use tonic::{Code, Status};
 
 use crate::status;
-use crate::table::Listener;
+use crate::table::{Listener, Rpc};
 
 /// How long an internal error is delayed. A stream that reads the log can hit a disk failure before the log notices it
 /// and can give the real reason.
@@ -30,11 +31,18 @@ pub(crate) struct RecordedStream {
 }
 
 impl RecordedStream {
-    /// Forwards answers while the log can be written, then ends with an error.
-    pub(crate) fn new(node: Arc<Node>, listener: Listener, answers: Body) -> Self {
+    /// Forwards answers while the log can be written and the reader is admitted, then ends with an error.
+    pub(crate) fn new(node: Arc<Node>, rpc: &'static Rpc, reader: Peer, answers: Body) -> Self {
+        let is_person = rpc.listener == Listener::Operator;
         let refusal = Box::pin(async move {
-            let (_, why) = node.access_log.wait_for_write_failure().await;
-            status::access_log_unavailable((listener == Listener::Operator).then_some(why))
+            tokio::select! {
+                (_, why) = node.access_log.wait_for_write_failure() => {
+                    status::access_log_unavailable(is_person.then_some(why))
+                }
+                why = node.pins.refused(&reader.id, reader.logged.key, rpc), if is_person => {
+                    status::not_admitted(why, &reader)
+                }
+            }
         });
         Self { answers, refusal, unexplained: None, is_cut: false }
     }

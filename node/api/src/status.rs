@@ -7,9 +7,11 @@ use std::collections::HashMap;
 
 use comity_app::{AppError, ServingState};
 use comity_core::code::{Code as _, RawCode};
+use comity_core::pins::{FINGERPRINT, NotAdmitted};
 use comity_core::reason::Reason;
 use comity_core::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
 use comity_core::{FieldViolation, Role, Violations};
+use comity_identity::Peer;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
@@ -144,6 +146,19 @@ pub(crate) fn left_out() -> Status {
 pub(crate) fn role_not_allowed(rpc: &str, role: Role, roles: &[Role]) -> Status {
     let message = format!("{rpc} is not for the role {role}: it needs {}", role_names(roles));
     status(Code::PermissionDenied, Reason::RoleNotAllowed, message)
+}
+
+/// A call that the pinned keys refuse. It says nothing of the keys that are pinned.
+pub(crate) fn not_admitted(why: NotAdmitted, caller: &Peer) -> Status {
+    let (name, role, key) = (caller.id.name(), caller.id.role(), caller.logged.key);
+    let (reason, message) = match why {
+        NotAdmitted::NotPinned => {
+            (Reason::KeyNotPinned, format!("your key is not pinned for {name} as {role}; its fingerprint is {key}"))
+        }
+        NotAdmitted::ImportsOnly => (Reason::ImportsOnly, format!("{name} may only import official lists")),
+    };
+    let details = ErrorDetails::with_error_info(reason.as_str(), DOMAIN, [(FINGERPRINT.to_owned(), key.to_string())]);
+    Status::with_error_details(Code::PermissionDenied, message, details)
 }
 
 pub(crate) fn handler_failed() -> Status {

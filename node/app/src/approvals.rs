@@ -22,6 +22,7 @@ mod warnings;
 use std::ops::Deref;
 
 use comity_core::action::{Action, CommandAction, LogAction, PolicyAction};
+use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
 use comity_core::outcome::Outcome;
@@ -41,6 +42,7 @@ use crate::cursor::Tokens;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
+use crate::pins::{self, PinnedKeys};
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
@@ -72,6 +74,7 @@ pub struct Rooms {
     pub(crate) upkeep: Upkeep,
     pub(crate) confirmation: Confirmation,
     pub(crate) policies: Policies,
+    pub(crate) pins: PinnedKeys,
     pub(crate) agreed_list: AgreedList,
     pub(crate) records: Records,
     pub(crate) ballots: Ballots,
@@ -126,25 +129,23 @@ impl Approvals {
         self.view_after_change(approval, true).await
     }
 
-    /// Approves and carries out an action, or refuses it. After a temporary failure it can be approved again; after a
-    /// refusal by the rules it cannot.
-    ///
-    /// # Errors
-    /// The approver is its author, it is decided already, a signature is missing, or it could not be done.
-    #[boxed]
-    pub async fn decide(&self, approver: &SpiffeId, id: &str, decided: Decided) -> Result<ApprovalView, AppError> {
-        self.decide_as_seen(approver, id, decided, None).await
+    /// [`Self::decide_as_seen`] for tests in which neither the key nor the details matter.
+    #[cfg(test)]
+    pub(crate) async fn decide(&self, who: &SpiffeId, id: &str, decided: Decided) -> Result<ApprovalView, AppError> {
+        self.decide_as_seen((who, Hex32([0; 32])), id, decided, None).await
     }
 
-    /// Like [`Self::decide`], but approves only if the details are unchanged. `seen` is the
-    /// [`crate::ApprovalDetails::etag`] that the approver saw.
+    /// Approves and carries out an action, or refuses it. After a temporary failure it can be approved again; after a
+    /// refusal by the rules it cannot. `key` is the one with which the approver calls, and `seen` the
+    /// [`crate::ApprovalDetails::etag`] that they saw.
     ///
     /// # Errors
-    /// Those of [`Self::decide`], or the details have changed.
+    /// The approver is its author, it is decided already, a signature is missing, the details have changed, or it could
+    /// not be done.
     #[boxed]
     pub async fn decide_as_seen(
         &self,
-        approver: &SpiffeId,
+        (approver, key): (&SpiffeId, Hex32),
         id: &str,
         decided: Decided,
         seen: Option<&str>,
@@ -171,13 +172,16 @@ impl Approvals {
             return Err(ApprovalError::SamePerson { id: id.to_owned() }.into());
         }
         // Checked before the approval is claimed, so that it stays pending for another approver.
-        if let (ApprovalState::Pending, Action::Policy(PolicyAction::People { document, .. })) =
-            (waiting.approval.state, &waiting.action)
-        {
-            self.policies.ensure_not_own_rights(approver, document)?;
+        match (waiting.approval.state, &waiting.action) {
+            (ApprovalState::Pending, Action::Policy(PolicyAction::People { document, .. })) => {
+                self.policies.ensure_not_own_rights(approver, document)?;
+            }
+            (ApprovalState::Pending, Action::Pins(action)) => pins::ensure_may_approve(action, approver, key)?,
+            _ => {}
         }
         // One with an outcome was submitted before, and may have taken effect.
         if waiting.approval.state == ApprovalState::Pending && waiting.approval.outcome.is_none() {
+            self.pins.ensure_author_is_pinned(&waiting.approval)?;
             self.ensure_node_key_is_free(&waiting.action).await?;
         }
         // INVARIANT: the approver approves exactly the details that they saw.
@@ -279,6 +283,7 @@ impl Approvals {
                 let applied = self.policies.carry_out(action, author, approver).await?;
                 self.confirm_applied(action).await.map(|()| applied)
             }
+            Action::Pins(action) => self.pins.carry_out(action, author, approver).await,
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
                 let declared =
                     self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await?;

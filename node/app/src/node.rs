@@ -28,6 +28,7 @@ use crate::error::{AppError, InternalError};
 use crate::exchange::{Exchange, ExchangeSettings};
 use crate::members::{Keys, Members};
 use crate::official_lists::OfficialLists;
+use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
@@ -69,6 +70,8 @@ pub struct NodeParts {
     pub archive_age: Duration,
     /// The folder with the policy officers' copies of the policies.
     pub policy_dir: PathBuf,
+    /// The file with the newest pinned keys.
+    pub pins_file: PathBuf,
     pub keys: Keys,
 }
 
@@ -86,6 +89,8 @@ pub struct Node {
     pub witness: Witness,
     /// Policies for partners, and clearances of this member's people.
     pub policies: Policies,
+    /// The keys that may act under each name and role.
+    pub pins: PinnedKeys,
     /// The agreed entries and their publications.
     pub agreed_list: AgreedList,
     /// This member's records, and copies of partners'.
@@ -160,6 +165,7 @@ impl Node {
             ExchangeSettings { receipt_timeout: parts.receipt_timeout, answer_tick: parts.answer_tick },
         );
         let upkeep = Upkeep::new(members.clone(), agreed_list.cosigner().agreed(), parts.receipt_timeout);
+        let pins = PinnedKeys::new(members.clone(), store.clone(), upkeep.clone(), access_log.clone(), parts.pins_file);
         let approvals = Approvals::new(
             store.clone(),
             Rooms {
@@ -167,6 +173,7 @@ impl Node {
                 upkeep: upkeep.clone(),
                 confirmation: confirmation.clone(),
                 policies: policies.clone(),
+                pins: pins.clone(),
                 agreed_list: agreed_list.clone(),
                 records: records.clone(),
                 ballots: ballots.clone(),
@@ -188,6 +195,7 @@ impl Node {
             upkeep: upkeep.clone(),
             agreed_list: agreed_list.clone(),
             policies: policies.clone(),
+            pins: pins.clone(),
             records: records.clone(),
             ballots: ballots.clone(),
             recalls: recalls.clone(),
@@ -201,6 +209,7 @@ impl Node {
             access_log,
             confirmation,
             policies,
+            pins,
             agreed_list,
             records,
             ballots,

@@ -210,7 +210,9 @@ impl Tasks {
                 TaskSource::Messages => self.blocked_messages(of).await?,
                 TaskSource::Policies => self.expiring_policies(of),
                 TaskSource::Groups => self.new_group_members(of).await?,
-                TaskSource::Certificates => [self.older_keys(of).await?, self.expiring_certificates(of)].concat(),
+                TaskSource::Certificates => {
+                    [self.older_keys(of).await?, self.unconfirmed_pins(of), self.expiring_certificates(of)].concat()
+                }
             }))
         })
     }

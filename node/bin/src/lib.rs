@@ -27,6 +27,7 @@ mod node_user;
 pub mod notify;
 mod open;
 mod packaging;
+mod pins;
 mod program;
 mod reload;
 mod renewal;
@@ -106,6 +107,15 @@ enum Command {
     ///
     /// It verifies the whole backup first. The node then serves once two people have declared the loss.
     Restore(Box<restore::Args>),
+    /// Switch key pinning off, if nobody who could change the pinned keys can sign in
+    ///
+    /// Root runs this, whether or not the node runs. The access log records it, and everybody is warned until an auditor
+    /// confirms it.
+    #[command(after_long_help = "Example:\n  comity-node unpin")]
+    Unpin {
+        #[command(flatten)]
+        config: ConfigFile,
+    },
     /// Fetch a new certificate now, with the command in [renewal]
     ///
     /// The node does this by itself when half of its certificate's lifetime has passed. Run it as the node's user to test the command.
@@ -176,6 +186,7 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Run { config, until_stdin_closes } => exit_code(start(&config.path, until_stdin_closes)),
         Command::Status { config, json } => exit_code(status(&config.path, json)),
         Command::Backup(args) => exit_code(backup::run(args)),
+        Command::Unpin { config } => exit_code(pins::unpin(&config)),
         Command::Renew(options) => exit_code(renewal::command::run(options)),
         Command::Doctor(args) => exit_code(doctor::run(args)),
         Command::Firewall(args) => exit_code(firewall::run(args)),

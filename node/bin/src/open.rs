@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Node, NodeParts, load_policies};
+use comity_app::{Node, NodeParts, PinsFile, load_policies};
 use comity_consensus::cosign::Cosigner;
 use comity_consensus::{Consensus, ConsensusConfig, Tuning};
 use comity_store::{KeyFile, NationalStore, StoreLocation};
@@ -129,8 +129,10 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         archive_age: Duration::from_secs(u64::from(config.access_log.archive_after_days) * 24 * 3_600),
         answer_tick: Duration::from_millis(config.exchange.answer_tick_ms),
         policy_dir: config.policy_dir.clone(),
+        pins_file: data.join(PinsFile::NAME),
         keys,
     }));
+    node.pins.load().await.map_err(StartError::Anew)?;
     node.exchange.load_document_versions().await.map_err(StartError::Anew)?;
     node.witness.restore_witnessed().await.map_err(StartError::Unconfirmed)?;
     Ok(Opened { materials, store, consensus, node })

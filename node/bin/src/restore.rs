@@ -5,10 +5,10 @@
 
 mod args;
 mod backup_file;
-mod erasures;
 mod error;
 mod invitation;
 mod new_machine;
+mod newer_files;
 mod report;
 mod store_only;
 #[cfg(test)]
@@ -20,13 +20,13 @@ use self::backup_file::BackupFile;
 use self::error::RestoreError;
 
 pub(crate) fn run(args: Args) -> Result<(), RestoreError> {
-    let erasures = args.erasures.iter().map(|path| erasures::read(path)).collect::<Result<Vec<_>, _>>()?;
+    let newer = newer_files::NewerFiles::read(&args)?;
     let backup = BackupFile::verify(&args.backup, args.setup.keys.as_deref().ok_or(RestoreError::NoKeys)?)?;
     if !backup.manifest.damage.is_empty() && !args.damaged_ok {
         return Err(RestoreError::Damaged { path: args.backup });
     }
     match args.invitation.clone() {
-        Some(invitation) => new_machine::restore(args, &invitation, &backup, erasures),
-        None => store_only::restore(&args, &backup, erasures),
+        Some(invitation) => new_machine::restore(args, &invitation, &backup, newer),
+        None => store_only::restore(&args, &backup, newer),
     }
 }

@@ -150,6 +150,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
+    tasks.spawn(crate::pins::follow(Arc::clone(&node), shutdown.clone()));
     let to_renew = (listeners.credentials.clone(), listeners.trust.clone());
     tasks.spawn(renewal::follow(Arc::clone(&node), Arc::clone(&config), to_renew, shutdown.clone()));
     // A recipient may need a newer roster to reach the members that confirm its access log.

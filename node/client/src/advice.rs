@@ -38,6 +38,9 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PoliciesUnconfirmed { .. } => {
             "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
         }
+        Warning::PinsUnconfirmed { .. } => {
+            "as an auditor:  comity audit log --record pins, and then  comity policy pins --confirm"
+        }
         Warning::StoreDamaged => "on the node's machine:  comity-node restore --help",
         Warning::ConsoleCertificateExpires { .. } => "comity pki renew, or ask the authority that issued it",
         Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",

@@ -30,6 +30,7 @@ mod node_status;
 mod official_list;
 mod omitted_record;
 mod open_ballots;
+mod pins;
 mod policy;
 mod policy_groups;
 mod policy_trial;
@@ -86,6 +87,7 @@ pub use self::official_list::{
 };
 pub use self::omitted_record::OmittedRecord;
 pub use self::open_ballots::OpenBallots;
+pub use self::pins::PinnedKeys;
 pub use self::policy::{BlockedAnswer, Policy, PolicyCheck};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};
 pub use self::policy_trial::{

@@ -3,7 +3,9 @@
 use std::error::Error as StdError;
 use std::io;
 
+use comity_core::canonical::Hex32;
 use comity_core::code::{Code as _, RawCode};
+use comity_core::pins::FINGERPRINT;
 use comity_core::reason::Reason;
 use comity_core::violation;
 use comity_core::{FieldProblem, FieldViolation, Violations};
@@ -72,6 +74,8 @@ pub struct Refusal {
     pub fields: Vec<InvalidField>,
     /// The number of further invalid fields.
     pub more: u64,
+    /// The caller's key, if the pinned keys refused it.
+    pub fingerprint: Option<Box<Hex32>>,
 }
 
 /// A field of a request that the node did not accept.
@@ -104,6 +108,7 @@ impl From<&Status> for Refusal {
             code: status.code(),
             fields: fields.collect(),
             more: metadata.get(violation::MORE_VIOLATIONS).and_then(|more| more.parse().ok()).unwrap_or_default(),
+            fingerprint: metadata.get(FINGERPRINT).and_then(|key| key.parse().ok()).map(Box::new),
             reason: raw_reason.parse().ok(),
             raw_reason,
             message: match status.message() {

@@ -75,6 +75,7 @@ texts! { struct Words {
         "La version sur laquelle portait la demande n’est plus consultable sur ce nœud : {}.";
     typed_date: "The date of this measure was typed. It is not the date in your official list.", "La date de cette mesure a été saisie. Elle ne provient pas de votre liste officielle.";
     set_measures: "Impose a set of national measures ({})", "Imposer un lot de mesures nationales ({})";
+    pins: "Change the pinned keys", "Modifier les clés épinglées";
     people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
     declare_loss: "Declare part of your access log lost", "Déclarer la perte d’une partie de votre journal des accès";
     because: "{} Reason: {}", "{} Motif : {}";
@@ -288,6 +289,7 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
             fill(text, &[&act.records.to_string()])
         }
         ActKind::People => words.people.to_owned(),
+        ActKind::Pins => words.pins.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
     };
     match act.intended_use {

@@ -51,6 +51,14 @@ texts! { struct Words {
     partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";
     copies_unconfirmed: "Your node was restored from a backup. The records of these partners are hidden until their nodes have confirmed them: {}.", "Votre nœud a été restauré à partir d’une sauvegarde. Les documents de ces partenaires sont masqués tant que leurs nœuds ne les ont pas confirmés : {}.";
     partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
+    pins_off: "Key pinning was switched off on the node’s machine ({}), without two people. Your administrator can now \
+        act in anybody’s name. An auditor must find out why, and confirm it.",
+        "L’épinglage des clés a été désactivé sur le serveur du nœud ({}), sans l’accord de deux personnes. Votre \
+        administrateur peut désormais agir au nom de quiconque. Un auditeur doit en établir la raison et le confirmer.";
+    pins_replaced: "The pinned keys were restored or replaced on the node’s machine ({}), without two people. An \
+        auditor must check them, and confirm it.",
+        "Les clés épinglées ont été restaurées ou remplacées sur le serveur du nœud ({}), sans l’accord de deux \
+        personnes. Un auditeur doit les vérifier et le confirmer.";
     policies_unconfirmed: "A restore may have undone changes to clearances or policies. A policy officer must \
         apply them again, or confirm what is in force.",
         "Une restauration a pu annuler des modifications d’habilitations ou de politiques. Le responsable des \
@@ -136,6 +144,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
             (words.segments_missing, vec![missing.to_string(), segments.to_string()])
         }
         Warning::PoliciesUnconfirmed { .. } => (words.policies_unconfirmed, vec![]),
+        Warning::PinsUnconfirmed { at, is_off } => {
+            (if *is_off { words.pins_off } else { words.pins_replaced }, vec![language.time(Some(at.to_jiff()))])
+        }
         Warning::StoreDamaged => (words.store_damaged, vec![]),
         Warning::ConsoleCertificateExpires { at, left_s } => (words.console_certificate, vec![expiry(at, *left_s)]),
         Warning::ConsoleCertificateRefused { .. } => (words.console_refused, vec![]),

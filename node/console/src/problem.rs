@@ -77,6 +77,8 @@ texts! { struct Words {
     no_quorum_next: "Try again in a minute. Nothing will be done twice.", "Réessayez dans une minute, sans risque de doublon.";
     log_next: "Tell your administrator now: the service is unavailable until this is fixed.", "Prévenez immédiatement votre administrateur : le service est indisponible tant que le problème n’est pas résolu.";
     changed_next: "Nothing was done. Check its current status.", "Rien n’a été fait. Vérifiez son statut actuel.";
+    pin_next: "Give this fingerprint to your policy officer, in person or by telephone: {}",
+        "Communiquez cette empreinte à votre responsable des politiques, en personne ou par téléphone : {}";
     forbidden_next: "Ask a colleague who is authorised to do this.", "Demandez à un collègue qui y est autorisé.";
     refused: "Your ministry’s node could not complete the request: {}", "Le nœud de votre ministère n’a pas pu traiter la demande : {}";
     refused_next: "Try again. If the problem persists, tell your administrator.", "Réessayez. Si le problème persiste, prévenez votre administrateur.";
@@ -198,6 +200,9 @@ fn refused(language: Language, refusal: &Refusal) -> [String; 2] {
         None if refusal.raw_reason.is_empty() => language.with_detail(words.unreachable, &refusal.message),
         None => fill(words.refused, &[&language.in_english(refusal.message.trim_end_matches('.'))]),
     };
+    if let (Some(Reason::KeyNotPinned), Some(key)) = (refusal.reason, &refusal.fingerprint) {
+        return [what, fill(words.pin_next, &[&key.to_string()])];
+    }
     let next = match (refusal.code, refusal.reason) {
         (_, Some(Reason::RoleNotAllowed)) => words.other_role_next,
         (_, Some(Reason::NotFound)) => words.missing_next,
@@ -275,6 +280,7 @@ mod tests {
             message: "from the node".to_owned(),
             fields: vec![InvalidField { field: "document.title".into(), problem }],
             more: 0,
+            fingerprint: None,
         }))
     }
 

@@ -73,6 +73,26 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::ApprovalUnderway => ["This request is being carried out.", "Cette demande est en cours d’exécution."],
         Reason::SamePerson => ["You cannot decide your own request. A colleague must do so.", "Vous ne pouvez pas statuer sur votre propre demande. Il revient à un collègue de le faire."],
         Reason::OwnRights => ["This change would extend your own rights, so another approver must approve it.", "Cette modification étendrait vos propres droits : un autre approbateur doit l’approuver."],
+        Reason::KeyNotPinned => [
+            "Your ministry admits only pinned keys, and yours is not pinned for this name and role.",
+            "Votre ministère n’admet que des clés épinglées, et la vôtre ne l’est pas pour ce nom et ce rôle.",
+        ],
+        Reason::ImportsOnly => [
+            "This certificate may only import official lists.",
+            "Ce certificat ne permet que d’importer des listes officielles.",
+        ],
+        Reason::AuthorNotPinned => [
+            "This request may have been made with a key that is not pinned. Refuse it, and have it made again.",
+            "Cette demande a pu être faite avec une clé non épinglée. Refusez-la et faites-la présenter de nouveau.",
+        ],
+        Reason::KeyTooNew => [
+            "Your key was not pinned before this change, so you can confirm it only after 14 days.",
+            "Votre clé n’était pas épinglée avant cette modification : vous pourrez la confirmer après 14 jours.",
+        ],
+        Reason::WouldLockOut => [
+            "This change would lock you out, because it does not admit the key that you are using.",
+            "Cette modification vous priverait d’accès, car elle n’admet pas la clé que vous utilisez.",
+        ],
         Reason::NotTheAuthor => ["Only the person who made the request can do this.", "Seul l’auteur de la demande peut effectuer cette action."],
         Reason::NothingToSign => ["No signature is required.", "Aucune signature n’est requise."],
         Reason::TooManyWaiting => ["Too many of your requests are awaiting approval. Ask an approver to deal with some of them first.", "Trop de vos demandes sont en attente d’approbation. Demandez d’abord à un approbateur d’en traiter quelques-unes."],

@@ -9,6 +9,7 @@ mod about;
 mod access_log;
 mod act;
 mod commands;
+mod pins;
 mod policies;
 mod recalls;
 mod records;
@@ -23,6 +24,7 @@ pub use self::about::About;
 pub use self::access_log::LogAction;
 pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
+pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::RecallAction;
 pub use self::records::{PlannedReply, RecordAction, SharedVersion};
@@ -43,6 +45,8 @@ pub enum Action {
     Recall(RecallAction),
     /// Puts policies or clearances into force.
     Policy(PolicyAction),
+    /// Changes which keys this node admits.
+    Pins(PinsAction),
     /// Concerns this node's access log.
     Log(LogAction),
     /// Becomes a command for each of its items.
@@ -73,6 +77,12 @@ impl From<PolicyAction> for Action {
     }
 }
 
+impl From<PinsAction> for Action {
+    fn from(action: PinsAction) -> Self {
+        Self::Pins(action)
+    }
+}
+
 impl From<LogAction> for Action {
     fn from(action: LogAction) -> Self {
         Self::Log(action)
@@ -91,7 +101,7 @@ impl Action {
         match self {
             Self::Command(command) => std::slice::from_ref(command),
             Self::Set(set) => set.items(),
-            Self::Record(_) | Self::Recall(_) | Self::Policy(_) | Self::Log(_) => &[],
+            Self::Record(_) | Self::Recall(_) | Self::Policy(_) | Self::Pins(_) | Self::Log(_) => &[],
         }
     }
 
@@ -149,6 +159,7 @@ impl Action {
             Self::Record(action) => action.about(),
             Self::Recall(action) => action.about(),
             Self::Policy(action) => action.about(),
+            Self::Pins(action) => action.about(),
             Self::Log(action) => action.about(),
             Self::Set(action) => action.about(),
         }
@@ -161,6 +172,7 @@ impl Action {
             Self::Record(action) => action.act(),
             Self::Recall(action) => action.act(),
             Self::Policy(action) => action.act(),
+            Self::Pins(action) => action.act(),
             Self::Log(action) => action.act(),
             Self::Set(action) => action.act(),
         }
@@ -295,6 +307,11 @@ mod tests {
                 r#"{"policies":{"text":"","replaces":{"CA":0,"DE":2},"groups":{"@eu":["DE"]}}}"#.to_owned(),
             ),
             ActionName::People => (ApprovalKind::Policy, "people", r#"{"people":{"document":"{}"}}"#.to_owned()),
+            ActionName::Pins => {
+                let pins = format!(r#"{{"enforced":true,"keys":{{"a":{{"admin":["{hex}"]}}}},"imports_only":["b"]}}"#);
+                let text = format!(r#"{{"pins":{{"replaces":1,"before":{pins},"after":{pins}}}}}"#);
+                (ApprovalKind::Policy, "pins", text)
+            }
             ActionName::Set => {
                 let item = stored(ActionName::AttachMeasure).2;
                 let fields = format!(r#""items":[{item}],"entry_texts":{{"{entry}":"{hex}"}}"#);

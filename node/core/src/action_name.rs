@@ -26,6 +26,7 @@ crate::words! {
         Policy = "policy",
         Policies = "policies",
         People = "people",
+        Pins = "pins",
         DeclareLoss = "declare_loss",
         Set = "set",
     }

@@ -46,6 +46,7 @@ pub mod outcome;
 pub mod party_group;
 pub mod peer_problem;
 mod phrases;
+pub mod pins;
 pub mod policy_preview;
 pub mod proposal;
 pub mod reached;

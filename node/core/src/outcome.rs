@@ -78,6 +78,7 @@ crate::code::codes! {
         PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },
         PoliciesApplied = "POLICIES_APPLIED" { parties: Vec<MemberId>, are_copies_written: bool },
         ClearancesApplied = "CLEARANCES_APPLIED" { version: u64 },
+        PinsApplied = "PINS_APPLIED" { version: u64, is_enforced: bool },
         /// `ended` is the number of pending approvals that were ended, if there were any.
         LossDeclared = "LOSS_DECLARED" { leaf: u64, incarnation: u64, node: NodeAfterLoss, ended: Option<usize> },
     }

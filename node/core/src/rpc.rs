@@ -61,8 +61,11 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecallService/ListLostRecords", READERS, ["looked for lost records", "recherche de documents perdus"]),
     Rpc::for_people("RecallService/RecallLostRecords", OPERATORS, ["asked to recall lost records", "demande de rappel de documents perdus"]).repeatable(),
 
-    Rpc::for_people("ImportService/ImportList", OPERATORS, ["imported an official list", "importation d’une liste officielle"]).repeatable().within_ms(IMPORT_DEADLINE_MS),
-    Rpc::for_people("ImportService/ListSnapshots", READERS, ["viewed official lists", "consultation des listes officielles"]),
+    Rpc::for_people("ImportService/ImportList", OPERATORS,
+        ["imported an official list", "importation d’une liste officielle"])
+        .repeatable().within_ms(IMPORT_DEADLINE_MS).for_importers(),
+    Rpc::for_people("ImportService/ListSnapshots", READERS,
+        ["viewed official lists", "consultation des listes officielles"]).for_importers(),
     Rpc::for_people("ImportService/UpdateList", OPERATORS,
         ["changed the settings of an official list", "modification des réglages d’une liste officielle"]).repeatable(),
     Rpc::for_people("ImportService/GetDesignation", READERS, ["opened it in an official list", "ouverture dans une liste officielle"]),
@@ -149,9 +152,15 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("MemberService/ChangeKeys", ADMINS, ["requested a change of keys", "demande de changement de clés"]).needs_list().repeatable(),
     Rpc::for_people("MemberService/SubmitSigned", ADMINS, ["submitted a signed command", "soumission d’une commande signée"]).needs_list().repeatable(),
 
-    Rpc::for_people("RevocationService/SubmitRevocationList", EVERYBODY, ["submitted a list of revoked certificates", "soumission d’une liste de certificats révoqués"]).before_serving().repeatable(),
-    Rpc::for_people("RevocationService/GetRevocationList", EVERYBODY, ["fetched a list of revoked certificates", "récupération d’une liste de certificats révoqués"]).before_serving(),
-    Rpc::for_people("RevocationService/GetRevocationStatus", EVERYBODY, ["viewed the lists of revoked certificates", "consultation des listes de certificats révoqués"]).before_serving(),
+    Rpc::for_people("RevocationService/SubmitRevocationList", EVERYBODY,
+        ["submitted a list of revoked certificates", "soumission d’une liste de certificats révoqués"])
+        .before_serving().repeatable().for_any_key(),
+    Rpc::for_people("RevocationService/GetRevocationList", EVERYBODY,
+        ["fetched a list of revoked certificates", "récupération d’une liste de certificats révoqués"])
+        .before_serving().for_any_key(),
+    Rpc::for_people("RevocationService/GetRevocationStatus", EVERYBODY,
+        ["viewed the lists of revoked certificates", "consultation des listes de certificats révoqués"])
+        .before_serving().for_any_key(),
 
     Rpc::for_people("PolicyService/CheckPolicy", OFFICERS, ["checked a policy", "vérification d’une politique de partage"]),
     Rpc::for_people("PolicyService/TestPolicy", OFFICERS, ["tested a policy", "test d’une politique de partage"]),
@@ -173,6 +182,13 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("PolicyService/ApplyPeople", OFFICERS, ["requested a change of clearances", "demande de modification des habilitations"]).repeatable(),
     Rpc::for_people("PolicyService/GetDisplayNames", EVERYBODY, ["viewed colleagues’ display names", "consultation des noms d’affichage des collègues"]).routine().before_serving(),
     Rpc::for_people("PolicyService/GetPeople", POLICY_READERS, ["viewed the clearances", "consultation des habilitations"]),
+    Rpc::for_people("PolicyService/ApplyPins", OFFICERS,
+        ["requested a change of the pinned keys", "demande de modification des clés épinglées"]).repeatable(),
+    Rpc::for_people("PolicyService/GetPins", POLICY_READERS,
+        ["viewed the pinned keys", "consultation des clés épinglées"]),
+    Rpc::for_people("PolicyService/ConfirmPins", AUDITORS,
+        ["confirmed a change on the node’s machine", "confirmation d’une modification faite sur le serveur"]
+    ).repeatable(),
 
     Rpc::for_people("AuditService/ListAccessRecords", AUDITORS, ["searched the access log", "recherche dans le journal des accès"]),
     Rpc::for_people("AuditService/WatchAccessRecords", AUDITORS, ["searched the access log", "recherche dans le journal des accès"]).stream(),
@@ -184,7 +200,9 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("AuditService/ListAuditedTitles", AUDITORS, ["read titles only, as an auditor", "lecture des seuls titres, pour le contrôle"]),
     Rpc::for_people("AuditService/ExportAccessLog", AUDITORS, ["exported a part of the access log, with its proof", "exportation d’une partie du journal des accès, avec sa preuve"]).stream(),
 
-    Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY, ["viewed the status of the node", "consultation du statut du nœud"]).routine().before_serving(),
+    Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY,
+        ["viewed the status of the node", "consultation du statut du nœud"])
+        .routine().before_serving().for_any_key(),
     Rpc::for_people("NodeService/ReportRefusedPage", EVERYBODY, ["had a refused page logged", "consignation d’une page refusée"]).routine(),
     Rpc::for_people("NodeService/DeclareLoss", ADMINS, ["asked to declare a loss", "demande de déclaration d’une perte"]).before_serving().repeatable(),
     Rpc::for_people("NodeService/ArchiveLog", ADMINS, ["archived old entries of the access log", "archivage d’anciennes entrées du journal des accès"]).repeatable(),
@@ -248,6 +266,16 @@ pub enum Recording {
     Routine,
 }
 
+/// Whom an RPC admits besides those with all the rights of their role. See [`crate::pins`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Admits {
+    NobodyElse,
+    /// Names that are restricted to imports.
+    Importers,
+    /// Those, and keys that are not pinned.
+    AnyKey,
+}
+
 /// One RPC.
 #[derive(Debug, Clone, Copy)]
 pub struct Rpc {
@@ -257,6 +285,8 @@ pub struct Rpc {
     pub listener: Listener,
     /// The roles that may call it.
     pub roles: &'static [Role],
+    /// Whether it is exempt from the pinned keys.
+    pub admits: Admits,
     /// How it is recorded.
     pub recording: Recording,
     /// Whether it reads the replicated list. It then waits for the read barrier, unless the caller accepts stale data.
@@ -316,6 +346,7 @@ impl Rpc {
             name,
             listener: Listener::Operator,
             roles,
+            admits: Admits::NobodyElse,
             recording: Recording::EachCall,
             reads_list: false,
             needs_list: false,
@@ -364,6 +395,14 @@ impl Rpc {
 
     const fn before_serving(self) -> Self {
         Self { while_held: true, ..self }
+    }
+
+    const fn for_importers(self) -> Self {
+        Self { admits: Admits::Importers, ..self }
+    }
+
+    const fn for_any_key(self) -> Self {
+        Self { admits: Admits::AnyKey, ..self }
     }
 
     const fn stream(self) -> Self {

@@ -26,6 +26,8 @@ crate::code::codes! {
             who.role()
         )]
         ReportKey = "REPORT_KEY" { who: SpiffeId, port: Port, key: String, newer: String, at: Timestamp },
+        #[error("find out why the pinned keys were changed on the node's machine, and confirm it")]
+        ConfirmPins = "CONFIRM_PINS" { at: Timestamp },
         /// Some of its items may be done. It does not expire, and cannot be refused.
         #[error("approve an interrupted set again, so that it continues")]
         ContinueSet = "CONTINUE_SET",

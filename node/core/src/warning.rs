@@ -96,6 +96,8 @@ crate::code::codes! {
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
         /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared.
         PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId> },
+        /// The node took the pinned keys from its file at that time, and no auditor has confirmed it.
+        PinsUnconfirmed = "PINS_UNCONFIRMED" { at: Timestamp, is_off: bool },
         /// A record, a copy or an approval cannot be read.
         StoreDamaged = "STORE_DAMAGED",
         /// The certificate of the console's port.

@@ -17806,6 +17806,51 @@ pub struct ConfirmPoliciesResponse {
     #[prost(string, repeated, tag = "2")]
     pub partners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// The keys that the node admits under each name and role.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Pins {
+    /// 0 before the first document.
+    #[prost(uint64, tag = "1")]
+    pub version: u64,
+    /// JSON: `enforced`, `keys` by name and role, and `imports_only`.
+    #[prost(bytes = "vec", tag = "2")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// Both are empty for a version that was made on the node's machine.
+    #[prost(string, tag = "3")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub approver: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "5")]
+    pub apply_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When the node took a change from its file. Absent unless that waits for an auditor's confirmation.
+    #[prost(message, optional, tag = "6")]
+    pub unconfirmed_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApplyPinsRequest {
+    /// As in Pins.
+    #[prost(bytes = "vec", tag = "1")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+    /// As in ApplyPolicyRequest.
+    #[prost(string, tag = "3")]
+    pub etag: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetPinsRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConfirmPinsRequest {
+    /// The version that the auditor looked at. It must be in force.
+    #[prost(uint64, tag = "1")]
+    pub version: u64,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConfirmPinsResponse {}
 /// Generated client implementations.
 pub mod policy_service_client {
     #![allow(
@@ -18349,6 +18394,76 @@ pub mod policy_service_client {
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "GetDisplayNames"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Asks that a document of pinned keys replace the one in force. Waits for another person. It must admit the keys
+        /// with which both people call.
+        pub async fn apply_pins(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApplyPinsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ApplyPins",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ApplyPins"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The pinned keys in force.
+        pub async fn get_pins(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetPinsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Pins>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/GetPins",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "GetPins"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Confirms a change of the pinned keys that was made on the node's machine. This ends its warning.
+        pub async fn confirm_pins(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ConfirmPinsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConfirmPinsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ConfirmPins",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ConfirmPins"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -18488,6 +18603,25 @@ pub mod policy_service_server {
             &self,
             request: tonic::Request<super::GetDisplayNamesRequest>,
         ) -> std::result::Result<tonic::Response<super::DisplayNames>, tonic::Status>;
+        /// Asks that a document of pinned keys replace the one in force. Waits for another person. It must admit the keys
+        /// with which both people call.
+        async fn apply_pins(
+            &self,
+            request: tonic::Request<super::ApplyPinsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// The pinned keys in force.
+        async fn get_pins(
+            &self,
+            request: tonic::Request<super::GetPinsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Pins>, tonic::Status>;
+        /// Confirms a change of the pinned keys that was made on the node's machine. This ends its warning.
+        async fn confirm_pins(
+            &self,
+            request: tonic::Request<super::ConfirmPinsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ConfirmPinsResponse>,
+            tonic::Status,
+        >;
     }
     /// The policy for each partner, and the clearances of this member's own people. Operator port.
     #[derive(Debug)]
@@ -19414,6 +19548,141 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDisplayNamesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ApplyPins" => {
+                    #[allow(non_camel_case_types)]
+                    struct ApplyPinsSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ApplyPinsRequest>
+                    for ApplyPinsSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ApplyPinsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::apply_pins(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ApplyPinsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/GetPins" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetPinsSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::GetPinsRequest>
+                    for GetPinsSvc<T> {
+                        type Response = super::Pins;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetPinsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::get_pins(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetPinsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ConfirmPins" => {
+                    #[allow(non_camel_case_types)]
+                    struct ConfirmPinsSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ConfirmPinsRequest>
+                    for ConfirmPinsSvc<T> {
+                        type Response = super::ConfirmPinsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ConfirmPinsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::confirm_pins(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ConfirmPinsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

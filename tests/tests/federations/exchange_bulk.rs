@@ -54,7 +54,15 @@ impl Setup {
         let asked =
             node.policies.ask_policy(&person("policy/legal-1"), self.partner, text.to_owned(), None).await.unwrap();
         let asked = node.approvals.ask(asked).await.unwrap();
-        node.approvals.decide(&person("approver/desk-2"), &asked.approval.id, Decided::Yes(None)).await.unwrap();
+        node.approvals
+            .decide_as_seen(
+                (&person("approver/desk-2"), comity_core::canonical::Hex32([0; 32])),
+                &asked.approval.id,
+                Decided::Yes(None),
+                None,
+            )
+            .await
+            .unwrap();
     }
 
     /// Pulls all pages, and checks that their numbers have no gaps. Returns the released and the retracted records.

@@ -143,9 +143,10 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         // Receives the decided approval, unless this call is a repetition.
         let (made, mut done) = oneshot::channel();
         let approval = id.clone();
+        let key = caller.peer.logged.key;
         let decide = move |node: Arc<Node>, author| async move {
             let seen = Some(request.etag.as_str()).filter(|etag| !etag.is_empty());
-            let decided = node.approvals.decide_as_seen(&author, &approval, decided, seen).await;
+            let decided = node.approvals.decide_as_seen((&author, key), &approval, decided, seen).await;
             // The receiver is gone if the caller's deadline has passed.
             let _ = made.send(decided.map_err(status::of)?);
             Ok(v1::GetApprovalRequest { id: approval, page: 0 })

@@ -39,6 +39,8 @@ impl v1::node_service_server::NodeService for Nodes {
         let partners = self.node.members.partners();
         let list = self.node.agreed_list.list_view();
         let hidden = self.node.policies.uncounted(&caller.peer.id).await.map_err(status::of)?;
+        // This call is exempt from the pinned keys, but its counts of records are not.
+        let hidden = hidden.filter(|_| self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key));
         let (may_count, hidden) = (hidden.is_some(), hidden.unwrap_or_default());
         let copies = self.node.exchange.copies_held(&hidden).await.map_err(status::of)?;
         let mut peers = Vec::new();

@@ -8,7 +8,8 @@ use comity_app::{ApprovalView, Node};
 use comity_core::access::Touched;
 use comity_core::action::Action;
 use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
-use comity_core::{FieldProblem, MemberId};
+use comity_core::pins::{PINS, Pins};
+use comity_core::{FieldProblem, MemberId, canonical};
 use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
@@ -322,6 +323,45 @@ impl v1::policy_service_server::PolicyService for Policies {
         scope.touch(Touched::resource("people"));
         let found = self.node.policies.people().await.map_err(status::of)?;
         Ok(Response::new(convert::policy_version(found, true)))
+    }
+
+    async fn apply_pins(&self, request: Request<v1::ApplyPinsRequest>) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        scope.touch(Touched::resource(PINS));
+        let (request, author) = (request.into_inner(), &caller.peer);
+        let replaces = parse_optional("etag", &request.etag)?;
+        let ask = async { self.node.pins.ask(&author.id, author.logged.key, &request.document, replaces) };
+        Ok(requested(call.ask_once(ask).await.map_err(status::of)?, &scope))
+    }
+
+    async fn get_pins(&self, request: Request<v1::GetPinsRequest>) -> Result<Response<v1::Pins>, Status> {
+        context(&request)?.1.touch(Touched::resource(PINS));
+        let Some(found) = self.node.pins.in_force() else {
+            return Ok(Response::new(v1::Pins { document: canonical::to_vec(&Pins::default()), ..Default::default() }));
+        };
+        let [author, approver] = found.applied.by.clone().map(|by| by.map(|who| who.to_string())).unwrap_or_default();
+        Ok(Response::new(v1::Pins {
+            version: found.applied.version,
+            document: canonical::to_vec(&found.applied.pins),
+            author,
+            approver,
+            apply_time: convert::time(found.applied.at),
+            unconfirmed_time: found.unconfirmed.as_ref().and_then(|change| convert::time(change.at)),
+        }))
+    }
+
+    async fn confirm_pins(
+        &self,
+        request: Request<v1::ConfirmPinsRequest>,
+    ) -> Result<Response<v1::ConfirmPinsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        scope.touch(Touched::resource(PINS));
+        let (key, seen) = (caller.peer.logged.key, request.get_ref().version);
+        let confirm = move |node: Arc<Node>, _| async move {
+            node.pins.confirm(key, seen).await.map(|()| v1::ConfirmPinsResponse {}).map_err(status::of)
+        };
+        Repeatable::new(&self.node, &request, |r| &r.request_id)?.answer_once(confirm).await.map(Response::new)
     }
 
     async fn list_policies(

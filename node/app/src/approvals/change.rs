@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{Action, CommandAction, PolicyAction, RecordAction};
+use comity_core::action::{Action, CommandAction, PinsAction, PolicyAction, RecordAction};
 use comity_core::approval::Change;
 use comity_core::clearance::People;
 use comity_core::document::Document;
@@ -57,6 +57,11 @@ impl Approvals {
             Action::Policy(PolicyAction::People { document, replaces }) => {
                 let before = self.replaced_policy(shown, self.members.member(), document, *replaces).await?;
                 (before.map(|before| json(before.as_bytes())).transpose()?, Some(json(document.as_bytes())?))
+            }
+            Action::Pins(PinsAction::Pins { before, after, .. }) => {
+                // INVARIANT: whoever switches pinning on sees every key. While it was off, one person could add some.
+                let is_switched_on = after.enforced && !before.enforced;
+                ((!is_switched_on).then(|| json!(before)), Some(json!(after)))
             }
             Action::Record(RecordAction::Custody { event, .. }) => {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))

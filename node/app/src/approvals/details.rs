@@ -179,6 +179,7 @@ impl Approvals {
     async fn changed_since(&self, person: &SpiffeId, action: &Action) -> Result<Vec<String>, AppError> {
         let mut changed = match action {
             Action::Policy(action) => self.policies.changed_since(action).await?,
+            Action::Pins(pins) if self.pins.is_outdated(pins) => vec![action.resource()],
             Action::Record(RecordAction::Dossier(it))
                 if self.records.ensure_dossier_is_possible(&it.entry).is_err() =>
             {

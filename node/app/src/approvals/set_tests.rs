@@ -335,7 +335,9 @@ async fn a_set_is_not_approved_blindly_by_its_author_or_with_wrong_numbers() {
     for numbers in [&[0][..], &[3], &[1, 2]] {
         assert_eq!(refused(approver(), Decided::YesToSet(striking(numbers))).await, Reason::FieldInvalid);
     }
-    let stale = node.approvals.decide_as_seen(&approver(), &id, Decided::YesToSet(striking(&[])), Some("other")).await;
+    let key = comity_core::canonical::Hex32([0; 32]);
+    let stale =
+        node.approvals.decide_as_seen((&approver(), key), &id, Decided::YesToSet(striking(&[])), Some("other")).await;
     assert_eq!(stale.unwrap_err().reason(), Reason::ApprovalChanged);
     assert_eq!(node.approvals.item_states(&id).await.unwrap(), BTreeMap::new());
 }

@@ -76,8 +76,8 @@ impl Records {
     ) -> Result<Option<Basis>, AppError> {
         let has_role = match person.role() {
             Role::Approver => true,
-            // Operators may read neither policies nor the table of people.
-            Role::Operator => !matches!(action, Action::Policy(_)),
+            // Operators may read neither policies, nor the table of people, nor the pinned keys.
+            Role::Operator => !matches!(action, Action::Policy(_) | Action::Pins(_)),
             // These roles may not read records, and the summaries of other actions name subjects.
             role @ (Role::Policy | Role::Admin) => action.about().also_for == Some(role),
             Role::Auditor | Role::Node => false,

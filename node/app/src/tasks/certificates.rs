@@ -1,8 +1,10 @@
-//! The tasks about certificates: an administrator renews the node's, and everybody hears of an older key of their own.
+//! The tasks about certificates and keys: an administrator renews the node's, everybody hears of an older key of their
+//! own, and an auditor confirms a change of the pinned keys.
 
 use comity_core::Role;
 use comity_core::access::certificate::KEY_PREFIX;
 use comity_core::calendar::days_after;
+use comity_core::pins::PINS;
 use comity_core::task::{Deadline, TaskKind};
 use comity_store::used_keys::OlderKey;
 
@@ -26,6 +28,13 @@ impl Rooms {
             Some(item.notified(&format!("older/{newer}")))
         });
         Ok(items.collect())
+    }
+
+    pub(super) fn unconfirmed_pins(&self, of: &Asking) -> Vec<Item> {
+        let in_force = self.pins.in_force().filter(|_| of.person.role() == Role::Auditor);
+        let changed = in_force.and_then(|it| Some(it.unconfirmed.as_ref()?.at));
+        let item = |at| Item::new(TaskKind::ConfirmPins { at }, PINS).due(Deadline::At(at)).notified(&format!("{at}"));
+        Vec::from_iter(changed.map(item))
     }
 
     pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {

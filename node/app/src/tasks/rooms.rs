@@ -17,6 +17,7 @@ use crate::ballots::Ballots;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::official_lists::OfficialLists;
+use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
@@ -30,6 +31,7 @@ pub struct Rooms {
     pub(crate) upkeep: Upkeep,
     pub(crate) agreed_list: AgreedList,
     pub(crate) policies: Policies,
+    pub(crate) pins: PinnedKeys,
     pub(crate) records: Records,
     pub(crate) ballots: Ballots,
     pub(crate) recalls: Recalls,

@@ -7,6 +7,7 @@ use std::fs::File;
 use std::io::{self, Seek as _};
 use std::path::{Path, PathBuf};
 
+use comity_app::PinsFile;
 use comity_store::Snapshot;
 
 use super::error::BackupError;
@@ -27,6 +28,7 @@ pub(super) struct Source {
 pub(super) fn sources(config_path: &Path, config: &Config) -> Result<Vec<Source>, BackupError> {
     let mut files = vec![
         (ERASURES.to_owned(), config.data_dir.join("erasures")),
+        (PinsFile::NAME.to_owned(), config.data_dir.join(PinsFile::NAME)),
         (CONFIG.to_owned(), config_path.to_owned()),
         (GENESIS.to_owned(), config.genesis.clone()),
     ];

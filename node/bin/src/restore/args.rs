@@ -29,6 +29,9 @@ pub(crate) struct Args {
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed or withdrawn since the backup; may be repeated
     #[arg(long, value_name = "FILE")]
     pub(super) erasures: Vec<PathBuf>,
+    /// A copy of the lost data folder's file `pins`, which has the pinned keys; may be repeated, and the newest counts
+    #[arg(long, value_name = "FILE")]
+    pub(super) pins: Vec<PathBuf>,
     /// With PostgreSQL: the database is in place, restored with the server's own tools or never lost
     #[arg(long)]
     pub(super) database_restored: bool,

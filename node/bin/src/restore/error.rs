@@ -27,6 +27,8 @@ pub(crate) enum RestoreError {
         "{path} is not a file of erasures: expected the file `erasures` of the node's data folder, with ids of records"
     )]
     NotErasures { path: PathBuf },
+    #[error(transparent)]
+    Pins(#[from] comity_app::PinsFileError),
     #[error(
         "{path} is not a valid invitation ({problem}): ask another member for `comity member invite -O invite.json`"
     )]

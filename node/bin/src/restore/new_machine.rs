@@ -8,6 +8,7 @@ use toml::Table;
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
+use super::newer_files::NewerFiles;
 use super::unpacked::{self, Unpacked};
 use super::{invitation, report};
 use crate::backup::manifest::{ARCHIVES, CONFIG, EQUIVALENCES};
@@ -23,7 +24,7 @@ pub(super) fn restore(
     mut args: Args,
     invitation: &Path,
     backup: &BackupFile,
-    erasures: Vec<String>,
+    newer: NewerFiles,
 ) -> Result<(), RestoreError> {
     let member = *args.setup.member.get_or_insert(backup.manifest.member);
     let incarnation = invitation::ensure_signed_by(member, &backup.manifest, invitation)?;
@@ -39,7 +40,7 @@ pub(super) fn restore(
             return Err(RestoreError::Installed { path: layout.config() });
         }
         setup.ensure_installed_fits()?;
-        report::unchanged(!erasures.is_empty());
+        report::unchanged(&newer);
         return Ok(setup.start()?);
     }
     report::verified(&backup.manifest);
@@ -52,13 +53,13 @@ pub(super) fn restore(
     let files = as_node(&setup, || Unpacked::new(backup, &layout.data()))?;
     let settings = old_settings(&setup, &files);
     // Also after an error, so that it is not root who deletes the folder.
-    let (settings, has_newer_erasures) = as_node(&setup, || {
+    let (settings, kept) = as_node(&setup, || {
         let (files, settings) = (files, settings?);
-        let has_newer = files.put_in_place(&layout.store_key(), &archive_dir(&setup, &settings), erasures)?;
+        let kept = files.put_in_place(&layout.store_key(), &archive_dir(&setup, &settings), newer)?;
         unpacked::write(&layout.data().join(RESTORED_FROM), made.as_bytes())?;
-        Ok((settings, has_newer))
+        Ok((settings, kept))
     })?;
-    report::restored(&backup.manifest, has_newer_erasures);
+    report::restored(&backup.manifest, kept);
     report::later_revocations();
     if settings.contains_key("console") {
         report::console_files();

@@ -3,6 +3,8 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use super::newer_files::NewerFiles;
+use super::unpacked::Kept;
 use crate::backup::manifest::Manifest;
 
 pub(super) fn verified(manifest: &Manifest) {
@@ -12,10 +14,14 @@ pub(super) fn verified(manifest: &Manifest) {
     }
 }
 
-pub(super) fn restored(manifest: &Manifest, has_newer_erasures: bool) {
+pub(super) fn restored(manifest: &Manifest, kept: Kept) {
     say(&format!("restored the backup of {} from {}", manifest.member, manifest.created_at));
     say("Partners' records stay hidden until their nodes have confirmed them");
-    if !has_newer_erasures {
+    match kept.pins_of {
+        Some(at) => say(&format!("The pinned keys are those of {at}. If they were changed since, change them again")),
+        None => say("No pinned keys are known. If you had pinned any, pin them again"),
+    }
+    if !kept.has_newer_erasures {
         say(
             "No erasures are known from after the backup. If you withdrew or recalled a record since, withdraw it again",
         );
@@ -32,9 +38,12 @@ pub(super) fn console_files() {
     say("No backup has the files that [console] names: install a certificate with a new key, and any emblem");
 }
 
-pub(super) fn unchanged(has_erasures: bool) {
+pub(super) fn unchanged(newer: &NewerFiles) {
     say("this backup is restored here already, and nothing was changed");
-    if has_erasures {
+    if !newer.pins.is_empty() {
+        say("To use newer pinned keys now, copy the file over `pins` in the node's data folder");
+    }
+    if !newer.erasures.is_empty() {
         say("To add erasures now, stop the node, append the file to `erasures` in its data folder, and start it again");
     }
 }

@@ -3,6 +3,7 @@
 use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
+use super::newer_files::NewerFiles;
 use super::report;
 use super::unpacked::Unpacked;
 use crate::backup::signers;
@@ -10,7 +11,7 @@ use crate::config::Config;
 use crate::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;
 
-pub(super) fn restore(args: &Args, backup: &BackupFile, erasures: Vec<String>) -> Result<(), RestoreError> {
+pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Result<(), RestoreError> {
     let config = Config::load(&args.config.path, std::env::vars())?;
     ensure_stopped(&config)?;
     // The data folder may be lost, too.
@@ -18,10 +19,10 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, erasures: Vec<String>) -
     let work = || {
         ensure_fits(args, &config, backup)?;
         let archive_dir = config.access_log.archive_folder(&config.data_dir);
-        Unpacked::new(backup, &config.data_dir)?.put_in_place(&config.store.key_file, &archive_dir, erasures)
+        Unpacked::new(backup, &config.data_dir)?.put_in_place(&config.store.key_file, &archive_dir, newer)
     };
-    let has_newer_erasures = user.map_err(at(&config.keys.node))?.run(work).map_err(RestoreError::User)??;
-    report::restored(&backup.manifest, has_newer_erasures);
+    let kept = user.map_err(at(&config.keys.node))?.run(work).map_err(RestoreError::User)??;
+    report::restored(&backup.manifest, kept);
     report::after_store_only(config.data_dir.join("consensus.db").exists());
     Ok(())
 }

@@ -6,6 +6,8 @@ use std::process::ExitCode;
 use clap::Parser;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::Genesis;
+use comity_core::pins::Pins;
+use comity_core::pins::in_force::PinsVersion;
 use comity_core::{canonical, testing};
 use comity_identity::SigningKeyFile;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
@@ -52,6 +54,8 @@ impl BackedUp {
         fs::create_dir_all(at("data/access-archive")).unwrap();
         fs::write(at("data/access-archive/1.bundle"), "leaves").unwrap();
         fs::write(at("data/erasures"), OLD).unwrap();
+        let pins = PinsVersion::after(None, Pins::default(), None, comity_system::now());
+        comity_app::PinsFile::at(at("data/pins")).write(&pins).unwrap();
         let config = Config::load(&at("node.toml"), std::iter::empty()).unwrap();
         assert_eq!(losses_at_start(&config), 0);
         let line = ["comity-node".into(), "backup".into(), "--config".into(), at("node.toml").into_os_string()];
@@ -104,6 +108,25 @@ fn a_restored_store_has_every_erasure_and_its_archives_and_must_declare_a_loss()
     assert!(!node.at("data/restore.part").exists());
     assert_eq!(losses_at_start(&node.config), 1);
     assert!(matches!(node.restore(&node.backup, &[]), Err(RestoreError::StoreExists { .. })));
+}
+
+#[test]
+fn the_newest_pins_of_the_backup_the_data_folder_and_other_copies_stay() {
+    let node = BackedUp::new();
+    let file = |name: &str| comity_app::PinsFile::at(node.at(name));
+    let restored = |options| {
+        node.restore(&node.backup, options).unwrap();
+        file("data/pins").read().unwrap().unwrap().version
+    };
+    let first = file("data/pins").read().unwrap().unwrap();
+    let next = |last| PinsVersion::after(Some(last), first.pins.clone(), None, first.at);
+    let second = next(&first);
+    file("newer").write(&second).unwrap();
+    file("older").write(&first).unwrap();
+    fs::remove_dir_all(node.at("data")).unwrap();
+    assert_eq!([restored(&[]), restored(&[("--pins", "newer")]), restored(&[("--pins", "older")])], [1, 2, 2]);
+    assert!(matches!(node.restore(&node.backup, &[("--pins", "node.toml")]), Err(RestoreError::Pins(_))));
+    assert!(matches!(node.restore(&node.backup, &[("--pins", "missing")]), Err(RestoreError::File { .. })));
 }
 
 #[test]

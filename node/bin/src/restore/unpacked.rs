@@ -5,11 +5,14 @@ use std::io::{self, Read};
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
+use comity_app::PinsFile;
+use comity_core::Timestamp;
 use comity_store::{KeyFile, RESTORED_FILE, merge_erasures};
 use comity_system::file::{NewFile, PRIVATE, rename};
 
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
+use super::newer_files::NewerFiles;
 use crate::backup::manifest::{ARCHIVES, DATABASE, ERASURES, POLICIES, REVOCATIONS, STORE_KEY};
 use crate::disk_space::free_bytes;
 
@@ -18,6 +21,14 @@ const MB: u64 = 1_000_000;
 const SPARE_BYTES: u64 = 10 * MB;
 /// Where the backup's policy files go. The node writes those that are in force from its store.
 const POLICIES_OF_BACKUP: &str = "policies-of-backup";
+
+/// What the data folder has after a restore, beside the backup's database.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Kept {
+    pub(super) has_newer_erasures: bool,
+    /// When the newest pinned keys were applied.
+    pub(super) pins_of: Option<Timestamp>,
+}
 
 /// The files of a backup, in a private folder. It is deleted when dropped, or by the next run.
 pub(super) struct Unpacked {
@@ -63,7 +74,7 @@ impl Unpacked {
         text(&self.folder.join(name))
     }
 
-    /// `erasures` are merged with the backup's and with those in the data folder. Returns whether that has added any to the backup's.
+    /// `erasures` are merged with the backup's and with those in the data folder. Of the pinned keys, the newest stay.
     ///
     /// INVARIANT: the file that demands a declaration of loss comes first, and the database last. So no interruption leaves a database
     /// that serves, or one without its key and its erasures.
@@ -71,8 +82,8 @@ impl Unpacked {
         self,
         store_key: &Path,
         archive_dir: &Path,
-        mut erasures: Vec<String>,
-    ) -> Result<bool, RestoreError> {
+        NewerFiles { mut erasures, mut pins }: NewerFiles,
+    ) -> Result<Kept, RestoreError> {
         write(&self.data_dir.join(RESTORED_FILE), io::empty())?;
         KeyFile::at(store_key).add_keys_of(&KeyFile::at(self.folder.join(STORE_KEY)))?;
         let (path, of_backup) = (self.data_dir.join(ERASURES), self.text(ERASURES)?.unwrap_or_default());
@@ -80,6 +91,10 @@ impl Unpacked {
         let length = of_backup.len();
         let merged = merge_erasures(of_backup, erasures);
         write(&path, merged.as_bytes())?;
+        let pins_file = PinsFile::in_folder(&self.data_dir);
+        pins.extend(PinsFile::in_folder(&self.folder).read()?.into_iter().chain(pins_file.read()?));
+        let newest = pins.iter().max_by_key(|version| version.at);
+        newest.map(|newest| pins_file.write(newest)).transpose()?;
         self.add_missing(ARCHIVES, archive_dir)?;
         self.add_missing(REVOCATIONS, &self.data_dir.join(REVOCATIONS))?;
         if self.has_database {
@@ -89,7 +104,7 @@ impl Unpacked {
             // They are the only copy if the server's database is lost, too.
             self.add_missing(POLICIES, &self.data_dir.join(POLICIES_OF_BACKUP))?;
         }
-        Ok(merged.len() > length)
+        Ok(Kept { has_newer_erasures: merged.len() > length, pins_of: newest.map(|newest| newest.at) })
     }
 
     /// Moves the files of one of the backup's folders. A file that is there already stays, because it is the same or newer.

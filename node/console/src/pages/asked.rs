@@ -126,7 +126,9 @@ impl PageContent {
         let about = about.to_string();
         let may_see = match visit.person.role {
             Role::Operator | Role::Approver => true,
-            role => role == Role::Policy && (about.starts_with("policy/") || about == "people"),
+            role => {
+                role == Role::Policy && (about.starts_with("policy/") || ["people", "pins"].contains(&about.as_str()))
+            }
         };
         if !may_see {
             return Ok(self);

@@ -2,6 +2,7 @@
 
 mod clearance;
 mod person;
+pub(crate) mod pins;
 mod table;
 
 use askama::Template;
@@ -27,6 +28,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
+    },
+    Page {
+        path: pins::PATH,
+        call: Rpc::named("PolicyService/GetPins"),
+        in_navigation: None,
+        show: |visit| Box::pin(pins::show(visit)),
+        send: Some(|visit| Box::pin(pins::send(visit))),
     },
     Page {
         path: "/staff/person",
@@ -56,6 +64,7 @@ texts! { struct Words {
     no: "No", "Non";
     others: "Everyone else", "Tous les autres agents";
     change_default: "Change the default clearance", "Modifier l’habilitation par défaut";
+    keys: "See the pinned keys", "Voir les clés épinglées";
     last: "Last change", "Dernière modification";
     author: "Requested by", "Demandée par";
     approver: "Approved by", "Approuvée par";

@@ -75,6 +75,7 @@ pub enum ActKind {
     /// One text for several partners.
     Policies,
     People,
+    Pins,
     DeclareLoss,
     Set(SetKind),
 }
@@ -106,6 +107,7 @@ impl ActKind {
             Self::Policy => ActionName::Policy,
             Self::Policies => ActionName::Policies,
             Self::People => ActionName::People,
+            Self::Pins => ActionName::Pins,
             Self::DeclareLoss => ActionName::DeclareLoss,
             Self::Set(_) => ActionName::Set,
         }
@@ -155,6 +157,7 @@ impl ActKind {
             ActionName::Policy => vec![Self::Policy],
             ActionName::Policies => vec![Self::Policies],
             ActionName::People => vec![Self::People],
+            ActionName::Pins => vec![Self::Pins],
             ActionName::DeclareLoss => vec![Self::DeclareLoss],
             ActionName::Set => SetKind::ALL.map(Self::Set).into(),
         };

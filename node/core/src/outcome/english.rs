@@ -113,6 +113,10 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 Ok(())
             }
             Self::ClearancesApplied { version } => write!(f, "clearances, version {version}, are in force"),
+            Self::PinsApplied { version, is_enforced } => {
+                let pinning = if *is_enforced { "on" } else { "off" };
+                write!(f, "the pinned keys, version {version}, are in force, and pinning is {pinning}")
+            }
             Self::LossDeclared { leaf, incarnation, node, ended } => write!(
                 f,
                 "leaf {leaf} opened incarnation {incarnation} of the access log; {node}. Partners still hold their copies of \

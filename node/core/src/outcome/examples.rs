@@ -66,6 +66,7 @@ impl Outcome {
             Self::PolicyApplied { party, version: 3, is_copy_written: false },
             Self::PoliciesApplied { parties: vec![ca, party], are_copies_written: false },
             Self::ClearancesApplied { version: 2 },
+            Self::PinsApplied { version: 2, is_enforced: true },
             Self::LossDeclared { leaf: 9, incarnation: 2, node: NodeAfterLoss::Serving, ended: Some(3) },
         ]
     }

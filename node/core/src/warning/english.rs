@@ -210,6 +210,10 @@ impl fmt::Display for Warning {
                     what.join(" and to ")
                 )
             }
+            Self::PinsUnconfirmed { at, is_off } => format!(
+                "{} on the node's machine at {at}, without two people: an auditor must find out why, and confirm it",
+                if *is_off { "key pinning was switched off" } else { "the pinned keys were restored or replaced" }
+            ),
             Self::StoreDamaged => "the national store is damaged, and lists leave out what cannot be read: restore \
                 the last good backup".to_owned(),
             Self::ConsoleCertificateExpires { at, left_s } => {

@@ -18,6 +18,7 @@ fn examples() -> Vec<Warning> {
         Warning::CertificateRevoked,
         Warning::RevocationsNotEnforced { partners: vec![partner] },
         Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
+        Warning::PinsUnconfirmed { at, is_off: true },
         Warning::StoreDamaged,
         Warning::ConsoleCertificateExpires { at, left_s },
         Warning::ConsoleCertificateRefused { cause: text() },

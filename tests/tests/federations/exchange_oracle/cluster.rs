@@ -155,7 +155,16 @@ impl TestNode {
     /// Submits an action for approval, and approves it as another person.
     pub async fn approve(&self, asked: &Asked) {
         let waiting = self.node().approvals.ask(asked.clone()).await.unwrap();
-        self.node().approvals.decide(&self.approver, &waiting.approval.id, Decided::Yes(None)).await.unwrap();
+        self.node()
+            .approvals
+            .decide_as_seen(
+                (&self.approver, comity_core::canonical::Hex32([0; 32])),
+                &waiting.approval.id,
+                Decided::Yes(None),
+                None,
+            )
+            .await
+            .unwrap();
     }
 
     /// Makes the next page for a partner and records it, so that it may be sent.

@@ -11,6 +11,7 @@ mod inquiries;
 mod links;
 mod officers;
 mod own;
+mod pins;
 mod policies;
 mod proposals;
 mod records;

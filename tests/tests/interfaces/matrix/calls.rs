@@ -519,6 +519,12 @@ impl Caller<'_> {
                 let document = serde_json::json!({ "default": { "tier": "restricted" } }).to_string().into_bytes();
                 v1::ApplyPeopleRequest { document, ..Default::default() }.encode_to_vec()
             }
+            "PolicyService/ApplyPins" => {
+                v1::ApplyPinsRequest { document: br#"{"enforced":false}"#.to_vec(), ..Default::default() }
+                    .encode_to_vec()
+            }
+            "PolicyService/GetPins" => v1::GetPinsRequest {}.encode_to_vec(),
+            "PolicyService/ConfirmPins" => v1::ConfirmPinsRequest::default().encode_to_vec(),
             "PolicyService/GetPeople" => v1::GetPeopleRequest {}.encode_to_vec(),
             "AuditService/ListAccessRecords" => {
                 let filter = Some(sent_pages(record));

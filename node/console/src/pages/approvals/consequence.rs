@@ -46,6 +46,10 @@ texts! { struct Words {
             Cette décision est irrévocable.";
     set_end_measures: "if you approve, the end of every measure that is not struck out is published immediately. This cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. Cette décision est irrévocable.";
     set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
+    pins: "if you approve, these keys apply immediately. First have each holder read you their fingerprint: a key \
+        that is somebody else’s lets that person act in their name.",
+        "si vous approuvez, ces clés s’appliquent immédiatement. Faites d’abord lire son empreinte à chaque \
+        titulaire : la clé d’un tiers permettrait à celui-ci d’agir en son nom.";
     people: "if you approve, your colleagues’ new rights apply immediately. They can be changed again, but records may have been read in the meantime.", "si vous approuvez, les nouveaux droits de vos collègues s’appliquent immédiatement. Ils pourront être modifiés, mais des documents auront pu être lus entre-temps.";
     keys: "if you approve, this change to your state’s keys takes effect in all states immediately. Check it with your administrator first.", "si vous approuvez, cette modification des clés de votre État prend effet immédiatement dans tous les États. Vérifiez-la d’abord avec votre administrateur.";
     declare_loss: "if you approve, the gap in your access log is declared to all states, and all requests that wait for approval end. This cannot be undone.", "si vous approuvez, la lacune de votre journal des accès est déclarée à tous les États, et toutes les demandes en attente d’approbation prennent fin. Cette déclaration est irrévocable.";
@@ -100,6 +104,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Set(SetKind::Withdraw) => words.set_withdraw.to_owned(),
         ActKind::Set(SetKind::EndMeasure) => words.set_end_measures.to_owned(),
         ActKind::People => words.people.to_owned(),
+        ActKind::Pins => words.pins.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
         ActKind::RetainCopy => words.retain.to_owned(),

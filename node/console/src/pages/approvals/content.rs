@@ -3,7 +3,7 @@
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
-use comity_core::action::{ActKind, CommandAction};
+use comity_core::action::{ActKind, Action, CommandAction, PinsAction};
 use comity_core::approval::Details;
 use comity_core::code::Code as _;
 use comity_core::common_words::{common_words, in_public};
@@ -18,7 +18,7 @@ use super::stated::stated;
 use super::{documents, dossier, policies, recall};
 use crate::case::Case;
 use crate::language::Language;
-use crate::pages::partners;
+use crate::pages::{partners, staff};
 use crate::parts::{Cell, Change, Fact, Table, Tone, facts_of};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -160,6 +160,10 @@ fn change(language: Language, details: &Details) -> Option<Change> {
     // A measure that ends is shown in words.
     let change = details.change.as_ref().filter(|_| !matches!(details.action.act().kind, ActKind::EndMeasure(_)))?;
     let (before, after) = (change.before.as_ref(), change.after.as_ref());
+    if let Action::Pins(PinsAction::Pins { before: old, after, .. }) = &details.action {
+        let title = if before.is_some() { words.changes } else { words.new };
+        return Some(staff::pins::change(language, title, before.map(|_| old), after));
+    }
     match change.public_parts() {
         (Some(before), Some(after)) => Some(Case::change(language, words.changes, &before, &after)),
         (None, Some(_)) if before.is_none() => None,

@@ -56,6 +56,10 @@ texts! { struct Words {
     policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour {}.";
     copies_not_written: "Not all copies on the node’s disk were written: tell your administrator.", "Les copies sur le disque du nœud n’ont pas toutes été écrites : prévenez votre administrateur.";
     set: "Done: {}. Not done: {}. Struck out: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
+    pins_on: "Version {} of the pinned keys came into force. Only those keys are admitted.",
+        "La version {} des clés épinglées est entrée en vigueur. Seules ces clés sont admises.";
+    pins_off: "Version {} of the pinned keys came into force. Pinning is off.",
+        "La version {} des clés épinglées est entrée en vigueur. L’épinglage est désactivé.";
     clearances: "Version {} of the staff table came into force.", "La version {} du tableau du personnel est entrée en vigueur.";
     loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des documents perdus, qui peuvent être rappelées.";
     dossiers_ended: "Approved dossiers have ended. Those approved after the backup are forgotten: a recall will not \
@@ -172,6 +176,9 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::SetCarriedOut { done, not_done, struck } => {
             one(words.set, &[&done.to_string(), &not_done.to_string(), &struck.to_string()])
+        }
+        Outcome::PinsApplied { version, is_enforced } => {
+            one(if *is_enforced { words.pins_on } else { words.pins_off }, &[&version.to_string()])
         }
         Outcome::ClearancesApplied { version } => one(words.clearances, &[&version.to_string()]),
         Outcome::LossDeclared { node, ended, .. } => {

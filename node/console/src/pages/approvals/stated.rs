@@ -54,6 +54,7 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
         // These are shown as a change.
         Action::Record(RecordAction::Custody { .. })
+        | Action::Pins(_)
         | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_) | PolicyAction::People { .. }) => {
             Vec::new()
         }

@@ -6,6 +6,7 @@ use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
 use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
+use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 use jiff::civil::Date;
@@ -140,7 +141,8 @@ impl Question {
         match kind {
             Kind::Record => {
                 let typed = fields.get("record");
-                filter.resource = Some(whole_id(typed).ok_or_else(|| Problem::field("record", words.no_id))?);
+                let id = whole_id(typed).or_else(|| (typed == PINS).then(|| PINS.to_owned()));
+                filter.resource = Some(id.ok_or_else(|| Problem::field("record", words.no_id))?);
             }
             Kind::Person => {
                 let role = fields.get("role").parse().map_err(|_| Problem::field("role", words.choose))?;
@@ -176,11 +178,11 @@ impl Question {
     }
 
     fn row(&self, touch: Touch) -> Option<Touch> {
-        let is_policy = matches!(touch.part, Part::Sent | Part::Withdrawn);
+        let is_policy = matches!(touch.part, Part::Sent | Part::Withdrawn) || is_pin(&touch);
         let policies = if is_policy { touch.policies } else { BTreeSet::new() };
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
-            Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) => None,
+            Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) && !is_pin(&touch) => None,
             Kind::Refused if names_certificate(&touch.resource) => None,
             Kind::Person if touch.resource.is_empty() && !is_routine(&touch) => None,
             Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
@@ -189,6 +191,11 @@ impl Question {
             Kind::Records | Kind::Person | Kind::Partner => Some(touch),
         }
     }
+}
+
+/// Whether the row is of a change of the pinned keys, which names each key beside the document.
+fn is_pin(touch: &Touch) -> bool {
+    [PINS_APPLIED, PINS_FROM_FILE].contains(&touch.action.as_str())
 }
 
 /// Whether the row counts a person's requests for status.

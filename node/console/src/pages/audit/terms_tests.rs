@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::access::certificate::{PRESENTED, Port};
 use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
+use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
 use comity_core::reason::Reason;
 use comity_core::recall;
 use comity_core::release::HardRule;
@@ -128,6 +129,9 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("action", actions.map(str::to_owned).into());
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
     add("action", Port::ALL.iter().map(|port| port.action().to_owned()).collect());
+    add("action", [PINS_APPLIED, PINS_FROM_FILE].map(str::to_owned).into());
+    add("resource", vec![PINS.to_owned()]);
+    add("view", PinEvent::ALL.iter().map(ToString::to_string).collect());
     add("view", vec![PRESENTED.to_owned()]);
     add("because", HardRule::ALL.map(|rule| rule.as_str().to_owned()).into());
     add("view", recall::Answer::ALL.map(|answer| answer.as_str().to_owned()).into());

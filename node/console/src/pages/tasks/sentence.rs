@@ -198,6 +198,7 @@ impl Describing<'_> {
             TaskKind::ImportList { list, imported } => self
                 .say(words.import_list, &[&language.term("official_list", list.as_str())], String::new())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
+            TaskKind::ConfirmPins { .. } => self.say(words.confirm_pins, &[], "/staff/keys".to_owned()),
             TaskKind::ReportKey { at, .. } => self
                 .say(words.report_key, &[], String::new())
                 .note(fill(words.older_key, &[&language.time(Some(at.to_jiff()))])),

@@ -1,0 +1,37 @@
+//! Reads the copies of the files `erasures` and `pins` that the administrator has found.
+
+use std::fs::File;
+use std::io::{ErrorKind, Read as _};
+use std::path::{Path, PathBuf};
+
+use comity_app::PinsFile;
+use comity_core::pins::in_force::PinsVersion;
+
+use super::args::Args;
+use super::error::{RestoreError, at};
+
+/// Millions of lines.
+const FILE_MAX_BYTES: u64 = 256 * 1024 * 1024;
+
+/// What may be newer than the backup.
+pub(super) struct NewerFiles {
+    pub(super) erasures: Vec<String>,
+    pub(super) pins: Vec<PinsVersion>,
+}
+
+impl NewerFiles {
+    pub(super) fn read(args: &Args) -> Result<Self, RestoreError> {
+        let pins = |path: &PathBuf| PinsFile::at(path).read()?.ok_or_else(|| at(path)(ErrorKind::NotFound.into()));
+        Ok(Self {
+            erasures: args.erasures.iter().map(|path| erasures(path)).collect::<Result<_, _>>()?,
+            pins: args.pins.iter().map(pins).collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+fn erasures(path: &Path) -> Result<String, RestoreError> {
+    let mut bytes = Vec::new();
+    File::open(path).and_then(|file| file.take(FILE_MAX_BYTES).read_to_end(&mut bytes)).map_err(at(path))?;
+    let is_valid = |text: &String| (text.len() as u64) < FILE_MAX_BYTES && comity_store::is_erasures(text);
+    String::from_utf8(bytes).ok().filter(is_valid).ok_or_else(|| RestoreError::NotErasures { path: path.to_owned() })
+}

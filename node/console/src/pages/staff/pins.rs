@@ -1,0 +1,118 @@
+//! The pinned keys, and an auditor's confirmation of a change that was made on the node's machine.
+
+use std::collections::BTreeMap;
+
+use askama::Template;
+use comity_client::answer::PinnedKeys;
+use comity_core::pins::{PINS, Pins};
+use comity_core::{Role, SpiffeId};
+
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+pub(super) const PATH: &str = "/staff/keys";
+/// The hidden field with the version that the page shows.
+const VERSION: &str = "version";
+
+texts! { pub(super) struct Words {
+    title: "Pinned keys", "Clés épinglées";
+    intro: "Your administrator can issue a certificate in anybody’s name. While pinning is on, the node admits only \
+        the keys that a policy officer and an approver have listed here.",
+        "Votre administrateur peut délivrer un certificat au nom de n’importe qui. Lorsque l’épinglage est activé, le \
+        nœud n’admet que les clés inscrites ici par un responsable des politiques et un approbateur.";
+    pinning: "Pinning", "Épinglage";
+    on: "On: only the listed keys are admitted", "Activé : seules les clés inscrites sont admises";
+    off: "Off: every certificate from your ministry is admitted",
+        "Désactivé : tout certificat de votre ministère est admis";
+    imports_only: "May only import official lists", "Ne peut qu’importer des listes officielles";
+    last: "Last change", "Dernière modification";
+    author: "Requested by", "Demandée par";
+    approver: "Approved by", "Approuvée par";
+    name: "Name", "Nom";
+    role: "Role", "Rôle";
+    key: "Fingerprint of the key", "Empreinte de la clé";
+    key_of: "Key of {} as {}", "Clé de {} comme {}";
+    unconfirmed: "These keys were changed on the node’s machine ({}), without two people. An auditor must find out \
+        why, and confirm it.",
+        "Ces clés ont été modifiées sur le serveur du nœud ({}), sans l’accord de deux personnes. Un auditeur doit en \
+        établir la raison et le confirmer.";
+    see_log: "See who changed what", "Voir qui a modifié quoi";
+    sentence: "the warning ends for everybody. Nothing else changes.",
+        "l’avertissement disparaît pour tous. Rien d’autre ne change.";
+    button: "Confirm the change", "Confirmer la modification";
+    confirmed: "You have confirmed the change.", "Vous avez confirmé la modification.";
+} }
+
+#[derive(Template)]
+#[template(path = "pins.html")]
+struct Keys {
+    words: &'static Words,
+    facts: Vec<Fact>,
+    table: Table,
+    unconfirmed: Option<String>,
+    form: Option<CompleteForm>,
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let found = PinnedKeys::get(visit.node()).await?;
+    let colleague =
+        |label, who: &Option<SpiffeId>| Fact::several(label, who.iter().map(|who| visit.colleague(&who.to_string())));
+    let facts = [
+        Some(Fact::new(words.pinning, if found.pins.enforced { words.on } else { words.off })),
+        Fact::several(words.imports_only, found.pins.imports_only.iter().map(|name| visit.display_name(name))),
+        Fact::several(words.last, found.apply_time.map(|at| language.time(Some(at)))),
+        colleague(words.author, &found.author),
+        colleague(words.approver, &found.approver),
+    ];
+    let rows = found.pins.pins().map(|(name, role, key)| {
+        vec![Cell::from(visit.display_name(name)), language.role(role).into(), in_groups(&key.to_string()).into()]
+    });
+    let form = (visit.person.role == Role::Auditor && found.unconfirmed_time.is_some()).then(|| {
+        let confirm = Confirm::new(language, words.sentence, words.button);
+        CompleteForm::new(visit.form(), Vec::new(), confirm).hidden(VERSION, found.version.to_string())
+    });
+    let page = Keys {
+        words,
+        facts: facts.into_iter().flatten().collect(),
+        table: Table::new(language, words.title, &[words.name, words.role, words.key], rows.collect()),
+        unconfirmed: found.unconfirmed_time.map(|at| fill(words.unconfirmed, &[&language.time(Some(at))])),
+        form,
+    };
+    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(visit, PINS).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    PinnedKeys::confirm(visit.node(), visit.typed(VERSION).parse().unwrap_or_default()).await?;
+    Ok(Done::new(PATH, Words::of(visit.language).confirmed))
+}
+
+/// What an approver reads: each thing that differs, or everything if there is no `before`.
+pub(crate) fn change(language: Language, title: &str, before: Option<&Pins>, after: &Pins) -> Change {
+    let words = Words::of(language);
+    // By their place on the page, and their label.
+    let mut rows = BTreeMap::<(u8, String), (Vec<String>, Vec<String>)>::new();
+    for (pins, is_new) in before.map(|before| (before, false)).into_iter().chain([(after, true)]) {
+        let mut add = |place, label: &str, value: &str| {
+            let (old, new) = rows.entry((place, label.to_owned())).or_default();
+            if is_new { new } else { old }.push(value.to_owned());
+        };
+        add(0, words.pinning, if pins.enforced { words.on } else { words.off });
+        pins.imports_only.iter().for_each(|name| add(1, words.imports_only, name));
+        for (name, role, key) in pins.pins() {
+            add(2, &fill(words.key_of, &[name, language.role(role)]), &in_groups(&key.to_string()));
+        }
+    }
+    let changed = rows.into_iter().filter(|(_, (old, new))| old != new);
+    Change::of_rows(language, title, changed.map(|((_, label), (old, new))| Row::new(label, &old, &new)).collect())
+}
+
+/// A fingerprint in groups of eight digits, which people can read to each other.
+fn in_groups(fingerprint: &str) -> String {
+    Vec::from_iter(fingerprint.as_bytes().chunks(8).map(String::from_utf8_lossy)).join(" ")
+}

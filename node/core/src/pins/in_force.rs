@@ -1,0 +1,106 @@
+//! The version of the pinned keys that is in force, and what the node remembers of the earlier ones.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::calendar::days_after;
+use crate::canonical::Hex32;
+use crate::pins::Pins;
+use crate::spiffe::{Role, SpiffeId};
+use crate::timestamp::Timestamp;
+use crate::violation::Violations;
+
+/// One version of the document. The file `pins` in the node's data folder has the newest.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct PinsVersion {
+    /// From 1.
+    pub version: u64,
+    /// Later than that of the version before, whatever the clock says. It decides which of two versions is newer,
+    /// because numbers repeat after a restore.
+    pub at: Timestamp,
+    /// Its author and its approver. `None` if it was made on the node's machine.
+    pub by: Option<[SpiffeId; 2]>,
+    pub pins: Pins,
+}
+
+impl PinsVersion {
+    /// Reads and checks the contents of the file.
+    ///
+    /// # Errors
+    /// Every invalid field.
+    pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
+        let read: Self = crate::canonical::from_slice(bytes)?;
+        read.pins.check().map(|()| read)
+    }
+
+    /// The version that follows `last`.
+    pub fn after(last: Option<&Self>, pins: Pins, by: Option<[SpiffeId; 2]>, now: Timestamp) -> Self {
+        let later = last.and_then(|last| Timestamp::from_micros(last.at.as_micros().saturating_add(1)));
+        let version = last.map_or(0, |last| last.version).saturating_add(1);
+        Self { version, at: later.map_or(now, |later| later.max(now)), by, pins }
+    }
+}
+
+/// The newest version, as the store keeps it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PinsInForce {
+    pub applied: PinsVersion,
+    /// For each name: since when only keys that are still pinned have been admitted under it.
+    since: BTreeMap<String, Timestamp>,
+    pub unconfirmed: Option<Unconfirmed>,
+}
+
+/// A change that came from the file, and that no auditor has confirmed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unconfirmed {
+    /// When the node read it.
+    pub at: Timestamp,
+    /// Whether it switched pinning off.
+    pub is_off: bool,
+    /// The auditors' keys before the change.
+    auditors: BTreeSet<Hex32>,
+}
+
+impl Unconfirmed {
+    /// For how many days everybody is warned before an auditor with a new key can confirm.
+    const NEW_KEY_DAYS: u32 = 14;
+
+    /// From when the holder of a key can confirm it. `None` stands for at once.
+    ///
+    /// INVARIANT: whoever made the change cannot end its warning with a certificate that they issue to themselves.
+    pub fn confirmable_from(&self, key: Hex32) -> Option<Timestamp> {
+        (!self.auditors.contains(&key)).then(|| days_after(self.at, Self::NEW_KEY_DAYS))
+    }
+}
+
+impl PinsInForce {
+    /// The state after two people have applied a version.
+    pub fn approved(last: Option<&Self>, applied: PinsVersion, now: Timestamp) -> Self {
+        let lost: BTreeSet<&str> =
+            last.iter().flat_map(|it| it.applied.pins.beyond(&applied.pins)).map(|it| it.0).collect();
+        let kept = |name: &str| last.filter(|_| !lost.contains(name))?.since.get(name).copied();
+        let names = applied.pins.pins().filter(|_| applied.pins.enforced);
+        let since = names.map(|(name, ..)| (name.to_owned(), kept(name).unwrap_or(now))).collect();
+        Self { since, unconfirmed: last.and_then(|last| last.unconfirmed.clone()), applied }
+    }
+
+    /// The state after the node has found a newer version in its file: root has changed it, or a restore has kept it.
+    pub fn from_file(last: Option<&Self>, mut found: PinsVersion, now: Timestamp) -> Self {
+        let before = last.map(|last| &last.applied);
+        found.version = found.version.max(before.map_or(0, |it| it.version).saturating_add(1));
+        let is_off = before.is_some_and(|it| it.pins.enforced) && !found.pins.enforced;
+        let auditors = before.iter().flat_map(|it| it.pins.pins()).filter(|(_, role, _)| *role == Role::Auditor);
+        let unconfirmed = match last.and_then(|last| last.unconfirmed.clone()) {
+            Some(earlier) => Unconfirmed { at: now, is_off: is_off || earlier.is_off, ..earlier },
+            None => Unconfirmed { at: now, is_off, auditors: auditors.map(|(.., key)| key).collect() },
+        };
+        Self { unconfirmed: Some(unconfirmed), ..Self::approved(last, found, now) }
+    }
+
+    /// Whether a request of that time can only have been made with a key that is admitted now.
+    pub fn vouches_for(&self, author: &SpiffeId, requested: Timestamp) -> bool {
+        !self.applied.pins.enforced || self.since.get(author.name()).is_some_and(|since| *since <= requested)
+    }
+}
