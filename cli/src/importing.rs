@@ -1,11 +1,14 @@
 //! `comity import`: imports official lists into the node, and shows them.
 
 mod diff;
+mod folder;
 pub(crate) mod lists;
 mod reading;
 mod settings;
 mod show;
 mod storing;
+
+use std::path::PathBuf;
 
 use clap::{ArgMatches, Args as _, Command, FromArgMatches, Subcommand};
 use comity_core::subject::{Slug, SourceRecord};
@@ -21,13 +24,23 @@ use crate::session::Session;
 pub(crate) enum ImportCommand {
     /// Imports a list.
     List(Format, ListOptions),
-    /// Shows imported lists, or changes their settings.
-    Look(LookCommand),
+    /// Imports a folder, shows imported lists, or changes their settings.
+    Other(OtherVerb),
 }
 
-/// The verbs about imported lists.
+/// The verbs that are not formats.
 #[derive(Debug, Clone, Subcommand)]
-pub(crate) enum LookCommand {
+pub(crate) enum OtherVerb {
+    /// Import the lists of a folder whose files were replaced since the last run, for a daily job
+    ///
+    /// The file lists.txt in the folder has a line for each list, with the format, its files and any options, such as
+    /// `un-xml consolidated.xml`. If one list fails, the others are still imported, and the exit code is 1.
+    #[command(after_long_help = "Examples:\n  comity import folder /srv/comity-lists")]
+    Folder {
+        /// The folder
+        #[arg(value_name = "DIR")]
+        folder: PathBuf,
+    },
     /// List the imported lists and their dates
     #[command(after_long_help = "Examples:\n  comity import lists\n  comity import lists --of un-sc")]
     Lists {
@@ -78,7 +91,7 @@ impl FromArgMatches for ImportCommand {
             Some((name, options)) if let Ok(format) = name.parse() => {
                 Ok(Self::List(format, ListOptions::from_arg_matches(options)?))
             }
-            _ => LookCommand::from_arg_matches(matches).map(Self::Look),
+            _ => OtherVerb::from_arg_matches(matches).map(Self::Other),
         }
     }
 
@@ -90,7 +103,7 @@ impl FromArgMatches for ImportCommand {
 
 impl Subcommand for ImportCommand {
     fn augment_subcommands(command: Command) -> Command {
-        LookCommand::augment_subcommands(command.subcommands(Format::all().map(of_format)))
+        OtherVerb::augment_subcommands(command.subcommands(Format::all().map(of_format)))
     }
 
     fn augment_subcommands_for_update(command: Command) -> Command {
@@ -98,7 +111,7 @@ impl Subcommand for ImportCommand {
     }
 
     fn has_subcommand(name: &str) -> bool {
-        name.parse::<Format>().is_ok() || LookCommand::has_subcommand(name)
+        name.parse::<Format>().is_ok() || OtherVerb::has_subcommand(name)
     }
 }
 
@@ -120,13 +133,14 @@ fn of_format(format: Format) -> Command {
 pub(crate) async fn run(command: ImportCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         ImportCommand::List(format, options) => storing::run(format, options, session).await,
-        ImportCommand::Look(LookCommand::Lists { of, limit }) => lists::run(of, limit, session).await,
-        ImportCommand::Look(LookCommand::Show { record }) => show::run(&record, session).await,
-        ImportCommand::Look(LookCommand::Diff(options)) => diff::run(options, session).await,
-        ImportCommand::Look(LookCommand::Retire { list, undo }) => {
+        ImportCommand::Other(OtherVerb::Folder { folder }) => folder::run(&folder, session).await,
+        ImportCommand::Other(OtherVerb::Lists { of, limit }) => lists::run(of, limit, session).await,
+        ImportCommand::Other(OtherVerb::Show { record }) => show::run(&record, session).await,
+        ImportCommand::Other(OtherVerb::Diff(options)) => diff::run(options, session).await,
+        ImportCommand::Other(OtherVerb::Retire { list, undo }) => {
             settings::update(&list, Some(!undo), None, session).await
         }
-        ImportCommand::Look(LookCommand::Remind { list, after_days }) => {
+        ImportCommand::Other(OtherVerb::Remind { list, after_days }) => {
             settings::update(&list, None, Some(after_days), session).await
         }
     }

@@ -33,6 +33,8 @@ def test(machines, step):
     check(fr.run(f"readlink /proc/{fr.node_pid()}/exe") == "/usr/bin/comity-node", "the old program still runs")
     check(fr.run("command -v comity") == "/usr/bin/comity", "the old command is still found first")
     fr.run("systemd-analyze verify --man=no comity-node.service comity-backup.service comity-backup.timer")
+    fr.run("systemd-analyze verify --man=no comity-import.service comity-import.timer")
+    fr.run("! systemctl is-enabled --quiet comity-import.timer")
     before = fr.node_pid()
     fr.run("systemctl reload comity-node")
     serves()

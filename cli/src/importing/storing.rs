@@ -33,7 +33,7 @@ pub(super) const LONG_ABOUT: &str = "The list is stored on the node as a snapsho
 pub(crate) struct ListOptions {
     /// The list's files, as the authority publishes them; they may be compressed with gzip or ZIP
     #[arg(required = true, value_name = "FILE")]
-    files: Vec<PathBuf>,
+    pub(super) files: Vec<PathBuf>,
     /// Import only the records of this programme; may be repeated
     #[arg(long, value_name = "CODE", conflicts_with = "record")]
     programme: Vec<String>,
@@ -74,30 +74,54 @@ pub(crate) struct ListOptions {
     marking: MarkingOptions,
 }
 
+impl ListOptions {
+    /// Whether they are right for each new file of a list, without a person who looks at it.
+    pub(super) fn is_routine(&self) -> bool {
+        !self.force && !self.dry_run && self.record.is_none() && self.published.is_none()
+    }
+
+    fn settings(&self, format: Format) -> Result<(ImportSettings, Hints), Failure> {
+        let list = match self.list.clone() {
+            Some(list) => format.check_list(&list, &self.files).map(|()| list).map_err(Failure::error)?,
+            None => format.list_in(&self.files).parse().map_err(|_| {
+                Failure::usage(format!("{format}: several authorities use this format: name the list with --list NAME"))
+            })?,
+        };
+        let as_of = self.published.and_then(|day| Date::new(day.year(), day.month()?, day.day()?).ok());
+        let what = ImportSettings {
+            format,
+            member: self.member.or_else(|| format.member()),
+            published: self.published,
+            force: self.force,
+            programmes: self.programme.iter().map(|code| comity_import::text::title(code)).collect(),
+            imposes: self.imposes.iter().cloned().map(crate::typed::measure_kind).collect(),
+            list,
+        };
+        Ok((what, Hints { code_page: self.encoding, day_order: self.dates, as_of }))
+    }
+}
+
+/// Imports a list, and reports only the records that cannot be read.
+pub(super) async fn store_quietly(
+    format: Format,
+    options: ListOptions,
+    session: &mut Session<'_>,
+) -> Result<Imported, Failure> {
+    let (what, hints) = options.settings(format)?;
+    let reading = Reading::begin(session, hints, format, what.list.clone(), options.files);
+    let (tally, _, imported) = store(session, reading, &what).await?;
+    report_skipped(session, &tally);
+    Ok(imported)
+}
+
 pub(super) async fn run(format: Format, options: ListOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let list = match options.list.clone() {
-        Some(list) => format.check_list(&list, &options.files).map(|()| list).map_err(Failure::error)?,
-        None => format.list_in(&options.files).parse().map_err(|_| {
-            Failure::usage(format!("{format}: several authorities use this format: name the list with --list NAME"))
-        })?,
-    };
-    let as_of = options.published.and_then(|day| Date::new(day.year(), day.month()?, day.day()?).ok());
-    let hints = Hints { code_page: options.encoding, day_order: options.dates, as_of };
+    let (what, hints) = options.settings(format)?;
     if let Some(id) = options.record {
-        let mut found = find(session, hints, format, list, options.files, &id).await?;
+        let mut found = find(session, hints, format, what.list, options.files, &id).await?;
         found.remove_former_ids();
         let marking = options.marking.marking(session).await?;
         return show::read(session, &found, marking, options.draft).await;
     }
-    let what = ImportSettings {
-        format,
-        member: options.member.or_else(|| format.member()),
-        published: options.published,
-        force: options.force,
-        programmes: options.programme.iter().map(|code| comity_import::text::title(code)).collect(),
-        imposes: options.imposes.into_iter().map(crate::typed::measure_kind).collect(),
-        list,
-    };
     let reading = Reading::begin(session, hints, format, what.list.clone(), options.files);
     if options.dry_run {
         let (tally, kept) = count(reading.storing_nothing(" --dry-run".to_owned()), &what).await?;

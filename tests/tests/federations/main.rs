@@ -19,6 +19,7 @@ mod client;
 mod clocks;
 mod contact;
 mod corrections;
+mod daily_import;
 mod decided_meanwhile;
 mod delistings;
 mod demo;
