@@ -100,8 +100,8 @@ pub(crate) enum PkiCommand {
     Sign(sign::SignOptions),
     /// Pack your certificate and your own key as a .p12 file, which a browser imports
     ///
-    /// Run it where `comity pki request` made the key, and again for each renewed certificate. The file is written beside
-    /// the key.
+    /// Run it where `comity pki request` made the key, and again for each renewed certificate. The file is written
+    /// beside the key.
     #[command(after_long_help = "Examples:\n  comity pki pack operator-desk-7.pem")]
     Pack(pack::PackOptions),
     /// Revoke certificates of a person or node, for example after a theft

@@ -151,7 +151,7 @@ pub(crate) enum PolicyCommand {
         #[arg(long, conflicts_with_all = ["apply", "example"])]
         document: bool,
     },
-    /// Show the keys that the node admits under each name and role, or change them; another person must approve a change
+    /// Show the keys that the node admits under each name and role, or change them; another person must approve
     ///
     /// Whoever has your authority's key can issue a certificate in any name. With pinning on, it opens nothing.
     #[command(after_long_help = "Examples:\n  comity policy pins\n  comity policy pins --document > pins.yaml\n  \

@@ -99,11 +99,15 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
         Reason::OwnRights => "repeat this with the context of another approver",
-        Reason::KeyNotPinned => "give the fingerprint to your policy officer, for  comity policy pins --apply FILE",
+        Reason::KeyNotPinned => {
+            "if you made this key with  comity pki request, give its fingerprint to your policy officer; else make one"
+        }
         Reason::ImportsOnly => "comity context list, then repeat this with --context NAME of a person",
         Reason::AuthorNotPinned => "comity approve no APPROVAL --reason TEXT",
         Reason::KeyTooNew => "repeat this with the context of an auditor whose key was pinned, or wait until then",
-        Reason::WouldLockOut => "a policy officer corrects the file, for  comity policy pins --apply FILE",
+        Reason::WouldLockOut => {
+            "call with a key from  comity pki request, and have that in the file; a renewal may replace any other key"
+        }
         Reason::NoSuchEntry => "comity list list --all",
         Reason::SegmentsMissing => "comity node status, and repeat this once no segment is missing",
         Reason::NodeKeyNeeded => {

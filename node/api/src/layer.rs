@@ -230,7 +230,7 @@ impl Shared {
         }
     }
 
-    /// Returns an answer whose record is durable. A stream is made to end if the log later fails, or its key is unpinned.
+    /// Returns an answer whose record is durable. A stream ends if the log later fails, or its key is unpinned.
     fn recorded(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, answer: Answer) -> Answer {
         let Some(rpc) = row.filter(|rpc| rpc.ends_with_log) else { return answer };
         answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.peer.clone(), body)))

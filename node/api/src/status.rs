@@ -155,7 +155,9 @@ pub(crate) fn not_admitted(why: NotAdmitted, caller: &Peer) -> Status {
         NotAdmitted::NotPinned => {
             (Reason::KeyNotPinned, format!("your key is not pinned for {name} as {role}; its fingerprint is {key}"))
         }
-        NotAdmitted::ImportsOnly => (Reason::ImportsOnly, format!("{name} may only import official lists")),
+        NotAdmitted::ImportsOnly => {
+            (Reason::ImportsOnly, format!("{name} may only make ordinary imports of official lists"))
+        }
     };
     let details = ErrorDetails::with_error_info(reason.as_str(), DOMAIN, [(FINGERPRINT.to_owned(), key.to_string())]);
     Status::with_error_details(Code::PermissionDenied, message, details)

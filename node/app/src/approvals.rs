@@ -285,6 +285,7 @@ impl Approvals {
             }
             Action::Pins(action) => self.pins.carry_out(action, author, approver).await,
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
+                self.pins.note_restored().await?;
                 let declared =
                     self.confirmation.declare_loss(&self.store, author, approver, lost.clone(), reason.clone()).await?;
                 self.warn_of_restored_policies().await.map(|()| declared)

@@ -213,6 +213,15 @@ impl PinnedKeys {
         self.store(next).await
     }
 
+    /// Warns that a restore may have brought back keys that were removed, or undone that pinning was switched on.
+    pub(crate) async fn note_restored(&self) -> Result<(), AppError> {
+        let _file = self.file.lock().await;
+        match self.in_force().filter(|last| !last.applied.pins.keys.is_empty()) {
+            Some(last) => self.store(last.restored(comity_system::now())).await,
+            None => Ok(()),
+        }
+    }
+
     fn version_and_pins(&self) -> (u64, Pins) {
         self.in_force().map(|it| (it.applied.version, it.applied.pins.clone())).unwrap_or_default()
     }

@@ -109,8 +109,8 @@ enum Command {
     Restore(Box<restore::Args>),
     /// Switch key pinning off, if nobody who could change the pinned keys can sign in
     ///
-    /// Root runs this, whether or not the node runs. The access log records it, and everybody is warned until an auditor
-    /// confirms it.
+    /// Root runs this, whether or not the node runs. The access log records it, and everybody is warned until an
+    /// auditor confirms it.
     #[command(after_long_help = "Example:\n  comity-node unpin")]
     Unpin {
         #[command(flatten)]

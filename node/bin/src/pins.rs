@@ -24,7 +24,7 @@ pub(crate) enum UnpinError {
     File(#[from] PinsFileError),
     #[error("{} cannot be used: run this as root", path.display())]
     DataDir { path: PathBuf, source: std::io::Error },
-    #[error("{} has no file `pins`. If keys are pinned, start the node, which writes it, and repeat this", .0.display())]
+    #[error("{} has no file `pins`. If keys are pinned, start the node to write it, and repeat this", .0.display())]
     NoFile(PathBuf),
 }
 

@@ -148,7 +148,13 @@ impl Pins {
         let own = before.pins().filter(|(name, ..)| *name == approver.name()).map(|(.., key)| key);
         let own: BTreeSet<Hex32> = own.chain([calling]).collect();
         let is_own = |(name, _, key): &Pin<'_>| *name == approver.name() || own.contains(key);
-        self.beyond(before).filter(is_own).any(|pin| pin != (approver.name(), approver.role(), calling))
+        let new = self.pins().filter(|pin| self.switches_on(before) || !before.has(*pin));
+        new.filter(is_own).any(|pin| pin != (approver.name(), approver.role(), calling))
+    }
+
+    /// Whether all its keys count as new, because one person could add some while pinning was off.
+    pub fn switches_on(&self, before: &Self) -> bool {
+        self.enforced && !before.enforced
     }
 
     /// What differs from `before`, as the access log names it. The text beside a view is `role/name`, or a name.

@@ -22,7 +22,8 @@ async fn a_job_imports_only_replaced_files_and_can_do_nothing_else() {
     let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     let pins = setup.file("pins.yaml", "enforced: false\nimports_only: [desk-1]\n");
     setup.approved("FR", Policy, &["policy", "pins", "--apply", &pins]).await;
-    for command in [&["proposal", "list"][..], &["ballot", "list"], &["import", "retire", "one"]] {
+    let forced = ["import", "un-xml", &setup.file("forced.xml", &list_of("ADA DOE")), "--force"];
+    for command in [&["proposal", "list"][..], &["ballot", "list"], &["import", "retire", "one"], &forced] {
         setup.refused(Exit::RoleMayNot, "FR", Operator, command, &["IMPORTS_ONLY"]).await;
     }
 

@@ -9,6 +9,7 @@ use comity_core::access::Touched;
 use comity_core::canonical;
 use comity_core::designation::Designation;
 use comity_core::list::EntryId;
+use comity_core::pins::NotAdmitted;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_proto::v1;
 use comity_store::official::{Change, ListSettings};
@@ -46,6 +47,10 @@ impl v1::import_service_server::ImportService for Imports {
         let first = messages.message().await?.ok_or_else(cut_short)?;
         let list: Slug = parse("list", &first.list)?;
         scope.touch(Touched::resource(list.as_str()));
+        // Only a person overrules the checks of a list.
+        if first.anyway && !self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
+            return Err(status::not_admitted(NotAdmitted::ImportsOnly, &caller.peer));
+        }
         let author = &caller.peer.id;
         let call = Repeatable::of_message(&self.node, &caller, scope, &first, &first.request_id)?;
         let guard = match call.begin_stream().await? {

@@ -40,7 +40,8 @@ impl v1::node_service_server::NodeService for Nodes {
         let list = self.node.agreed_list.list_view();
         let hidden = self.node.policies.uncounted(&caller.peer.id).await.map_err(status::of)?;
         // This call is exempt from the pinned keys, but its counts of records are not.
-        let hidden = hidden.filter(|_| self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key));
+        let is_admitted = self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key);
+        let hidden = hidden.filter(|_| is_admitted);
         let (may_count, hidden) = (hidden.is_some(), hidden.unwrap_or_default());
         let copies = self.node.exchange.copies_held(&hidden).await.map_err(status::of)?;
         let mut peers = Vec::new();
@@ -114,10 +115,13 @@ impl v1::node_service_server::NodeService for Nodes {
             message: it.to_string(),
             code: Some(convert::code(&it)),
         };
-        let of_losses = self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?;
+        let of_losses = match is_admitted {
+            true => self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?,
+            false => Vec::new(),
+        };
         let of_groups = self.node.policies.group_warnings().await.map_err(status::of)?;
         let of_lists = self.node.official_lists.stale_warning().await.map_err(status::of)?;
-        let sees_sizes = may_count || caller.peer.id.role() == Role::Admin;
+        let sees_sizes = may_count || is_admitted && caller.peer.id.role() == Role::Admin;
         let of_node = self.node.upkeep.warnings().into_iter();
         let of_node = of_node.filter(|warning| sees_sizes || !matches!(warning, Warning::DiskFullSoon { .. }));
         let consensus = self.node.agreed_list.consensus();

@@ -59,9 +59,8 @@ impl Approvals {
                 (before.map(|before| json(before.as_bytes())).transpose()?, Some(json(document.as_bytes())?))
             }
             Action::Pins(PinsAction::Pins { before, after, .. }) => {
-                // INVARIANT: whoever switches pinning on sees every key. While it was off, one person could add some.
-                let is_switched_on = after.enforced && !before.enforced;
-                ((!is_switched_on).then(|| json!(before)), Some(json!(after)))
+                // INVARIANT: whoever switches pinning on sees every key.
+                ((!after.switches_on(before)).then(|| json!(before)), Some(json!(after)))
             }
             Action::Record(RecordAction::Custody { event, .. }) => {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))

@@ -125,4 +125,9 @@ async fn a_store_that_lacks_the_newest_pins_takes_them_from_the_file_and_warns()
     confirm(AUDITOR, 2).await.unwrap();
     restored.pins.load().await.unwrap();
     assert_eq!(is_off_and_unconfirmed(&restored), None);
+    assert_eq!(restored.pins.in_force().unwrap().applied.by, None, "the file proves nobody's approval");
+
+    // The store and the file agree if both are from the backup.
+    restored.pins.note_restored().await.unwrap();
+    assert_eq!(is_off_and_unconfirmed(&restored), Some(false));
 }

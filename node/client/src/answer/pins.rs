@@ -17,7 +17,7 @@ pub struct PinnedKeys {
     /// 0 before the first one.
     pub version: u64,
     pub apply_time: Option<Timestamp>,
-    /// `None` for a version that was made on the node's machine.
+    /// `None` for a version that the node took from its file.
     pub author: Option<SpiffeId>,
     pub approver: Option<SpiffeId>,
     /// When the node took a change from its file, if no auditor has confirmed that.

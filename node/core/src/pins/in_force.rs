@@ -20,7 +20,7 @@ pub struct PinsVersion {
     /// Later than that of the version before, whatever the clock says. It decides which of two versions is newer,
     /// because numbers repeat after a restore.
     pub at: Timestamp,
-    /// Its author and its approver. `None` if it was made on the node's machine.
+    /// Its author and its approver. `None` if the node took it from the file, where anybody could be named.
     pub by: Option<[SpiffeId; 2]>,
     pub pins: Pins,
 }
@@ -52,7 +52,7 @@ pub struct PinsInForce {
     pub unconfirmed: Option<Unconfirmed>,
 }
 
-/// A change that came from the file, and that no auditor has confirmed.
+/// A change that came from the file or from a restore, and that no auditor has confirmed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unconfirmed {
     /// When the node read it.
@@ -66,6 +66,15 @@ pub struct Unconfirmed {
 impl Unconfirmed {
     /// For how many days everybody is warned before an auditor with a new key can confirm.
     const NEW_KEY_DAYS: u32 = 14;
+
+    fn after(last: Option<&PinsInForce>, is_off: bool, at: Timestamp) -> Self {
+        let pins = last.iter().flat_map(|it| it.applied.pins.pins());
+        let auditors = pins.filter(|(_, role, _)| *role == Role::Auditor).map(|(.., key)| key).collect();
+        match last.and_then(|last| last.unconfirmed.clone()) {
+            Some(earlier) => Self { at, is_off: is_off || earlier.is_off, ..earlier },
+            None => Self { at, is_off, auditors },
+        }
+    }
 
     /// From when the holder of a key can confirm it. `None` stands for at once.
     ///
@@ -90,13 +99,15 @@ impl PinsInForce {
     pub fn from_file(last: Option<&Self>, mut found: PinsVersion, now: Timestamp) -> Self {
         let before = last.map(|last| &last.applied);
         found.version = found.version.max(before.map_or(0, |it| it.version).saturating_add(1));
+        found.by = None;
         let is_off = before.is_some_and(|it| it.pins.enforced) && !found.pins.enforced;
-        let auditors = before.iter().flat_map(|it| it.pins.pins()).filter(|(_, role, _)| *role == Role::Auditor);
-        let unconfirmed = match last.and_then(|last| last.unconfirmed.clone()) {
-            Some(earlier) => Unconfirmed { at: now, is_off: is_off || earlier.is_off, ..earlier },
-            None => Unconfirmed { at: now, is_off, auditors: auditors.map(|(.., key)| key).collect() },
-        };
-        Self { unconfirmed: Some(unconfirmed), ..Self::approved(last, found, now) }
+        Self { unconfirmed: Some(Unconfirmed::after(last, is_off, now)), ..Self::approved(last, found, now) }
+    }
+
+    /// The state after a loss was declared. Later changes may be lost with the file, and nothing would show it.
+    #[must_use]
+    pub fn restored(&self, now: Timestamp) -> Self {
+        Self { unconfirmed: Some(Unconfirmed::after(Some(self), false, now)), ..self.clone() }
     }
 
     /// Whether a request of that time can only have been made with a key that is admitted now.

@@ -76,6 +76,8 @@ fn an_approver_gains_only_the_key_and_role_of_their_call() {
     ] {
         assert_eq!(enforced(after).gives_more_to(&id("approver/a"), key(1), &before), gains, "{after:?}");
     }
+    let off = Pins { enforced: false, ..before.clone() };
+    assert!(before.gives_more_to(&id("approver/a"), key(1), &off), "nobody vouches for a key from while it was off");
 }
 
 #[test]
