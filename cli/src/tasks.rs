@@ -171,6 +171,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::FinishDraft { proposal, .. } => format!("comity proposal show {proposal}"),
         TaskKind::ExtendGroupPolicy { .. } => "comity policy group list".to_owned(),
         TaskKind::ConfirmPins { .. } => "comity audit log --record pins;  comity policy pins --confirm".to_owned(),
+        TaskKind::ReviewQuarter { quarter } => format!("comity audit report --until '{quarter}' -O FILE"),
         TaskKind::ReportKey { .. } => "comity pki show YOUR-CERTIFICATE".to_owned(),
         TaskKind::RenewCertificate { .. } => "comity node status".to_owned(),
     }

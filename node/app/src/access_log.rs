@@ -6,6 +6,7 @@ mod connections;
 pub(crate) mod export;
 pub(crate) mod reading;
 mod recording;
+mod reviews;
 pub(crate) mod unwritten;
 pub(crate) mod watch;
 mod write_failure;
@@ -22,6 +23,7 @@ use comity_core::roster::Voter;
 use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
 use comity_store::access_log::AccessLog as StoredLog;
+use comity_store::notes::Notes;
 use comity_store::used_keys::UsedKeys;
 
 use crate::access_log::unwritten::Unwritten;
@@ -47,6 +49,8 @@ pub struct Fields {
     pub(crate) stored: StoredLog,
     /// Held while a key is compared with earlier ones.
     used_keys: tokio::sync::Mutex<UsedKeys>,
+    /// Held while a review is signed off.
+    notes: tokio::sync::Mutex<Notes>,
     members: Members,
     readers: Readers,
     settings: LogSettings,
@@ -76,6 +80,7 @@ impl AccessLog {
         Self(KnownSync::new(Fields {
             stored: store.access_log().clone(),
             used_keys: tokio::sync::Mutex::new(store.used_keys()),
+            notes: tokio::sync::Mutex::new(store.notes().clone()),
             members,
             readers,
             settings,

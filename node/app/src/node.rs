@@ -191,6 +191,7 @@ impl Node {
         );
         let tasks = Tasks::new(tasks::Rooms {
             store: store.clone(),
+            access_log: access_log.clone(),
             members: members.clone(),
             upkeep: upkeep.clone(),
             agreed_list: agreed_list.clone(),

@@ -267,12 +267,12 @@ impl Recalls {
         Ok(OutgoingRecalls { recalls: told.into_iter().map(sign).collect(), position, touched })
     }
 
-    /// Keeps a party's signed answer.
+    /// Keeps a party's signed answer, and returns how the access log names it.
     ///
     /// # Errors
     /// The party did not sign it, or it is not about a recall that was sent to the party.
     #[boxed]
-    pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<RecordId, AppError> {
+    pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<Touched, AppError> {
         let refuse = |problem: String| AppError::from(Violations::one("answer", FieldProblem::invalid(problem)));
         let key = self.members.node_key_of(party)?;
         let envelope = Envelope::from_bytes(answer).map_err(|e| refuse(e.to_string()))?;
@@ -287,7 +287,7 @@ impl Recalls {
             comity_system::now(),
         );
         match kept.await {
-            Ok(()) => Ok(statement.record),
+            Ok(()) => Ok(Touched::record(statement.record, None).by(statement.answer.as_str())),
             // A recall that was not addressed to this party gives the same error as a missing one.
             Err(RecallError::NotAsked { .. }) => Err(AppError::NotFound("recall")),
             Err(error) => Err(error.into()),

@@ -13,6 +13,7 @@ mod entries;
 pub(crate) mod item;
 mod policies;
 mod records;
+mod reviews;
 mod rooms;
 pub(crate) mod shown;
 mod ticking;
@@ -143,6 +144,7 @@ impl Tasks {
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
             S::Certificates => true,
+            S::Reviews => role == Role::Auditor,
         };
         S::ALL.iter().copied().filter(|source| is_for_role(source) && (has_list || !reads_list(*source))).collect()
     }
@@ -209,6 +211,7 @@ impl Tasks {
                 TaskSource::Recalls => self.printouts(of).await?,
                 TaskSource::Messages => self.blocked_messages(of).await?,
                 TaskSource::Policies => self.expiring_policies(of),
+                TaskSource::Reviews => self.unreviewed_quarter(of).await?,
                 TaskSource::Groups => self.new_group_members(of).await?,
                 TaskSource::Certificates => {
                     [self.older_keys(of).await?, self.unconfirmed_pins(of), self.expiring_certificates(of)].concat()

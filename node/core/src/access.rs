@@ -9,6 +9,7 @@ mod loss;
 mod origin;
 mod quorum;
 pub mod reconcile;
+pub mod review;
 pub mod routine;
 mod segment;
 pub mod witness;

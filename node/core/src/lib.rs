@@ -49,6 +49,7 @@ mod phrases;
 pub mod pins;
 pub mod policy_preview;
 pub mod proposal;
+pub mod quarter;
 pub mod reached;
 pub mod reason;
 pub mod recall;

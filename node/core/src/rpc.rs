@@ -198,6 +198,10 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("AuditService/ListArchivedSegments", AUDITORS, ["viewed archives of the access log", "consultation des archives du journal des accès"]),
     Rpc::for_people("AuditService/ListWitnessConflicts", AUDITORS, ["viewed conflicts in partners’ access logs", "consultation des conflits dans les journaux des partenaires"]),
     Rpc::for_people("AuditService/ListAuditedTitles", AUDITORS, ["read titles only, as an auditor", "lecture des seuls titres, pour le contrôle"]),
+    Rpc::for_people("AuditService/SignOffReview", AUDITORS,
+        ["asked to sign off a review", "demande de visa d’une revue"]).repeatable(),
+    Rpc::for_people("AuditService/GetLastSignOff", AUDITORS,
+        ["looked up the last review", "consultation de la dernière revue"]),
     Rpc::for_people("AuditService/ExportAccessLog", AUDITORS, ["exported a part of the access log, with its proof", "exportation d’une partie du journal des accès, avec sa preuve"]).stream(),
 
     Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY,

@@ -11,6 +11,7 @@ use crate::dossier::DossierChange;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::party_group::GroupName;
+use crate::quarter::Quarter;
 use crate::subject::Slug;
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 
@@ -117,6 +118,8 @@ crate::code::codes! {
         RenewPolicy = "RENEW_POLICY" { party: MemberId },
         #[error("decide whether the new members of {group} get its policy")]
         ExtendGroupPolicy = "EXTEND_GROUP_POLICY" { group: GroupName, parties: Vec<MemberId> },
+        #[error("review the access log up to the end of {quarter}, and sign it off")]
+        ReviewQuarter = "REVIEW_QUARTER" { quarter: Quarter },
         #[error("renew the {certificate} certificate")]
         RenewCertificate = "RENEW_CERTIFICATE" { certificate: OwnCertificate },
     }
@@ -280,6 +283,7 @@ crate::words! {
         Policies = "policies",
         Groups = "groups",
         Certificates = "certificates",
+        Reviews = "reviews",
     }
 }
 

@@ -3170,6 +3170,53 @@ pub struct ExportAccessLogResponse {
     #[prost(uint64, tag = "2")]
     pub archived: u64,
 }
+/// What an auditor signs off.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Review {
+    /// The period includes both its ends. Without `since`, it begins with the log.
+    #[prost(message, optional, tag = "1")]
+    pub since: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(message, optional, tag = "2")]
+    pub until: ::core::option::Option<::prost_types::Timestamp>,
+    /// The checkpoint up to which the report has read the log. The root is in hexadecimal.
+    #[prost(string, tag = "3")]
+    pub origin: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "4")]
+    pub size: u64,
+    #[prost(string, tag = "5")]
+    pub root: ::prost::alloc::string::String,
+    /// Of the report's JSON, in hexadecimal.
+    #[prost(string, tag = "6")]
+    pub report_sha256: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignOff {
+    #[prost(uint64, tag = "1")]
+    pub leaf: u64,
+    /// SPIFFE id.
+    #[prost(string, tag = "2")]
+    pub who: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub time: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(message, optional, tag = "4")]
+    pub review: ::core::option::Option<Review>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SignOffReviewRequest {
+    #[prost(message, optional, tag = "1")]
+    pub review: ::core::option::Option<Review>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLastSignOffRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetLastSignOffResponse {
+    /// Absent before the first one.
+    #[prost(message, optional, tag = "1")]
+    pub sign_off: ::core::option::Option<SignOff>,
+}
 /// Generated client implementations.
 pub mod audit_service_client {
     #![allow(
@@ -3493,6 +3540,54 @@ pub mod audit_service_client {
                 .insert(GrpcMethod::new("comity.v1.AuditService", "ExportAccessLog"));
             self.inner.server_streaming(req, path, codec).await
         }
+        /// Writes a leaf which says that the caller has reviewed a period. Its checkpoint must be of this log, and the period
+        /// must leave no gap after the last one.
+        pub async fn sign_off_review(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SignOffReviewRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignOff>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.AuditService/SignOffReview",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.AuditService", "SignOffReview"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The sign-off whose period ends last.
+        pub async fn get_last_sign_off(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetLastSignOffRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLastSignOffResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.AuditService/GetLastSignOff",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.AuditService", "GetLastSignOff"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -3599,6 +3694,20 @@ pub mod audit_service_server {
             request: tonic::Request<super::ExportAccessLogRequest>,
         ) -> std::result::Result<
             tonic::Response<Self::ExportAccessLogStream>,
+            tonic::Status,
+        >;
+        /// Writes a leaf which says that the caller has reviewed a period. Its checkpoint must be of this log, and the period
+        /// must leave no gap after the last one.
+        async fn sign_off_review(
+            &self,
+            request: tonic::Request<super::SignOffReviewRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignOff>, tonic::Status>;
+        /// The sign-off whose period ends last.
+        async fn get_last_sign_off(
+            &self,
+            request: tonic::Request<super::GetLastSignOffRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetLastSignOffResponse>,
             tonic::Status,
         >;
     }
@@ -4093,6 +4202,97 @@ pub mod audit_service_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.AuditService/SignOffReview" => {
+                    #[allow(non_camel_case_types)]
+                    struct SignOffReviewSvc<T: AuditService>(pub Arc<T>);
+                    impl<
+                        T: AuditService,
+                    > tonic::server::UnaryService<super::SignOffReviewRequest>
+                    for SignOffReviewSvc<T> {
+                        type Response = super::SignOff;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SignOffReviewRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AuditService>::sign_off_review(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SignOffReviewSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.AuditService/GetLastSignOff" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetLastSignOffSvc<T: AuditService>(pub Arc<T>);
+                    impl<
+                        T: AuditService,
+                    > tonic::server::UnaryService<super::GetLastSignOffRequest>
+                    for GetLastSignOffSvc<T> {
+                        type Response = super::GetLastSignOffResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetLastSignOffRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AuditService>::get_last_sign_off(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetLastSignOffSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -17815,7 +18015,7 @@ pub struct Pins {
     /// JSON: `enforced`, `keys` by name and role, and `imports_only`.
     #[prost(bytes = "vec", tag = "2")]
     pub document: ::prost::alloc::vec::Vec<u8>,
-    /// Both are empty for a version that was made on the node's machine.
+    /// Both are empty for a version that the node took from its file.
     #[prost(string, tag = "3")]
     pub author: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]

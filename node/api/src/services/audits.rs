@@ -2,8 +2,10 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, ReadLeaf, WatchRange};
+use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, Node, ReadLeaf, WatchRange};
+use comity_core::access::review::{REVIEW, Review, SignOff};
 use comity_core::access::{Outcome, Touched};
 use comity_core::canonical::Hex32;
 use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
@@ -15,8 +17,9 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
-use crate::convert::{self, parse_optional};
+use crate::convert::{self, parse, parse_optional};
 use crate::paging::{page, position};
+use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::{status, witnessing};
@@ -109,8 +112,57 @@ fn filter(asked: Option<v1::AccessRecordFilter>, scope: &AccessScope) -> Result<
     Ok((filter, words))
 }
 
+fn review(asked: Option<v1::Review>) -> Result<Review, Status> {
+    let required = |field| status::field(field, FieldProblem::Required);
+    let asked = asked.ok_or_else(|| required("review"))?;
+    Ok(Review {
+        since: convert::from_time("review.since", asked.since)?,
+        until: convert::from_time("review.until", asked.until)?.ok_or_else(|| required("review.until"))?,
+        root: parse("review.root", &asked.root)?,
+        report_sha256: parse("review.report_sha256", &asked.report_sha256)?,
+        origin: asked.origin,
+        size: asked.size,
+    })
+}
+
+fn sign_off(SignOff { leaf, who, at, review }: SignOff) -> v1::SignOff {
+    let review = v1::Review {
+        since: review.since.and_then(convert::time),
+        until: convert::time(review.until),
+        origin: review.origin,
+        size: review.size,
+        root: review.root.to_string(),
+        report_sha256: review.report_sha256.to_string(),
+    };
+    v1::SignOff { leaf, who: who.to_string(), time: convert::time(at), review: Some(review) }
+}
+
 #[tonic::async_trait]
 impl v1::audit_service_server::AuditService for Audits {
+    async fn sign_off_review(
+        &self,
+        request: Request<v1::SignOffReviewRequest>,
+    ) -> Result<Response<v1::SignOff>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        scope.touch(Touched::resource(REVIEW));
+        let review = review(request.into_inner().review)?;
+        let connection = (caller.remote.to_string(), caller.peer.logged.touched_key());
+        let sign = move |node: Arc<Node>, who| async move {
+            node.access_log.sign_off(&who, connection, review).await.map(sign_off).map_err(status::of)
+        };
+        call.answer_once(sign).await.map(Response::new)
+    }
+
+    async fn get_last_sign_off(
+        &self,
+        request: Request<v1::GetLastSignOffRequest>,
+    ) -> Result<Response<v1::GetLastSignOffResponse>, Status> {
+        context(&request)?.1.touch(Touched::resource(REVIEW));
+        let last = self.node.access_log.last_sign_off().await.map_err(status::of)?;
+        Ok(Response::new(v1::GetLastSignOffResponse { sign_off: last.map(sign_off) }))
+    }
+
     async fn list_audited_titles(
         &self,
         request: Request<v1::ListTitlesRequest>,

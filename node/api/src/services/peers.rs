@@ -103,8 +103,7 @@ impl v1::peer_service_server::PeerService for Peers {
         let (caller, scope) = context(&request)?;
         let request = request.into_inner();
         self.ensure_federation(&request.federation)?;
-        let record = self.node.recalls.keep_answer(caller.peer.member, &request.answer).await.map_err(status::of)?;
-        scope.touch(Touched::record(record, None));
+        scope.touch(self.node.recalls.keep_answer(caller.peer.member, &request.answer).await.map_err(status::of)?);
         Ok(Response::new(v1::AnswerRecallResponse {}))
     }
 }

@@ -10,6 +10,7 @@ use comity_core::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_store::NationalStore;
 
+use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::approvals::view::Undecided;
@@ -27,6 +28,7 @@ use crate::upkeep::Upkeep;
 /// The rooms from which tasks are derived.
 pub struct Rooms {
     pub(crate) store: NationalStore,
+    pub(crate) access_log: AccessLog,
     pub(crate) members: Members,
     pub(crate) upkeep: Upkeep,
     pub(crate) agreed_list: AgreedList,

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use serde::{Serialize, Serializer};
+
 use crate::anomaly::rules::Rule;
 use crate::count::counted;
 use crate::member::MemberId;
@@ -34,9 +36,12 @@ impl fmt::Display for Identity {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// Its serialized form is what `comity audit anomalies` prints.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
+    #[serde(serialize_with = "as_text")]
     pub rule: Rule,
+    #[serde(serialize_with = "as_text")]
     pub who: Identity,
     /// The time of the first access.
     pub from: Timestamp,
@@ -49,6 +54,10 @@ pub struct Finding {
     pub last_leaf: u64,
     /// A description in one sentence.
     pub sentence: String,
+}
+
+fn as_text<S: Serializer>(value: &impl fmt::Display, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(value)
 }
 
 /// A duration in its largest whole unit.

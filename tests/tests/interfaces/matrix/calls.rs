@@ -523,6 +523,12 @@ impl Caller<'_> {
                 v1::ApplyPinsRequest { document: br#"{"enforced":false}"#.to_vec(), ..Default::default() }
                     .encode_to_vec()
             }
+            "AuditService/GetLastSignOff" => v1::GetLastSignOffRequest {}.encode_to_vec(),
+            "AuditService/SignOffReview" => {
+                let (until, [root, report_sha256]) = (Some(Default::default()), ["00", "11"].map(|it| it.repeat(32)));
+                let review = Some(v1::Review { until, root, report_sha256, ..Default::default() });
+                v1::SignOffReviewRequest { review, ..Default::default() }.encode_to_vec()
+            }
             "PolicyService/GetPins" => v1::GetPinsRequest {}.encode_to_vec(),
             "PolicyService/ConfirmPins" => v1::ConfirmPinsRequest::default().encode_to_vec(),
             "PolicyService/GetPeople" => v1::GetPeopleRequest {}.encode_to_vec(),

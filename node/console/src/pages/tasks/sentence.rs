@@ -199,6 +199,10 @@ impl Describing<'_> {
                 .say(words.import_list, &[&language.term("official_list", list.as_str())], String::new())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
             TaskKind::ConfirmPins { .. } => self.say(words.confirm_pins, &[], "/staff/keys".to_owned()),
+            TaskKind::ReviewQuarter { quarter } => {
+                let (number, year) = (quarter.number().to_string(), quarter.days().end().year().to_string());
+                self.say(words.review_quarter, &[&number, &year], format!("/audit/report?until=Q{number}+{year}"))
+            }
             TaskKind::ReportKey { at, .. } => self
                 .say(words.report_key, &[], String::new())
                 .note(fill(words.older_key, &[&language.time(Some(at.to_jiff()))])),

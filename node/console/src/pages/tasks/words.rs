@@ -145,6 +145,8 @@ texts! { pub(super) struct Words {
         "Décider s’il faut étendre la politique du groupe {} {}";
     confirm_pins: "Check and confirm a change of the pinned keys that was made on the node’s machine",
         "Vérifier et confirmer une modification des clés épinglées faite sur le serveur du nœud";
+    review_quarter: "Review the access log up to the end of Q{} {}, and sign it off",
+        "Revoir le journal des accès jusqu’à la fin du T{} {}, et le viser";
     report_key: "Tell an auditor: somebody else may have a certificate in your name",
         "Prévenir un auditeur : quelqu’un d’autre détient peut-être un certificat à votre nom";
     older_key: "An older key of yours was used after a newer one ({}). This is harmless only if both are your own",

@@ -1,0 +1,21 @@
+//! The task of auditors: review each quarter of the access log.
+
+use comity_core::calendar::days_after;
+use comity_core::task::{Deadline, TaskKind};
+
+use crate::error::AppError;
+use crate::tasks::item::Item;
+use crate::tasks::rooms::{Asking, Rooms};
+
+/// How many days after its end a quarter should be signed off.
+const REVIEW_DAYS: u32 = 30;
+
+impl Rooms {
+    pub(super) async fn unreviewed_quarter(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let items = self.access_log.unreviewed_quarter(of.now).await?.map(|quarter| {
+            let due = Deadline::At(days_after(quarter.end(), REVIEW_DAYS));
+            Item::new(TaskKind::ReviewQuarter { quarter }, quarter).due(due).notified("quarter")
+        });
+        Ok(Vec::from_iter(items))
+    }
+}
