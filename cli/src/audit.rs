@@ -4,6 +4,7 @@ mod access;
 mod anomalies;
 mod calls;
 mod checkpoint;
+mod cursor_file;
 mod export;
 mod filter;
 mod from_files;
@@ -13,10 +14,10 @@ mod offline;
 mod person;
 mod reconcile;
 mod remembered;
+mod report;
 mod sections;
 mod segments;
 mod summary;
-mod thresholds;
 mod trust;
 mod verdict;
 mod verify;
@@ -99,6 +100,19 @@ pub(crate) enum AuditCommand {
         /// Print a file of thresholds with every key and its default, and exit
         #[arg(long)]
         example: bool,
+    },
+    /// Prove the log and report on a period: releases, dossiers, recalls, refusals, changes, losses and anomalies
+    ///
+    /// Every figure is counted from leaves that are verified here. Without a period, it begins where the last sign-off
+    /// ends. Exit code 8 if the log is not proven.
+    #[command(after_long_help = "Examples:\n  comity audit report --period 'Q4 2026'\n  \
+        comity audit report --until 'Q4 2026' -O q4.json")]
+    Report(report::Options),
+    /// Record in the log that you have reviewed a report: its period, its checkpoint and its SHA-256
+    #[command(after_long_help = "Examples:\n  comity audit sign-off q4.json")]
+    SignOff {
+        /// The file of `comity audit report -O`, or of the console. Keep it: the log has only its digest
+        file: PathBuf,
     },
     /// Prove that the access log was not edited, shortened or rewritten; a bundle is verified offline
     ///
@@ -200,6 +214,8 @@ pub(crate) async fn run(command: AuditCommand, session: &mut Session<'_>) -> Res
             time.default_since("30d");
             anomalies::run(session, time, rules.as_deref(), example).await
         }
+        AuditCommand::Report(options) => Box::pin(report::run(session, options)).await,
+        AuditCommand::SignOff { file } => report::sign_off(session, &file).await,
         AuditCommand::Verify { bundle: Some(bundle), trust, against, save, .. } => {
             offline::run(session, &bundle, &trust, &against, save.as_deref())
         }

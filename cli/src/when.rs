@@ -1,5 +1,6 @@
 //! Parses, converts and formats instants.
 
+use comity_core::quarter::{Quarter, days_of};
 use comity_import::text::plain_digits;
 use comity_import::typed_date;
 use jiff::civil::{Date, DateTime};
@@ -21,7 +22,9 @@ impl std::str::FromStr for When {
     type Err = InvalidInstant;
 
     fn from_str(text: &str) -> Result<Self, InvalidInstant> {
-        parse(text, Timestamp::now(), &TimeZone::system()).map(Self)
+        parse(text, Timestamp::now(), &TimeZone::system())
+            .map(Self)
+            .or_else(|error| Ok(text.parse::<Whole>().map_err(|_| error)?.0))
     }
 }
 
@@ -40,7 +43,31 @@ impl std::str::FromStr for Last {
     type Err = InvalidInstant;
 
     fn from_str(text: &str) -> Result<Self, InvalidInstant> {
-        last(text, Timestamp::now(), &TimeZone::system()).map(Self)
+        last(text, Timestamp::now(), &TimeZone::system())
+            .map(Self)
+            .or_else(|error| Ok(text.parse::<Whole>().map_err(|_| error)?.1))
+    }
+}
+
+/// A whole day, month, quarter or year in the local zone, from the command line.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Whole(pub(crate) When, pub(crate) Last);
+
+/// The text is not a period.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("expected a quarter, a month or a year, such as \"Q4 2026\", \"December 2026\" or 2026")]
+pub(crate) struct InvalidPeriod;
+
+impl std::str::FromStr for Whole {
+    type Err = InvalidPeriod;
+
+    fn from_str(text: &str) -> Result<Self, InvalidPeriod> {
+        let of_date = || days_of(typed_date(text).filter(|date| date.to.is_none() && !text.contains(':'))?.from);
+        let days = text.parse().ok().map(Quarter::days).or_else(of_date).ok_or(InvalidPeriod)?;
+        let (zone, now) = (TimeZone::system(), Timestamp::now());
+        let ends = [parse(&days.start().to_string(), now, &zone), last(&days.end().to_string(), now, &zone)];
+        let [Ok(first), Ok(last)] = ends else { return Err(InvalidPeriod) };
+        Ok(Self(When(first), Last(last)))
     }
 }
 

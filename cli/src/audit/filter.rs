@@ -50,10 +50,10 @@ pub(super) struct Filter {
 /// A period, including both ends, and the source to search.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct Period {
-    /// From this instant, the beginning of this day, or so long ago (7d, 12h)
+    /// From this instant, the beginning of this day, month or quarter, or so long ago (7d, 12h)
     #[arg(long, value_name = "WHEN")]
     pub(crate) since: Option<When>,
-    /// Up to this instant, the end of this day, or so long ago
+    /// Up to this instant, the end of this day, month or quarter, or so long ago
     #[arg(long, value_name = "WHEN")]
     pub(crate) until: Option<Last>,
     /// Search this bundle or archive file, or all in this folder, instead of the node's log; may be given several times
@@ -137,8 +137,8 @@ pub(crate) enum Touched {
 /// The text is only a part of an id.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "the log is searched for whole ids: expected a record id such as FR-P-8K3M9QXT2V4N6R7W, or all 64 digits of a ballot's \
-     or a key's"
+    "the log is searched for whole ids: expected a record id such as FR-P-8K3M9QXT2V4N6R7W, or all 64 digits of a \
+     ballot's or a key's"
 )]
 pub(crate) struct PartOfId;
 

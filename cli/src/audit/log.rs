@@ -1,6 +1,7 @@
 //! `comity audit log`.
 
 use std::ops::ControlFlow;
+use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
@@ -35,6 +36,10 @@ pub(crate) struct LogOptions {
     /// Show new accesses as they are logged, starting at --since or now
     #[arg(short, long)]
     follow: bool,
+    /// With --follow, keep the position in this file, and go on from it after a restart or a restore of the node. A new
+    /// file begins with the oldest leaf, or at --since
+    #[arg(long, value_name = "FILE", requires = "follow")]
+    cursor: Option<PathBuf>,
     /// With --follow, give up when the node has been unreachable for this long
     #[arg(long, alias = "patience-s", default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
     reconnect_timeout_s: u64,
@@ -96,7 +101,10 @@ async fn oldest(
 
 async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Failure> {
     let mut left = options.limit.map(u64::from).unwrap_or(u64::MAX);
-    let reach = Reach::Follow { reconnect_timeout: Duration::from_secs(options.reconnect_timeout_s) };
+    let reach = Reach::Follow {
+        reconnect_timeout: Duration::from_secs(options.reconnect_timeout_s),
+        cursor: options.cursor.as_deref(),
+    };
     if session.output.format() == Format::Table {
         session.output.line(&line(&HEADINGS.map(str::to_owned)))?;
         session.output.flush()?;

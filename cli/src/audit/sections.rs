@@ -17,13 +17,18 @@ impl Sections {
 
     /// Adds a heading and its rows, unless there are no rows.
     pub(super) fn table<const N: usize>(&mut self, title: &str, headings: [&str; N], rows: Vec<[String; N]>) {
+        self.rows(title, &headings, rows.into_iter().map(Vec::from).collect());
+    }
+
+    /// The same with any number of columns.
+    pub(super) fn rows(&mut self, title: &str, headings: &[&str], rows: Vec<Vec<String>>) {
         if rows.is_empty() {
             return;
         }
         let rows = rows.iter().map(|row| row.iter().map(|cell| one_line(cell)).collect()).collect();
         self.line("");
         self.line(title);
-        for line in log_table(&self.style, &headings, rows).lines() {
+        for line in log_table(&self.style, headings, rows).lines() {
             self.text.push_str("  ");
             self.text.push_str(line.trim_end());
             self.text.push('\n');

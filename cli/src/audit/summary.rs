@@ -283,20 +283,20 @@ impl SummaryView {
 
 /// Bars with a common scale: eighths of a block on a terminal, `#` otherwise.
 #[derive(Debug, Clone, Copy)]
-struct Bars {
+pub(super) struct Bars {
     most: u64,
     chars: usize,
     is_terminal: bool,
 }
 
 impl Bars {
-    fn new(style: &Style, most: u64) -> Self {
+    pub(super) fn new(style: &Style, most: u64) -> Self {
         let room = if style.is_terminal { Table::new().width().map(usize::from) } else { None };
         let chars = room.map_or(BAR_CHARS, |width| width.saturating_sub(BESIDE_CHARS).max(BAR_MIN_CHARS));
         Self { most, chars, is_terminal: style.is_terminal }
     }
 
-    fn of(self, count: u64) -> String {
+    pub(super) fn of(self, count: u64) -> String {
         const EIGHTHS: [&str; 8] = ["", "▏", "▎", "▍", "▌", "▋", "▊", "▉"];
         let steps = if self.is_terminal { 8 } else { 1 };
         let whole = u128::from(count) * (self.chars * steps) as u128 / u128::from(self.most.max(1));

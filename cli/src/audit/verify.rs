@@ -6,7 +6,7 @@ use comity_client::Node;
 use comity_client::accesses::{IndexCheck, IndexProgress};
 use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::Tampering;
-use comity_client::log_trust::{UnprovenLog, prove_whole_log};
+use comity_client::log_trust::{Reading, UnprovenLog, prove_whole_log};
 use comity_core::counted;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
@@ -35,7 +35,12 @@ pub(crate) async fn run(
     let (heads, older, proven) = loop {
         let (heads, older) = options.verified_heads(session, &node, against, &remembered).await?;
         let bar = progress(session, heads.head.checkpoint.size);
-        let proven = prove_whole_log(&node, &heads, older.clone(), |leaves| bar.set_position(leaves)).await;
+        let draw = |reading: Reading<'_>| {
+            if let Reading::Progress(leaves) = reading {
+                bar.set_position(leaves);
+            }
+        };
+        let proven = prove_whole_log(&node, &heads, older.clone(), draw).await;
         bar.finish_and_clear();
         match proven {
             Ok(proven) => break (heads, older, proven),

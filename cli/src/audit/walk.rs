@@ -1,10 +1,12 @@
 //! Reads the access log oldest first, each leaf once, and reconnects after failures.
 
 use std::ops::ControlFlow;
+use std::path::Path;
 use std::time::Duration;
 
-use comity_client::accesses::{AccessWatch, InOrder, InvalidAccess, LoggedAccess, WatchRange};
+use comity_client::accesses::{AccessFilter, AccessWatch, Cursor, InOrder, InvalidAccess, LoggedAccess, WatchRange};
 
+use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
 use crate::exit::Exit;
@@ -18,18 +20,25 @@ const RECONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How far the log is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reach {
+pub(super) enum Reach<'a> {
     /// To the leaf that is the last one when reading begins.
     Present,
-    /// Without end. Starts now unless the filter has `since`.
+    /// Without end. Starts now unless the filter has `since` or there is a cursor.
     Follow {
         /// How long the node may be unreachable.
         reconnect_timeout: Duration,
+        /// The file that keeps the position.
+        cursor: Option<&'a Path>,
     },
 }
 
 /// Passes the matching accesses to `take`, in order, until it breaks.
-pub(super) async fn walk<T>(session: &mut Session<'_>, filter: &Filter, reach: Reach, take: T) -> Result<(), Failure>
+pub(super) async fn walk<T>(
+    session: &mut Session<'_>,
+    filter: &Filter,
+    reach: Reach<'_>,
+    take: T,
+) -> Result<(), Failure>
 where
     T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
@@ -39,11 +48,21 @@ where
             Reach::Follow { .. } => Err(Failure::usage("--follow cannot be used with --in: files do not grow")),
         };
     }
-    let reconnect_timeout = match reach {
-        Reach::Present => RECONNECT_TIMEOUT,
-        Reach::Follow { reconnect_timeout } => reconnect_timeout,
+    let (reconnect_timeout, file) = match reach {
+        Reach::Present => (RECONNECT_TIMEOUT, None),
+        Reach::Follow { reconnect_timeout, cursor: None } => (reconnect_timeout, None),
+        Reach::Follow { reconnect_timeout, cursor: Some(path) } => {
+            let since = filter.time.since.map(|since| since.0);
+            (reconnect_timeout, Some(CursorFile::open(path, &session.node().await?, since)?))
+        }
     };
-    let mut feed = Walk { filter, follows: reach != Reach::Present, order: InOrder::default(), archived: 0, take };
+    let (mut order, cursor) = (InOrder::default(), file.as_ref().map(|file| file.read.clone()).unwrap_or_default());
+    if file.is_some() {
+        order.skip_to(cursor.next().unwrap_or_default()).map_err(invalid)?;
+    }
+    let (follows, began) = (reach != Reach::Present, jiff::Timestamp::now());
+    let since = file.as_ref().map_or(filter.time.since.map(|since| since.0), |file| file.since);
+    let mut feed = Walk { filter, follows, since, began, order, cursor, file, archived: 0, take };
     following::follow(session, &mut feed, reconnect_timeout).await
 }
 
@@ -61,7 +80,13 @@ pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
 struct Walk<'a, T> {
     filter: &'a Filter,
     follows: bool,
+    /// It takes the place of the filter's.
+    since: Option<jiff::Timestamp>,
+    began: jiff::Timestamp,
     order: InOrder,
+    /// What a follower has shown.
+    cursor: Cursor,
+    file: Option<CursorFile>,
     /// The number of archived leaves that was last reported.
     archived: u64,
     take: T,
@@ -81,13 +106,28 @@ where
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),
         };
+        let is_restored = match self.cursor.rewind(&node).await {
+            Ok(is_restored) => is_restored,
+            Err(error) => return retry_or_refuse(&asked, error),
+        };
+        // INVARIANT: a follower goes on after the last leaf that it has shown and that the log still has. Leaves that
+        // the filter has skipped since may have been lost, and their numbers used again.
+        if let Some(next) = self.cursor.next().or((is_restored || self.file.is_some()).then_some(0)) {
+            self.order = InOrder::default();
+            self.order.skip_to(next).map_err(invalid)?;
+        }
         let from = self.order.next().unwrap_or_default();
+        if is_restored {
+            session.output.note(&format!("the log has lost leaves that were shown: their numbers repeat from {from}"));
+            self.since = self.since.or((from == 0 && self.file.is_none()).then_some(self.began));
+        }
         let range = match self.follows {
-            true if self.order.next().is_none() && self.filter.time.since.is_none() => WatchRange::FollowNew,
+            true if self.order.next().is_none() && self.since.is_none() => WatchRange::FollowNew,
             true => WatchRange::Follow { from },
             false => WatchRange::ToPresent { from },
         };
-        let mut watch = match AccessWatch::open(&node, &self.filter.at(&node)?, range).await {
+        let wanted = AccessFilter { since: self.since, ..self.filter.at(&node)? };
+        let mut watch = match AccessWatch::open(&node, &wanted, range).await {
             Ok(watch) => watch,
             Err(error) => return retry_or_refuse(&asked, error),
         };
@@ -106,7 +146,12 @@ where
             if self.follows && self.order.next().is_none() {
                 session.output.note(&format!("following from leaf {}; Ctrl-C stops it", batch.next));
             }
-            if self.taken(session, batch.accesses)?.is_break() || session.output.is_closed() {
+            let flow = self.taken(session, batch.accesses)?;
+            if let Some(file) = self.file.as_mut().filter(|file| file.read != self.cursor) {
+                file.read.clone_from(&self.cursor);
+                file.save()?;
+            }
+            if flow.is_break() || session.output.is_closed() {
                 return Ok(Ended::Done);
             }
             self.order.skip_to(batch.next).map_err(invalid)?;
@@ -124,7 +169,12 @@ where
     fn taken(&mut self, session: &mut Session<'_>, records: Vec<LoggedAccess>) -> Result<ControlFlow<()>, Failure> {
         for record in records {
             self.order.take(record.leaf).map_err(invalid)?;
-            if (self.take)(session, record)?.is_break() {
+            let (leaf, time) = (record.leaf, record.time);
+            let flow = (self.take)(session, record)?;
+            if self.follows && !session.output.is_closed() {
+                self.cursor.add(leaf, time);
+            }
+            if flow.is_break() || session.output.is_closed() {
                 return Ok(ControlFlow::Break(()));
             }
         }

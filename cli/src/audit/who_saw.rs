@@ -3,7 +3,6 @@
 use comity_client::accesses::{Part, Touch};
 use comity_core::RecordId;
 use comity_core::counted;
-use comity_core::dossier::AUTHORITY_PREFIX;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
@@ -109,7 +108,7 @@ impl Row {
     fn new(kind: &Touch, seen: Seen) -> Self {
         Self {
             party: kind.party.map(|party| party.to_string()).unwrap_or_default(),
-            authority: kind.policies.iter().find_map(|it| it.strip_prefix(AUTHORITY_PREFIX)).map(str::to_owned),
+            authority: kind.authority().map(str::to_owned),
             who: kind.who.clone(),
             action: kind.action.clone(),
             version: kind.version.clone(),

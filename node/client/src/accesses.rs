@@ -2,6 +2,7 @@
 
 mod access;
 mod calls;
+mod cursor;
 mod filter;
 mod in_file;
 mod leaf;
@@ -13,6 +14,7 @@ pub use self::calls::{
     AccessBatch, AccessExport, AccessWatch, ExportChunk, ExportSelection, IndexCheck, IndexProgress, NewestAccesses,
     WatchRange,
 };
+pub use self::cursor::Cursor;
 pub use self::filter::AccessFilter;
 pub use self::in_file::search;
 pub use self::leaf::InvalidLeaf;

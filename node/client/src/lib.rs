@@ -7,7 +7,9 @@
 
 pub mod accesses;
 pub mod advice;
+pub mod anomalies;
 pub mod answer;
+pub mod audit_report;
 mod ballot_action;
 pub mod bundle;
 pub mod bundle_file;

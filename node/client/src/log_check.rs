@@ -1,18 +1,20 @@
 //! Checks a node's whole access log: every leaf, the search index and the archives.
 
+use comity_core::checkpoint::SignedCheckpoint;
+
 use crate::accesses::{IndexCheck, IndexProgress};
 use crate::answer::ArchivedSegment;
 use crate::connection::Node;
 use crate::heads::Cosigned;
-use crate::log_proof::Tampering;
-use crate::log_trust::{NotProven, UnprovenLog, prove_whole_log, verified_heads};
+use crate::log_proof::{Older, Tampering};
+use crate::log_trust::{NotProven, Reading, UnprovenLog, prove_whole_log, verified_heads};
 use crate::refusal::CallError;
 
 /// The result of a check that was completed.
 #[derive(Debug)]
 pub struct LogCheck {
-    /// The number of leaves that the node's checkpoint covers.
-    pub size: u64,
+    /// The node's present checkpoint.
+    pub head: SignedCheckpoint,
     /// The newest checkpoint that other members have cosigned.
     pub cosigned: Cosigned,
     /// The number of leaves of which only the hashes were checked.
@@ -22,13 +24,17 @@ pub struct LogCheck {
     pub fault: Option<LogFault>,
 }
 
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum LogFault {
+    #[error(transparent)]
     Tampering(Tampering),
+    #[error("a leaf cannot be read: if the node is newer than this program, upgrade this one")]
     UnreadableLeaf,
-    /// Searches may miss leaves.
+    #[error("the node's search index does not match the leaves, so searches may miss some")]
     Index,
-    /// Archive files are missing, or were changed.
+    #[error("the node names a sign-off that is not in its log")]
+    SignOff,
+    #[error("archive files are missing, or were changed")]
     Archives(Vec<String>),
 }
 
@@ -38,10 +44,19 @@ impl LogCheck {
     /// # Errors
     /// The checkpoints are not valid, or the node did not answer.
     pub async fn run(node: &Node) -> Result<Self, NotProven> {
-        let mut check = Box::pin(Self::of_leaves(node)).await?;
+        Self::reading(node, Vec::new(), |_| ()).await
+    }
+
+    /// The same for a log that must continue the `older` checkpoints. `read` gets its leaves.
+    pub(crate) async fn reading(
+        node: &Node,
+        older: Vec<Older>,
+        mut read: impl FnMut(Reading<'_>),
+    ) -> Result<Self, NotProven> {
+        let mut check = Box::pin(Self::of_leaves(node, older.clone(), &mut read)).await?;
         // Leaves may have been archived during the read. Only a newer checkpoint includes the record of that.
         if matches!(check.fault, Some(LogFault::Tampering(Tampering::Withheld { .. }))) {
-            check = Box::pin(Self::of_leaves(node)).await?;
+            check = Box::pin(Self::of_leaves(node, older, &mut read)).await?;
         }
         if check.fault.is_none() && !is_index_correct(node).await? {
             check.fault = Some(LogFault::Index);
@@ -54,18 +69,18 @@ impl LogCheck {
         Ok(check)
     }
 
-    async fn of_leaves(node: &Node) -> Result<Self, NotProven> {
+    async fn of_leaves(node: &Node, older: Vec<Older>, read: &mut impl FnMut(Reading<'_>)) -> Result<Self, NotProven> {
         let heads = verified_heads(node).await?;
         if heads.cosigned.attested.member != node.member() {
             return Err(NotProven::Others);
         }
-        let (archived, losses, fault) = match prove_whole_log(node, &heads, Vec::new(), |_| ()).await {
+        let (archived, losses, fault) = match prove_whole_log(node, &heads, older, read).await {
             Ok(proof) => (proof.archived, proof.losses.iter().count(), None),
             Err(UnprovenLog::Call(error)) => return Err(error.into()),
             Err(UnprovenLog::Leaf(_)) => (0, 0, Some(LogFault::UnreadableLeaf)),
             Err(UnprovenLog::Tampering(tampering)) => (0, 0, Some(LogFault::Tampering(tampering))),
         };
-        Ok(Self { size: heads.head.checkpoint.size, cosigned: heads.cosigned, archived, losses, fault })
+        Ok(Self { head: heads.head, cosigned: heads.cosigned, archived, losses, fault })
     }
 }
 

@@ -1,6 +1,6 @@
 //! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
-use comity_core::access::Attested;
+use comity_core::access::{AccessLeaf, Attested};
 use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
 
@@ -27,8 +27,19 @@ pub enum UnprovenLog {
     Tampering(#[from] Tampering),
 }
 
+/// A step of reading a whole log. No leaf is proven before the end.
+#[derive(Debug, Clone, Copy)]
+pub enum Reading<'a> {
+    /// Whatever was read before does not count.
+    Begins { size: u64 },
+    /// The next leaf. `None` if it is archived.
+    Leaf(u64, Option<&'a AccessLeaf>),
+    /// So many leaves were read.
+    Progress(u64),
+}
+
 /// Reads every leaf that the present checkpoint covers. Proves that the leaves match it, and that they continue the cosigned checkpoint
-/// and the `older` ones. `progress` gets the number of leaves that were read so far.
+/// and the `older` ones. `read` gets each step.
 ///
 /// # Errors
 /// The log was changed, or was not read completely.
@@ -36,9 +47,10 @@ pub async fn prove_whole_log(
     node: &Node,
     heads: &VerifiedHeads,
     older: Vec<Older>,
-    mut progress: impl FnMut(u64),
+    mut read: impl FnMut(Reading<'_>),
 ) -> Result<Proof, UnprovenLog> {
     let size = heads.head.checkpoint.size;
+    read(Reading::Begins { size });
     let mut proof = heads.begin_proof(older)?;
     let mut client = node.audit();
     while let Some(first) = proof.wanted() {
@@ -54,11 +66,15 @@ pub async fn prove_whole_log(
                 break;
             }
             match SentLeaf::try_from(leaf)? {
-                SentLeaf::Whole(leaf) => proof.push(number, &leaf)?,
-                SentLeaf::Archived(hash) => proof.push_archived(number, hash)?,
+                SentLeaf::Whole(leaf) => {
+                    proof.push(number, &leaf).map(|()| read(Reading::Leaf(number, Some(&leaf))))?
+                }
+                SentLeaf::Archived(hash) => {
+                    proof.push_archived(number, hash).map(|()| read(Reading::Leaf(number, None)))?
+                }
             }
         }
-        progress(proof.wanted().unwrap_or(size));
+        read(Reading::Progress(proof.wanted().unwrap_or(size)));
     }
     Ok(proof.finish()?)
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::access::{AccessRecord, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED, Touched};
+use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::{MemberId, Role, Timestamp};
 
 use super::logged::LoggedAccess;
@@ -45,6 +46,11 @@ impl Access {
         let touches = touched.iter().filter(|(resource, version, ..)| !is_named_with_version(resource, version));
         let touches: Vec<Touch> = touches.map(|thing| self.touch(thing.clone())).collect();
         if touches.is_empty() { vec![self.touch(Default::default())] } else { touches }
+    }
+
+    /// What the access did to one of the things that it touched.
+    pub(crate) fn touch_of(&self, thing: Option<&Touched>) -> Touch {
+        self.touch(thing.map(key).unwrap_or_default())
     }
 
     /// Whether a thing with this view was refused, although the call was answered.
@@ -166,6 +172,13 @@ pub struct Touch {
     pub policies: BTreeSet<String>,
     /// Why it was refused.
     pub reason: String,
+}
+
+impl Touch {
+    /// The authority for which the thing was written into a dossier.
+    pub fn authority(&self) -> Option<&str> {
+        self.policies.iter().find_map(|it| it.strip_prefix(AUTHORITY_PREFIX))
+    }
 }
 
 #[cfg(test)]

@@ -1,43 +1,37 @@
 //! Parses the thresholds file of `comity audit anomalies`.
 
-use std::path::Path;
-
-use comity_client::read_bounded;
 use comity_core::anomaly::{
     DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rules, WINDOW_MAX,
 };
-use comity_import::text;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use serde::Deserialize;
 
-use crate::failure::Failure;
-use crate::typed;
-
 /// Every key with its comment, at its default.
-pub(super) const EXAMPLE: &str = include_str!("thresholds.toml");
+pub const EXAMPLE: &str = include_str!("thresholds.toml");
 
-/// The largest file of thresholds, in bytes.
-const FILE_MAX_BYTES: u64 = 64 * 1024;
 const MINUTE_MICROS: i64 = 60 * 1_000_000;
 /// The longest window or baseline: ten years.
 const DAYS_MAX: u32 = 3_660;
 
-/// The rules of a file, or the defaults.
-pub(super) fn rules(file: Option<&Path>) -> Result<Rules, Failure> {
-    let Some(path) = file else { return parse("") };
-    let bytes = read_bounded(path, FILE_MAX_BYTES)?;
-    let text = text::decode(&bytes).map(|text| typed::straight_quotes(&typed::plain_characters(&text)));
-    let text = text.map_err(|e| e.to_string());
-    let problem = |problem: String| Failure::error(format!("{}: {problem}", path.display()));
-    let next = "comity audit anomalies --example";
-    text.map_err(problem)
-        .and_then(|text| parse(&text).map_err(|e| problem(e.message().to_owned())))
-        .map_err(|e| e.next(next))
+/// Which key is wrong, and what was expected.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
+pub struct InvalidThresholds(String);
+
+/// The defaults, with working hours in this zone.
+pub fn usual(zone: TimeZone) -> Rules {
+    // INVARIANT: the defaults are valid, as a test shows.
+    let rules = parse("").unwrap_or_default();
+    Rules { out_of_hours: rules.out_of_hours.map(|rule| OutOfHours { zone, ..rule }), ..rules }
 }
 
-fn parse(text: &str) -> Result<Rules, Failure> {
-    let file: File = toml::from_str(text).map_err(|e| Failure::error(e.to_string().trim_end()))?;
+/// The rules of a file. Each key that it leaves out has its default.
+///
+/// # Errors
+/// The first wrong key.
+pub fn parse(text: &str) -> Result<Rules, InvalidThresholds> {
+    let file: File = toml::from_str(text).map_err(|e| InvalidThresholds(e.to_string().trim_end().to_owned()))?;
     Ok(Rules {
         first_time_reader: file.first_time_reader.rule()?,
         out_of_hours: file.out_of_hours.rule()?,
@@ -85,7 +79,7 @@ impl Default for FirstTimeReaderSection {
 }
 
 impl FirstTimeReaderSection {
-    fn rule(&self) -> Result<Option<FirstTimeReader>, Failure> {
+    fn rule(&self) -> Result<Option<FirstTimeReader>, InvalidThresholds> {
         let days = within("first_time_reader.baseline_days", self.baseline_days, DAYS_MAX)?;
         let rule = FirstTimeReader { baseline_micros: i64::from(days) * 24 * 60 * MINUTE_MICROS };
         Ok(self.enabled.then_some(rule))
@@ -131,14 +125,16 @@ impl Default for OutOfHoursSection {
 }
 
 impl OutOfHoursSection {
-    fn rule(&self) -> Result<Option<OutOfHours>, Failure> {
+    fn rule(&self) -> Result<Option<OutOfHours>, InvalidThresholds> {
         let zone = TimeZone::get(&self.zone).map_err(|_| {
             let problem = "expected a zone of the IANA database that this machine knows, as Europe/Paris";
-            Failure::error(format!("out_of_hours.zone: `{}`: {problem}", self.zone))
+            InvalidThresholds(format!("out_of_hours.zone: `{}`: {problem}", self.zone))
         })?;
         let (from_minute, to_minute) = (minute("from", &self.from)?, minute("to", &self.to)?);
         if from_minute >= to_minute {
-            return Err(Failure::error("out_of_hours.to: expected a time after out_of_hours.from on the same day"));
+            return Err(InvalidThresholds(
+                "out_of_hours.to: expected a time after out_of_hours.from on the same day".to_owned(),
+            ));
         }
         let mut days = [false; 7];
         for day in &self.days {
@@ -173,7 +169,7 @@ impl Default for DenialRunSection {
 }
 
 impl DenialRunSection {
-    fn rule(&self) -> Result<Option<DenialRun>, Failure> {
+    fn rule(&self) -> Result<Option<DenialRun>, InvalidThresholds> {
         let rule = DenialRun {
             denials: threshold("denial_run.denials", self.denials)?,
             window_micros: window("denial_run.window_minutes", self.window_minutes)?,
@@ -198,7 +194,7 @@ impl Default for MassExportSection {
 }
 
 impl MassExportSection {
-    fn rule(&self) -> Result<Option<MassExport>, Failure> {
+    fn rule(&self) -> Result<Option<MassExport>, InvalidThresholds> {
         let rule = MassExport {
             by_person: threshold("mass_export.records_by_person", self.records_by_person)?,
             to_partner: threshold("mass_export.records_to_partner", self.records_to_partner)?,
@@ -223,7 +219,7 @@ impl Default for PolicyChangeSection {
 }
 
 impl PolicyChangeSection {
-    fn rule(&self) -> Result<Option<PolicyChangeThenReads>, Failure> {
+    fn rule(&self) -> Result<Option<PolicyChangeThenReads>, InvalidThresholds> {
         let rule = PolicyChangeThenReads {
             records: threshold("policy_change_then_reads.records", self.records)?,
             window_micros: window("policy_change_then_reads.window_minutes", self.window_minutes)?,
@@ -232,24 +228,24 @@ impl PolicyChangeSection {
     }
 }
 
-fn within(key: &str, value: u32, most: u32) -> Result<u32, Failure> {
-    if (1..=most).contains(&value) { Ok(value) } else { Err(Failure::error(format!("{key}: expected 1 to {most}"))) }
+fn within(key: &str, value: u32, most: u32) -> Result<u32, InvalidThresholds> {
+    if (1..=most).contains(&value) { Ok(value) } else { Err(InvalidThresholds(format!("{key}: expected 1 to {most}"))) }
 }
 
-fn threshold(key: &str, value: u32) -> Result<u64, Failure> {
+fn threshold(key: &str, value: u32) -> Result<u64, InvalidThresholds> {
     within(key, value, u32::try_from(WINDOW_MAX).unwrap_or(u32::MAX)).map(u64::from)
 }
 
-fn window(key: &str, minutes: u32) -> Result<i64, Failure> {
+fn window(key: &str, minutes: u32) -> Result<i64, InvalidThresholds> {
     Ok(i64::from(within(key, minutes, DAYS_MAX * 24 * 60)?) * MINUTE_MICROS)
 }
 
 /// Parses a time of day into minutes since midnight. 24:00 is allowed.
-fn minute(key: &str, text: &str) -> Result<u16, Failure> {
+fn minute(key: &str, text: &str) -> Result<u16, InvalidThresholds> {
     if text == "24:00" {
         return Ok(24 * 60);
     }
-    let problem = || Failure::error(format!("out_of_hours.{key}: `{text}`: expected a time of the day as 07:00"));
+    let problem = || InvalidThresholds(format!("out_of_hours.{key}: `{text}`: expected a time of the day as 07:00"));
     let time: Time = text.parse().map_err(|_| problem())?;
     u16::try_from(i32::from(time.hour()) * 60 + i32::from(time.minute())).map_err(|_| problem())
 }
@@ -287,7 +283,7 @@ mod tests {
         ] {
             let failure = parse(text).unwrap_err();
             for word in words {
-                assert!(failure.message().contains(word), "{text}: `{word}` in {}", failure.message());
+                assert!(failure.0.contains(word), "{text}: `{word}` in {failure}");
             }
         }
     }

@@ -1,0 +1,57 @@
+//! The file of `comity audit log --follow --cursor FILE`.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use comity_client::accesses::Cursor;
+use comity_client::{Node, write_whole};
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use crate::failure::Failure;
+
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct CursorFile {
+    #[serde(skip)]
+    path: PathBuf,
+    /// The federation and the member whose log it is.
+    log: String,
+    /// That of the first run. `--since 1d` would otherwise skip what a longer pause has missed.
+    pub(super) since: Option<Timestamp>,
+    pub(super) read: Cursor,
+}
+
+impl CursorFile {
+    /// Reads the file, or creates it.
+    pub(super) fn open(path: &Path, node: &Node, since: Option<Timestamp>) -> Result<Self, Failure> {
+        let log = format!("{} {}", node.genesis().federation(), node.member());
+        let unusable = |problem: &dyn std::fmt::Display| {
+            Failure::error(format!("{}: {problem}", path.display()))
+                .next("name another file with --cursor; a new one begins with the oldest leaf, or at --since")
+        };
+        let found = match std::fs::read(path) {
+            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| unusable(&format!("not a cursor: {error}")))?,
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                Self { path: PathBuf::new(), log: log.clone(), since, read: Cursor::default() }
+            }
+            Err(error) => return Err(unusable(&error)),
+        };
+        if found.log != log {
+            return Err(unusable(&"it is the cursor of another member's log, or of another federation"));
+        }
+        let file = Self { path: path.to_owned(), ..found };
+        file.save().map(|()| file)
+    }
+
+    /// INVARIANT: what was printed is on the disk before the cursor moves past it, if the output is a file.
+    pub(super) fn save(&self) -> Result<(), Failure> {
+        #[cfg(unix)]
+        if let Ok(output) = std::os::fd::AsFd::as_fd(&std::io::stdout()).try_clone_to_owned().map(std::fs::File::from)
+            && output.metadata().is_ok_and(|it| it.is_file())
+        {
+            output.sync_data().map_err(|error| Failure::error(format!("stdout cannot be written: {error}")))?;
+        }
+        write_whole(&self.path, &comity_core::canonical::to_vec(self)).map_err(Failure::unwritable(&self.path))
+    }
+}

@@ -1,0 +1,218 @@
+//! `comity audit report` and `comity audit sign-off`.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use comity_client::audit_report::{self, Counted, LogState, Report, ReportOptions, Section};
+use comity_client::log_trust::NotProven;
+use comity_client::read_bounded;
+use comity_core::rpc::Rpc;
+use comity_core::{Timestamp, counted};
+use jiff::tz::TimeZone;
+
+use super::remembered::Remembered;
+use super::sections::Sections;
+use super::summary::Bars;
+use super::{anomalies, verify};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::output::in_shell;
+use crate::page::{Page, Style};
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::when::{self, Last, When, Whole};
+use crate::wire;
+
+/// The most rows of a list. JSON has all.
+const SHOWN: usize = 100;
+const FILE_MAX_BYTES: u64 = 64 * 1024 * 1024;
+
+#[derive(Debug, Clone, Args)]
+pub(crate) struct Options {
+    /// A quarter, a month or a year, such as "Q4 2026" or "December 2026"
+    #[arg(long, value_name = "PERIOD", conflicts_with_all = ["since", "until"])]
+    period: Option<Whole>,
+    /// From this instant, or the beginning of this day or period [default: where the last sign-off ends]
+    #[arg(long, value_name = "WHEN")]
+    since: Option<When>,
+    /// Up to this instant, or the end of this day or period [default: now]
+    #[arg(long, value_name = "WHEN")]
+    until: Option<Last>,
+    /// The thresholds of anomalies [default: those of `audit anomalies --example`, in this machine's time zone]
+    #[arg(long, value_name = "FILE")]
+    rules: Option<PathBuf>,
+    /// Also write the report as JSON, for `comity audit sign-off`
+    #[arg(short = 'O', long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Replace the file if it exists
+    #[arg(long, requires = "out")]
+    force: bool,
+}
+
+pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(), Failure> {
+    let (since, until) = options.period.map_or((options.since, options.until), |it| (Some(it.0), Some(it.1)));
+    let (since, until) = (since.map(|it| Timestamp::from_jiff(it.0)), until.map(|it| Timestamp::from_jiff(it.0)));
+    if since.is_some_and(|since| since > comity_system::now() || until.is_some_and(|until| until < since)) {
+        return Err(Failure::usage("the period begins in the future, or after its end"));
+    }
+    let rules = options.rules.as_deref().map(|file| anomalies::rules(Some(file))).transpose()?;
+    let node = session.node().await?;
+    let remembered = Remembered::for_node(session, &node)?;
+    let older = Vec::from_iter(remembered.read()?.map(|note| remembered.older(note)));
+    let bar = verify::progress(session, 0);
+    let progress = |read, all| {
+        bar.set_length(all);
+        bar.set_position(read);
+    };
+    let report =
+        Report::make(&node, ReportOptions { since, until, zone: TimeZone::system(), rules, older }, progress).await;
+    bar.finish_and_clear();
+    let report = report.map_err(|error| match error {
+        NotProven::Call(error) => Asked::about("access log", "comity node status").refused(error),
+        error => not_proven(&error),
+    })?;
+    if let Some(path) = &options.out {
+        session.write_new(path, &report.to_json(), options.force)?;
+    }
+    session.output.show(&report, |style| page(&report, style))?;
+    if let Some(problem) = &report.log.problem {
+        return Err(not_proven(problem));
+    }
+    remembered.write(&report.check.head)?;
+    session.output.note(&match &options.out {
+        _ if report.leaves_gap() => "it leaves a gap after the last review, so it cannot be signed off".to_owned(),
+        Some(path) => format!("next:  comity audit sign-off {}", in_shell(&path.to_string_lossy())),
+        None => "to sign it off, repeat this with -O FILE".to_owned(),
+    });
+    Ok(())
+}
+
+fn not_proven(problem: &dyn std::fmt::Display) -> Failure {
+    Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {problem}")).next("comity audit verify")
+}
+
+pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path) -> Result<(), Failure> {
+    let again = "comity audit report -O FILE";
+    let review = audit_report::review_of(&read_bounded(file, FILE_MAX_BYTES)?)
+        .map_err(|error| Failure::error(format!("{} cannot be signed off: {error}", file.display())).next(again))?;
+    let signed = audit_report::sign_off(&session.node().await?, &review).await;
+    let signed = signed.map_err(|error| Asked::about(file.display().to_string(), again).refused(error))?;
+    session.output.show(&signed, |style| {
+        let mut page = Page::new(style);
+        page.heading(&format!("signed off in leaf {}", signed.leaf));
+        page.field("period", period(review.since, review.until));
+        page.field("checkpoint", format!("{} of {}", counted(review.size, "leaf"), review.origin));
+        page.field("SHA-256", review.report_sha256.to_string());
+        page.finish()
+    })?;
+    session.output.note(&format!("keep {}: the log has only its digest", file.display()));
+    Ok(())
+}
+
+fn time(at: Timestamp) -> String {
+    when::stated(at.to_jiff())
+}
+
+fn period(since: Option<Timestamp>, until: Timestamp) -> String {
+    format!("{} to {}", since.map_or_else(|| "the beginning of the log".to_owned(), time), time(until))
+}
+
+fn page(report: &Report, style: &Style) -> String {
+    let mut page = Sections::new(style, &report.marking);
+    page.line(&format!("Access log of {}, from {}", report.member, period(report.since, report.until)));
+    head(report).iter().for_each(|line| page.line(&format!("  {line}")));
+    let weeks = report.weeks();
+    let bars = Bars::new(style, weeks.iter().map(|(_, week)| week.count).max().unwrap_or_default());
+    let weeks =
+        weeks.iter().map(|(monday, week)| vec![monday.to_string(), week.count.to_string(), bars.of(week.count)]);
+    list(&mut page, "Accesses by your people", &["WEEK OF", "ACCESSES", ""], weeks);
+    for (section, title, headings) in [
+        (Section::Sent, "Sent to partners, in versions of records", &["PARTNER"][..]),
+        (Section::Dossiers, "Dossiers, and the records in them", &["AUTHORITY", "ENTRY"]),
+        (Section::RecallsMade, "Your recalls, and their answers", &["PARTY"]),
+        (Section::RecallsReceived, "Partners' recalls, and your answers", &["PARTNER"]),
+    ] {
+        let (kinds, rows) = report.grid(section);
+        let kinds = Vec::from_iter(
+            kinds.iter().map(|kind| if *kind == "recall" { "TOLD".into() } else { kind.to_uppercase() }),
+        );
+        let row = |row: Vec<Counted>| {
+            let names = row.iter().take(1).flat_map(|it| [it.figure.subject.clone(), it.figure.object.clone()]);
+            names.take(headings.len()).chain(row.iter().map(|it| it.count.to_string())).collect()
+        };
+        let headings = Vec::from_iter(headings.iter().copied().chain(kinds.iter().map(String::as_str)));
+        list(&mut page, title, &headings, rows.into_iter().map(row));
+    }
+    let who = |id: &str, nobody: &str| if id.is_empty() { nobody.to_owned() } else { wire::short_id(id) };
+    let refusals = report.section(Section::Refusals);
+    let refusals =
+        refusals.map(|it| vec![who(&it.figure.subject, "strangers"), it.figure.kind.clone(), it.count.to_string()]);
+    list(&mut page, "Refusals", &["WHO", "REASON", "TIMES"], refusals);
+    let changes = report.section(Section::Changes).map(|Counted { figure, count }| {
+        let change = Rpc::find(&figure.kind).map_or(figure.kind.as_str(), |rpc| rpc.english);
+        vec![who(&figure.subject, "this node"), figure.object.clone(), change.to_owned(), count.to_string()]
+    });
+    list(&mut page, "Changes of policies, people and keys", &["WHO", "WHAT", "CHANGE", "TIMES"], changes);
+    let keys =
+        report.new_keys().into_iter().map(|(id, count)| vec![wire::short_id(&id.to_string()), count.to_string()]);
+    list(&mut page, "Keys that were used for the first time", &["WHO", "KEYS"], keys);
+    let losses = report.losses.iter().map(|loss| {
+        let [one, other] = [&loss.declared_by, &loss.approved_by].map(|id| wire::short_id(&id.to_string()));
+        vec![loss.leaf.to_string(), time(loss.at), format!("{one}, {other}"), loss.reason.clone()]
+    });
+    list(&mut page, "Declared losses", &["LEAF", "TIME", "BY", "REASON"], losses);
+    let findings = report.anomalies.findings.iter().map(|it| vec![time(it.from), it.sentence.clone()]);
+    list(&mut page, "Anomalies, which are no accusations", &["FROM", "FINDING"], findings);
+    page.line("");
+    page.line(&report.marking);
+    page.finish()
+}
+
+/// What the figures rest on, and what they lack.
+fn head(report: &Report) -> Vec<String> {
+    let LogState { size, cosigned_size, needed, .. } = report.log;
+    let cosigners = Vec::from_iter(report.log.cosigners.iter().map(ToString::to_string)).join(", ");
+    let (missing, found) = (report.log.missing_archives.join(", "), &report.anomalies);
+    let lines = [
+        Some(match &report.log.problem {
+            None => format!("PROVEN: {} of {}", counted(size, "leaf"), report.log.origin),
+            Some(problem) => format!("NOT PROVEN: {problem}"),
+        }),
+        Some(match cosigners.as_str() {
+            "" => format!("cosigned by nobody; {needed} are needed"),
+            _ => format!("cosigned by {cosigners}, for the first {cosigned_size}; {needed} are needed"),
+        }),
+        Some(report.previous.as_ref().map_or_else(
+            || "no review was signed off before".to_owned(),
+            |it| format!("reviewed up to {} by {}", time(it.review.until), wire::short_id(&it.who.to_string())),
+        )),
+        report.unread_archives.map(|it| {
+            let before = it.before.map(|at| format!(" ({})", time(at))).unwrap_or_default();
+            format!("INCOMPLETE: leaves before {}{before} are in archives, and were not read", it.before_leaf)
+        }),
+        (!missing.is_empty()).then(|| format!("MISSING from the node's archive folder, or changed: {missing}")),
+        (report.late > 0).then(|| {
+            format!(
+                "also counted: {} written after the last report, with an earlier time",
+                counted(report.late, "leaf")
+            )
+        }),
+        (report.left_out + found.left_out + found.forgotten > 0)
+            .then(|| "INCOMPLETE: there are too many figures or findings to keep them all".to_owned()),
+    ];
+    lines.into_iter().flatten().collect()
+}
+
+fn list(page: &mut Sections, title: &str, headings: &[&str], rows: impl Iterator<Item = Vec<String>>) {
+    let mut rows = Vec::from_iter(rows);
+    let more = rows.len().saturating_sub(SHOWN);
+    rows.truncate(SHOWN);
+    if rows.is_empty() {
+        page.line("");
+        page.line(&format!("{title}: none"));
+    }
+    page.rows(title, headings, rows);
+    if more > 0 {
+        page.line(&format!("  and {more} more: the JSON has all"));
+    }
+}

@@ -1,0 +1,129 @@
+//! Finds the unusual accesses of a period, for `comity audit anomalies` and the auditor's report.
+
+pub mod thresholds;
+
+use comity_core::Timestamp;
+use comity_core::anomaly::{Detector, Finding, NewKey, Rules};
+use jiff::SignedDuration;
+use serde::Serialize;
+
+use crate::accesses::Access;
+
+/// The most findings that are kept. Further ones are only counted.
+const FINDINGS_MAX: usize = 10_000;
+
+/// What was found.
+#[derive(Debug, Clone, Default, Serialize)]
+pub struct Anomalies {
+    /// The oldest first.
+    pub findings: Vec<Finding>,
+    /// How many more there are.
+    pub left_out: u64,
+    /// How often the rules discarded state to limit memory.
+    pub forgotten: u64,
+    /// They are no findings.
+    pub new_keys: Vec<NewKey>,
+}
+
+/// Applies the rules to accesses, which must come in order. Its memory does not grow with the log.
+#[derive(Debug)]
+pub struct AnomalySearch {
+    detector: Detector,
+    start: Start,
+    found: Anomalies,
+}
+
+/// Where a period begins.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Start {
+    /// `None` for the beginning of the log.
+    pub since: Option<Timestamp>,
+    /// Leaves from this one on belong to the period even if their time is earlier.
+    pub late_from: Option<u64>,
+}
+
+impl Start {
+    /// Whether a leaf with this time is not before the period.
+    pub fn is_reached(&self, leaf: u64, at: Timestamp) -> bool {
+        self.since.is_none_or(|since| at >= since) || self.late_from.is_some_and(|first| leaf >= first)
+    }
+}
+
+impl AnomalySearch {
+    /// Findings that end before `start` are dropped.
+    pub fn new(rules: Rules, start: Start) -> Self {
+        Self { detector: Detector::new(rules), start, found: Anomalies::default() }
+    }
+
+    pub fn take(&mut self, access: &Access) {
+        self.found.add(self.start, self.detector.take(access.leaf, &access.record));
+    }
+
+    pub fn finish(self) -> Anomalies {
+        let Self { detector, start, mut found } = self;
+        found.forgotten = detector.forgotten();
+        found.new_keys = detector.new_keys().filter(|key| start.is_reached(key.leaf, key.at)).cloned().collect();
+        found.add(start, detector.finish());
+        found.findings.sort_by_key(|finding| (finding.from, finding.rule, finding.last_leaf));
+        found
+    }
+}
+
+impl Anomalies {
+    fn add(&mut self, start: Start, findings: Vec<Finding>) {
+        for finding in findings.into_iter().filter(|finding| start.is_reached(finding.last_leaf, finding.to)) {
+            if self.findings.len() < FINDINGS_MAX {
+                self.findings.push(finding);
+            } else {
+                self.left_out += 1;
+            }
+        }
+    }
+}
+
+/// Where reading starts for a period that begins at `since`: earlier, because the rules need earlier accesses.
+pub fn scan_start(rules: &Rules, since: Option<jiff::Timestamp>) -> Option<jiff::Timestamp> {
+    let spans = [
+        rules.first_time_reader.map(|rule| rule.baseline_micros),
+        rules.out_of_hours.as_ref().map(|rule| rule.window_micros),
+        rules.denial_run.map(|rule| rule.window_micros),
+        rules.mass_export.map(|rule| rule.window_micros),
+    ];
+    // These rules need the whole log, to know what somebody read before a change, and which keys they have used.
+    if rules.policy_change_then_reads.is_some() || rules.older_key {
+        return None;
+    }
+    let before = spans.into_iter().flatten().max().unwrap_or_default();
+    since?.checked_sub(SignedDuration::from_micros(before)).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::access::{AccessRecord, Outcome};
+
+    use super::*;
+
+    #[test]
+    fn findings_before_the_period_are_dropped_unless_they_were_logged_late() {
+        let at = |second: u64| Timestamp::from_micros(i64::try_from(second).unwrap() * 1_000_000).unwrap();
+        for (since, late_from, found) in [(5, None, 1), (10, None, 0), (10, Some(7), 1), (10, Some(8), 0)] {
+            let start = Start { since: Some(at(since)), late_from };
+            let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), start);
+            for leaf in 0..8 {
+                let record =
+                    AccessRecord { outcome: Outcome::Denied, ..AccessRecord::new(at(leaf), "10.0.0.1:5", "x") };
+                search.take(&Access { leaf, record });
+            }
+            assert_eq!(search.finish().findings.len(), found, "{start:?}");
+        }
+    }
+
+    #[test]
+    fn the_log_is_read_from_before_the_period() {
+        let (mut rules, since) = (thresholds::parse("").unwrap(), "2026-11-23T00:00:00Z".parse().ok());
+        assert_eq!(scan_start(&rules, since), None, "what somebody ever had is in all of it");
+        (rules.policy_change_then_reads, rules.older_key) = (None, false);
+        assert_eq!(scan_start(&rules, since).unwrap().to_string(), "2026-10-24T00:00:00Z");
+        assert_eq!(scan_start(&rules, None), None);
+    }
+}

@@ -1,0 +1,300 @@
+//! The auditor's report for a period. The commands and the console both show this one computation.
+//!
+//! INVARIANT: every figure comes from leaves that were hashed into the checkpoint here, never from the node's search
+//! index. The log is read once, and memory does not grow with it.
+
+mod figures;
+mod log_state;
+mod sign_off;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+
+use comity_core::access::review::SignOff;
+use comity_core::access::{AccessLeaf, LostRange};
+use comity_core::anomaly::Rules;
+use comity_core::{Marking, MemberId, SpiffeId, Timestamp};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use serde::Serialize;
+
+pub use self::figures::{Figure, Section};
+pub use self::log_state::LogState;
+use self::sign_off::FORMAT;
+pub use self::sign_off::{NotSignable, review_of, sign_off};
+use crate::accesses::{Access, Tally};
+use crate::anomalies::{Anomalies, AnomalySearch, Start, thresholds};
+use crate::connection::Node;
+use crate::log_check::{LogCheck, LogFault};
+use crate::log_proof::Older;
+use crate::log_trust::{NotProven, Reading};
+
+/// The most weeks of the chart.
+const WEEKS_MAX: usize = 53;
+
+/// Which report is wanted.
+#[derive(Debug, Clone)]
+pub struct ReportOptions {
+    /// `None` for the end of the last review, or the beginning of the log.
+    pub since: Option<Timestamp>,
+    /// `None` for now. No period ends later.
+    pub until: Option<Timestamp>,
+    /// The zone of the weeks, and of the working hours unless `rules` are given.
+    pub zone: TimeZone,
+    pub rules: Option<Rules>,
+    /// Checkpoints that the log must continue.
+    pub older: Vec<Older>,
+}
+
+/// The leaves that a report counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Selection {
+    pub start: Start,
+    pub until: Timestamp,
+    /// The size of the checkpoint.
+    pub size: u64,
+}
+
+impl Selection {
+    /// INVARIANT: a leaf that is written after a sign-off with a time before its end belongs to the next period. So a
+    /// clock that is put back hides nothing from the reviews.
+    fn after(previous: Option<&SignOff>, since: Option<Timestamp>, until: Timestamp) -> Self {
+        let previous = previous.map(|it| &it.review).filter(|review| review.until < until);
+        let since = since.or(previous.map(|review| review.next()));
+        let late_from = previous.filter(|review| review.is_continued_from(since)).map(|review| review.size);
+        Self { start: Start { since, late_from }, until, size: u64::MAX }
+    }
+
+    pub fn contains(&self, access: &Access) -> bool {
+        let (leaf, at) = (access.leaf, access.record.at);
+        leaf < self.size && at <= self.until && self.start.is_reached(leaf, at)
+    }
+}
+
+/// A report. Its serialized form is what an auditor signs off.
+#[derive(Debug, Serialize)]
+pub struct Report {
+    pub format: &'static str,
+    pub member: MemberId,
+    /// The log has no markings, so the report has the highest tier that the node may hold.
+    pub marking: String,
+    /// The period includes both its ends. `None` stands for the beginning of the log.
+    pub since: Option<Timestamp>,
+    pub until: Timestamp,
+    pub zone: String,
+    /// The sign-off whose period ends last.
+    pub previous: Option<SignOff>,
+    pub log: LogState,
+    /// Set if archived leaves may belong to the period.
+    pub unread_archives: Option<UnreadArchives>,
+    /// How many of its leaves have a time before the period, and were written after the previous report.
+    pub late: u64,
+    /// Empty if the leaves do not match the checkpoint.
+    pub figures: Vec<Counted>,
+    /// How many accesses are missing from the figures, because those would be too many.
+    pub left_out: u64,
+    pub losses: Vec<Loss>,
+    pub anomalies: Anomalies,
+    #[serde(skip)]
+    pub selection: Selection,
+    #[serde(skip)]
+    pub check: LogCheck,
+}
+
+/// Leaves of which only the hashes were read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+pub struct UnreadArchives {
+    pub before_leaf: u64,
+    /// The time of that leaf, from which the log was read.
+    pub before: Option<Timestamp>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct Counted {
+    #[serde(flatten)]
+    pub figure: Figure,
+    pub count: u64,
+}
+
+/// A loss of leaves that two people declared in the period.
+#[derive(Debug, Clone, Serialize)]
+pub struct Loss {
+    pub leaf: u64,
+    pub at: Timestamp,
+    pub declared_by: SpiffeId,
+    pub approved_by: SpiffeId,
+    pub reason: String,
+    pub lost: Vec<LostRange>,
+}
+
+/// What is counted while the log is read.
+#[derive(Debug)]
+struct Counting {
+    selection: Selection,
+    zone: TimeZone,
+    previous: Option<SignOff>,
+    anomalies: AnomalySearch,
+    figures: Tally<Figure>,
+    losses: Vec<Loss>,
+    archived: Option<UnreadArchives>,
+    late: u64,
+    fault: Option<LogFault>,
+}
+
+impl Counting {
+    fn new(selection: Selection, options: &ReportOptions, previous: Option<SignOff>) -> Self {
+        let rules = options.rules.clone().unwrap_or_else(|| thresholds::usual(options.zone.clone()));
+        Self {
+            fault: previous.as_ref().filter(|it| it.leaf >= selection.size).map(|_| LogFault::SignOff),
+            anomalies: AnomalySearch::new(rules, selection.start),
+            zone: options.zone.clone(),
+            selection,
+            previous,
+            figures: Tally::default(),
+            losses: Vec::new(),
+            archived: None,
+            late: 0,
+        }
+    }
+
+    fn take(&mut self, number: u64, leaf: Option<&AccessLeaf>) {
+        let record = match leaf.map(AccessLeaf::read) {
+            None => return self.archived = Some(UnreadArchives { before_leaf: number + 1, before: None }),
+            Some(Err(_)) => return self.fault = Some(LogFault::UnreadableLeaf),
+            Some(Ok(record)) => record,
+        };
+        if let Some(archived) = &mut self.archived {
+            archived.before.get_or_insert(record.at);
+        }
+        // The node says where the last review ended, and could otherwise take a period out of sight.
+        if self.previous.as_ref().is_some_and(|previous| previous.leaf == number && !previous.is_in(&record)) {
+            self.fault = Some(LogFault::SignOff);
+        }
+        let (at, access) = (record.at, Access { leaf: number, record });
+        if at <= self.selection.until {
+            self.anomalies.take(&access);
+        }
+        if !self.selection.contains(&access) {
+            return;
+        }
+        self.late += u64::from(Some(at) < self.selection.start.since);
+        Figure::each(&access.record, &self.zone, |figure, _| self.figures.add(figure, &access));
+        self.losses.extend(access.record.loss.map(|loss| {
+            let (declared_by, approved_by) = (loss.declared_by, loss.approved_by);
+            Loss { leaf: number, at, declared_by, approved_by, reason: loss.reason, lost: loss.lost }
+        }));
+    }
+
+    /// The times of archived leaves are not known, only that they come before the first leaf that was read.
+    fn unread_archives(&self) -> Option<UnreadArchives> {
+        let may_be_in_period = |it: &UnreadArchives| {
+            it.before.is_none_or(|before| self.selection.start.is_reached(it.before_leaf - 1, before))
+        };
+        self.archived.filter(may_be_in_period)
+    }
+}
+
+impl Report {
+    /// Proves the whole log, and counts the period. `progress` gets the number of leaves that were read, and of all.
+    ///
+    /// # Errors
+    /// The checkpoints are not valid, or the node did not answer.
+    pub async fn make(
+        node: &Node,
+        options: ReportOptions,
+        mut progress: impl FnMut(u64, u64),
+    ) -> Result<Self, NotProven> {
+        let (previous, now) = (sign_off::last(node).await?, comity_system::now());
+        let until = options.until.map_or(now, |until| until.min(now));
+        let period = Selection::after(previous.as_ref(), options.since, until);
+        let begin = |size| Counting::new(Selection { size, ..period }, &options, previous.clone());
+        let mut counting = begin(0);
+        let read = |reading: Reading<'_>| match reading {
+            Reading::Begins { size } => counting = begin(size),
+            Reading::Leaf(number, leaf) => counting.take(number, leaf),
+            Reading::Progress(leaves) => progress(leaves, counting.selection.size),
+        };
+        let mut check = Box::pin(LogCheck::reading(node, options.older.clone(), read)).await?;
+        if matches!(check.fault, None | Some(LogFault::Archives(_))) {
+            check.fault = counting.fault.take().or(check.fault);
+        }
+        if matches!(check.fault, Some(LogFault::Tampering(_) | LogFault::UnreadableLeaf)) {
+            counting = begin(counting.selection.size);
+        }
+        let unread_archives = counting.unread_archives();
+        let Counting { mut selection, figures, losses, anomalies, late, .. } = counting;
+        // A search for the rows of a figure need not read earlier leaves then.
+        selection.start.late_from = selection.start.late_from.filter(|_| late > 0);
+        Ok(Self {
+            format: FORMAT,
+            member: node.member(),
+            marking: Marking::originator_only(node.row().ceiling).to_string(),
+            since: selection.start.since,
+            until,
+            zone: options.zone.iana_name().unwrap_or("local").to_owned(),
+            previous,
+            log: LogState::of(&check),
+            unread_archives,
+            late,
+            left_out: figures.left_out(),
+            figures: figures
+                .rows()
+                .map(|(figure, seen)| Counted { figure: figure.clone(), count: seen.times })
+                .collect(),
+            losses,
+            anomalies: anomalies.finish(),
+            selection,
+            check,
+        })
+    }
+
+    /// The file whose digest a sign-off has.
+    pub fn to_json(&self) -> Vec<u8> {
+        // INVARIANT: this cannot fail, because all keys are strings.
+        [serde_json::to_vec_pretty(self).unwrap_or_default(), b"\n".to_vec()].concat()
+    }
+
+    /// Whether some time between the last review and this period would stay unreviewed, so that the node refuses a
+    /// sign-off.
+    pub fn leaves_gap(&self) -> bool {
+        self.previous.as_ref().is_some_and(|previous| !previous.review.is_continued_from(self.since))
+    }
+
+    pub fn section(&self, section: Section) -> impl Iterator<Item = &Counted> {
+        self.figures.iter().filter(move |counted| counted.figure.section == section)
+    }
+
+    /// A section as a table: the kinds that occur, and for each subject and object its figure of each kind.
+    pub fn grid(&self, section: Section) -> (Vec<&'static str>, Vec<Vec<Counted>>) {
+        let has = |kind: &&str| self.section(section).any(|counted| counted.figure.kind == *kind);
+        let kinds = Vec::from_iter(section.kinds().iter().copied().filter(has));
+        let mut rows = BTreeMap::new();
+        for Counted { figure, count } in self.section(section) {
+            let none =
+                |kind: &&str| Counted { figure: Figure { kind: (*kind).to_owned(), ..figure.clone() }, count: 0 };
+            let row =
+                rows.entry((&figure.subject, &figure.object)).or_insert_with(|| Vec::from_iter(kinds.iter().map(none)));
+            row.iter_mut().filter(|cell| cell.figure == *figure).for_each(|cell| cell.count = *count);
+        }
+        (kinds, rows.into_values().collect())
+    }
+
+    /// The last year's weeks from the first to the last with an access, each by its Monday.
+    pub fn weeks(&self) -> Vec<(Date, Counted)> {
+        let monday = |counted: &Counted| Some((counted.figure.subject.parse::<Date>().ok()?, counted.count));
+        let counts: BTreeMap<Date, u64> = self.section(Section::Weeks).filter_map(monday).collect();
+        let (Some(first), Some(last)) = (counts.keys().next(), counts.keys().last()) else { return Vec::new() };
+        let mondays = last.series((-1).weeks()).take_while(|day| day >= first).take(WEEKS_MAX);
+        let week = |day| (day, Counted { figure: Figure::week(day), count: counts.get(&day).copied().unwrap_or(0) });
+        Vec::from_iter(mondays).into_iter().rev().map(week).collect()
+    }
+
+    /// How many keys each person has used for the first time.
+    pub fn new_keys(&self) -> BTreeMap<&SpiffeId, u64> {
+        let mut counts = BTreeMap::new();
+        self.anomalies.new_keys.iter().for_each(|key| *counts.entry(&key.who).or_default() += 1);
+        counts
+    }
+}

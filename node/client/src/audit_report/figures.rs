@@ -1,0 +1,166 @@
+//! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
+
+use comity_core::Role;
+use comity_core::access::certificate::Port;
+use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, TABLED, Touched};
+use comity_core::dossier::AUTHORITY_PREFIX;
+use comity_core::list::EntryId;
+use comity_core::pins::{PINS_APPLIED, PINS_FROM_FILE};
+use comity_core::rpc::{Recording, Rpc};
+use jiff::ToSpan as _;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use serde::Serialize;
+
+use crate::accesses::{Access, Touch};
+
+const DECIDE: &str = Rpc::named("ApprovalService/DecideApproval").name;
+const EXPORT_DOSSIER: &str = Rpc::named("DossierService/ExportDossier").name;
+const FETCH_RECALLS: &str = Rpc::named("PeerService/FetchRecalls").name;
+const ANSWER_RECALL: &str = Rpc::named("PeerService/AnswerRecall").name;
+const START_RECALL: &str = Rpc::named("RecallService/StartRecall").name;
+/// What changes or confirms policies or keys without an approval.
+const CHANGES: [&str; 7] = [
+    Rpc::named("PolicyService/SetPartyGroup").name,
+    Rpc::named("PolicyService/DeletePartyGroup").name,
+    Rpc::named("PolicyService/ConfirmPolicies").name,
+    Rpc::named("PolicyService/ConfirmPins").name,
+    Rpc::named("RevocationService/SubmitRevocationList").name,
+    Rpc::named("MemberService/SubmitSigned").name,
+    Rpc::named("NodeService/RotateStoreKey").name,
+];
+
+comity_core::words! {
+    /// A part of the report. Each says what the `subject`, `object` and `kind` of its figures are.
+    pub enum Section {
+        /// Calls by this member's people, without routine ones. The Monday of the week.
+        Weeks = "weeks",
+        /// Versions of records that went to a partner. The partner, and as the kind the view.
+        Sent = "sent",
+        /// The authority, the entry, and `written` for a dossier or the view of a record in it.
+        Dossiers = "dossiers",
+        /// The partner and its step. This member stands for the requests of its people.
+        RecallsMade = "recalls_made",
+        /// The originator, and what this node did or answered.
+        RecallsReceived = "recalls_received",
+        /// The person or partner, or nothing for a stranger; and as the kind the reason.
+        Refusals = "refusals",
+        /// The person, or nothing for the node; what was changed; and the action, or what happened to a pin.
+        Changes = "changes",
+        /// Declarations of a loss.
+        Losses = "losses",
+    }
+}
+
+impl Section {
+    /// The kinds of a section that is shown as a grid, in the order of its columns.
+    pub const fn kinds(self) -> &'static [&'static str] {
+        match self {
+            Self::Sent => &["discover", "read", "read_sources", "public_part", "retract"],
+            Self::Dossiers => &["written", "read", "read_sources"],
+            // Nodes before 0.5.0 did not log which answer they got.
+            Self::RecallsMade => &["requested", "recall", "destroyed", "retained", "cannot_comply", "answered"],
+            Self::RecallsReceived => &["deleted", "destroyed", "retained", "cannot_comply"],
+            Self::Weeks | Self::Refusals | Self::Changes | Self::Losses => &[],
+        }
+    }
+}
+
+/// One thing that is counted.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Figure {
+    pub section: Section,
+    pub subject: String,
+    pub object: String,
+    pub kind: String,
+}
+
+impl Figure {
+    fn new(section: Section, subject: &str, object: &str, kind: &str) -> Self {
+        Self { section, subject: subject.to_owned(), object: object.to_owned(), kind: kind.to_owned() }
+    }
+
+    pub(super) fn week(monday: Date) -> Self {
+        Self { subject: monday.to_string(), ..Self::new(Section::Weeks, "", "", "") }
+    }
+
+    pub fn losses() -> Self {
+        Self::new(Section::Losses, "", "", "")
+    }
+
+    /// One row for each time that an access counts for this figure.
+    pub fn rows(&self, access: &Access, zone: &TimeZone) -> Vec<Touch> {
+        let mut rows = Vec::new();
+        Self::each(&access.record, zone, |figure, thing| {
+            rows.extend((figure == *self).then(|| access.touch_of(thing)))
+        });
+        rows
+    }
+
+    /// Calls `count` each time that a record counts for a figure, with the thing that its row shows.
+    pub(super) fn each(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&Touched>)) {
+        use Section as S;
+        let (action, first) = (record.action.as_str(), record.touched.first());
+        let party = record.member.as_ref().map_or("", |member| member.as_str());
+        let person = record.who.as_ref().filter(|who| who.role() != Role::Node);
+        let name = || person.map(ToString::to_string).unwrap_or_default();
+        let is_routine = || Rpc::find(action).is_some_and(|rpc| rpc.recording != Recording::EachCall);
+        if person.is_some() && Port::of_action(action).is_none() && !is_routine() {
+            let day = zone.to_datetime(record.at.to_jiff()).date();
+            count(Self::week(day.saturating_sub(day.weekday().to_monday_zero_offset().days())), first);
+        }
+        let mut count = |section, subject: &str, object: &str, kind: &str, thing: Option<&Touched>| {
+            count(Self::new(section, subject, object, kind), thing);
+        };
+        let things = record.touched.iter().map(|thing| (Some(thing), thing, thing.view.as_deref()));
+        let reason = record.reason.as_deref().unwrap_or_default();
+        match (record.outcome, action) {
+            (Outcome::Denied, "release") => things.for_each(|(it, ..)| count(S::Refusals, party, "", reason, it)),
+            (Outcome::Denied, _) if person.is_some() => count(S::Refusals, &name(), "", reason, first),
+            (Outcome::Denied, _) => count(S::Refusals, party, "", reason, first),
+            (Outcome::Failed, _) => {}
+            (Outcome::Allowed, PAGE_SENT | TABLED) => {
+                things.for_each(|(it, _, view)| count(S::Sent, party, "", view.unwrap_or_default(), it));
+            }
+            (Outcome::Allowed, EXPORT_DOSSIER) => {
+                let entry = record.touched.iter().find(|thing| thing.resource.parse::<EntryId>().is_ok());
+                let entry = entry.map_or("", |entry| &entry.resource);
+                for (it, thing, view) in things {
+                    if let Some(authority) = thing.because.iter().find_map(|why| why.strip_prefix(AUTHORITY_PREFIX)) {
+                        count(S::Dossiers, authority, entry, view.unwrap_or("written"), it);
+                    }
+                }
+            }
+            (Outcome::Allowed, FETCH_RECALLS) => {
+                things.for_each(|(it, ..)| count(S::RecallsMade, party, "", "recall", it))
+            }
+            // The rest was done even if its answer was withheld.
+            (_, START_RECALL) => count(S::RecallsMade, party, "", "requested", first),
+            (_, ANSWER_RECALL) => {
+                things.for_each(|(it, _, view)| count(S::RecallsMade, party, "", view.unwrap_or("answered"), it));
+            }
+            (_, "recall") => {
+                things.for_each(|(it, _, view)| count(S::RecallsReceived, party, "", view.unwrap_or_default(), it));
+            }
+            (_, DECIDE) => {
+                let is_setting = |name: &str| name.starts_with("policy/") || ["people", "keys"].contains(&name);
+                let changed = things.filter(|(_, thing, view)| *view == Some("done") && is_setting(&thing.resource));
+                changed.for_each(|(it, thing, _)| count(S::Changes, &name(), &thing.resource, action, it));
+            }
+            (_, PINS_APPLIED | PINS_FROM_FILE) => things.for_each(|(it, thing, view)| {
+                count(
+                    S::Changes,
+                    &name(),
+                    thing.because.first().unwrap_or(&thing.resource),
+                    view.unwrap_or(action),
+                    it,
+                );
+            }),
+            (_, "declare loss") => count(S::Losses, "", "", "", first),
+            _ if CHANGES.contains(&action) => {
+                count(S::Changes, &name(), first.map_or("", |thing| &thing.resource), action, first);
+            }
+            _ => {}
+        }
+    }
+}

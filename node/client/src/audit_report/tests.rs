@@ -1,0 +1,77 @@
+use comity_core::access::review::{Review, SIGNED_OFF};
+use comity_core::access::{AccessRecord, Touched};
+use comity_core::canonical::Hex32;
+
+use super::*;
+
+fn day(n: i64) -> Timestamp {
+    Timestamp::from_micros(n * 86_400_000_000).unwrap()
+}
+
+fn auditor() -> SpiffeId {
+    "spiffe://fr.example/auditor/audit-1".parse().unwrap()
+}
+
+/// Leaf 3 signs off the first two leaves and the days up to the tenth.
+fn previous() -> SignOff {
+    let (root, report_sha256) = (Hex32([1; 32]), Hex32([2; 32]));
+    let review = Review { since: None, until: day(10), origin: "o".to_owned(), size: 2, root, report_sha256 };
+    SignOff { leaf: 3, who: auditor(), at: day(12), review }
+}
+
+fn read_on(n: i64) -> Option<AccessRecord> {
+    Some(AccessRecord { who: Some(auditor()), ..AccessRecord::new(day(n), "x", "RecordService/GetRecord") })
+}
+
+fn signed(touched: Vec<Touched>) -> Option<AccessRecord> {
+    Some(AccessRecord { action: SIGNED_OFF.to_owned(), touched, ..read_on(12)? })
+}
+
+/// `None` stands for an archived leaf.
+fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> Counting {
+    let options = ReportOptions { since: None, until: None, zone: TimeZone::UTC, rules: None, older: Vec::new() };
+    let period = Selection::after(Some(&previous()), since.map(day), day(until));
+    let mut counting = Counting::new(Selection { size: log.len() as u64, ..period }, &options, Some(previous()));
+    for (number, record) in (0..).zip(log) {
+        counting.take(number, record.as_ref().map(|record| AccessLeaf::new(record, [Hex32([0; 32]); 2])).as_ref());
+    }
+    counting
+}
+
+#[test]
+fn the_next_period_has_what_was_logged_after_a_review_with_an_earlier_time() {
+    let log = [read_on(5), read_on(11), read_on(4), signed(previous().review.touched()), read_on(30)];
+    for (since, until, accesses, late) in [(None, 20, 3, 1), (Some(5), 20, 4, 1), (Some(12), 30, 2, 0), (None, 9, 2, 0)]
+    {
+        let counting = counted(since, until, &log);
+        let all: u64 = counting.figures.rows().map(|(_, seen)| seen.times).sum();
+        assert_eq!((all, counting.late, counting.fault.is_none()), (accesses, late, true), "{since:?} to {until}");
+    }
+}
+
+#[test]
+fn a_sign_off_that_the_log_does_not_have_is_a_fault() {
+    let shorter = Review { until: day(9), ..previous().review };
+    let begin = [read_on(1), read_on(2), read_on(3)];
+    for end in [vec![], vec![read_on(12)], vec![signed(shorter.touched())]] {
+        assert!(matches!(counted(None, 20, &[&begin[..], &end].concat()).fault, Some(LogFault::SignOff)));
+    }
+}
+
+#[test]
+fn archives_are_named_only_if_they_may_reach_into_the_period() {
+    let unread = |since, log: &[_]| counted(since, 20, log).unread_archives().map(|it| (it.before_leaf, it.before));
+    let log = [None, None, read_on(8), signed(previous().review.touched())];
+    assert_eq!((unread(None, &log), unread(Some(8), &log)), (None, Some((2, Some(day(8))))));
+    assert_eq!(unread(None, &[None, read_on(2), None, None, read_on(9)]), Some((4, Some(day(9)))));
+}
+
+#[test]
+fn a_week_begins_on_monday_in_the_readers_zone() {
+    let access =
+        Access { leaf: 0, record: AccessRecord { at: "2026-12-27T23:30:00Z".parse().unwrap(), ..read_on(0).unwrap() } };
+    for (hours, monday) in [(0, "2026-12-21"), (1, "2026-12-28")] {
+        let zone = TimeZone::fixed(jiff::tz::offset(hours));
+        assert_eq!(Figure::week(monday.parse().unwrap()).rows(&access, &zone).len(), 1);
+    }
+}
