@@ -244,6 +244,15 @@ impl Browser {
         Ok(std::fs::write(file, base64::engine::general_purpose::STANDARD.decode(data)?)?)
     }
 
+    /// Prints the page on A4 paper, and returns the PDF.
+    ///
+    /// # Errors
+    /// The browser does not answer.
+    pub fn print(&mut self) -> Result<Vec<u8>, Problem> {
+        let printed = self.call("Page.printToPDF", json!({ "paperWidth": 8.27, "paperHeight": 11.69 }))?;
+        Ok(base64::engine::general_purpose::STANDARD.decode(printed["data"].as_str().unwrap_or_default())?)
+    }
+
     /// What makes the page hard to use for people with disabilities, as axe-core finds it; and whether the page is wider than the window.
     ///
     /// # Errors

@@ -2,9 +2,13 @@
 
 mod answer;
 mod check;
+mod figure;
+mod period;
 mod proof;
 mod question;
+mod readers;
 mod records;
+mod report;
 mod rows;
 #[cfg(test)]
 mod terms_tests;
@@ -38,6 +42,27 @@ pub(super) const PAGES: &[Page] = &[
         call: Rpc::named("AuditService/ReadAccessLeaves"),
         in_navigation: None,
         show: |visit| Box::pin(check::show(visit)),
+        send: None,
+    },
+    Page {
+        path: "/audit/report",
+        call: Rpc::named("AuditService/SignOffReview"),
+        in_navigation: None,
+        show: |visit| Box::pin(report::show(visit)),
+        send: Some(|visit| Box::pin(report::send(visit))),
+    },
+    Page {
+        path: "/audit/report/period",
+        call: Rpc::named("AuditService/SignOffReview"),
+        in_navigation: None,
+        show: |visit| Box::pin(answer::show(visit, Kind::Report)),
+        send: Some(|visit| Box::pin(question::send(visit, Kind::Report))),
+    },
+    Page {
+        path: figure::PATH,
+        call: Rpc::named(READ),
+        in_navigation: None,
+        show: |visit| Box::pin(answer::show(visit, Kind::Figure)),
         send: None,
     },
     Page {
@@ -80,6 +105,13 @@ pub(super) const PAGES: &[Page] = &[
 texts! { struct Words {
     title: "Access log", "Journal des accès";
     intro: "Your ministry’s node logs every access before it answers, including your own searches.", "Le nœud de votre ministère consigne chaque accès avant de répondre, y compris vos propres recherches.";
+    review: "Periodic review", "Revue périodique";
+    review_intro: "The report checks the whole log, and sums up what has happened since the last review. You can print \
+        it and sign it off.",
+        "Le rapport contrôle l’ensemble du journal et résume ce qui s’est passé depuis la dernière revue. Vous pouvez \
+        l’imprimer et le viser.";
+    report: "Open the report", "Ouvrir le rapport";
+    other_period: "Choose another period", "Choisir une autre période";
     questions: "Search the log", "Rechercher dans le journal";
     proof: "Integrity of the log", "Intégrité du journal";
     whole: "If an entry is changed or removed, the log no longer matches the checkpoint that other states have cosigned. Checking every entry can take up to two minutes.", "Si une entrée est modifiée ou supprimée, le journal ne correspond plus au point de contrôle cosigné par les autres États. Le contrôle de toutes les entrées peut prendre jusqu’à deux minutes.";

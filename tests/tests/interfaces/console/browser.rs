@@ -44,6 +44,15 @@ pub fn assert_accessible(browser: &mut Browser, axe: &str, name: &str) {
     }
 }
 
+/// Prints the page that is open, saves the PDF if pictures are wanted, and returns the number of its pages.
+pub fn printed_pages(browser: &mut Browser, name: &str) -> usize {
+    let pdf = browser.print().unwrap();
+    if let Some(folder) = std::env::var_os(PICTURES) {
+        std::fs::write(PathBuf::from(folder).join(format!("{name}.pdf")), &pdf).unwrap();
+    }
+    String::from_utf8_lossy(&pdf).matches("/Type /Page\n").count()
+}
+
 /// Switches the browser to another person, and opens the start page.
 pub fn act_as(browser: &mut Browser, visitor: &Visitor, person: &str) {
     browser.open(&format!("http://{}/people", visitor.address)).unwrap();

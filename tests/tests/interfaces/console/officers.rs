@@ -4,7 +4,7 @@ use comity_core::Role;
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
-use crate::console::browser::{act_as, axe, look, path, send, text};
+use crate::console::browser::{act_as, axe, look, path, printed_pages, send, text};
 use crate::console::visitor::Visitor;
 use crate::support::Setup;
 
@@ -118,7 +118,7 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     browser.fill("input[name='record']", &id.to_lowercase()).unwrap();
     browser.click("main form button").unwrap();
     let found = text(browser);
-    for words in ["Germany", "received it", "lost access to it", "desk-1 (operator)", "Cosigned by"] {
+    for words in ["Germany", "received it", "has lost access to it since", "desk-1 (operator)", "Cosigned by"] {
         assert!(found.contains(words), "{words}: {found}");
     }
     let asked = browser.find("location.pathname + location.search").unwrap().as_str().unwrap().to_owned();
@@ -134,7 +134,12 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
         look(browser, axe, &visitor.address, asked, name);
     }
 
+    an_auditor_signs_off_a_report(browser, visitor, axe);
+
     visitor.act_as("fr-auditor-audit-1");
+    let partner = visitor.get("/audit/partner?party=DE&since=Q1+2020&until=2999&save=csv");
+    assert!(partner.headers.contains("access-log-partner-de-2020-01-01-2999-12-31.csv"), "{}", partner.headers);
+    assert!(partner.text.ends_with("\"Germany\",\"2020-01-01\",\"2999-12-31\"\r\n"), "{}", partner.text);
     let saved = visitor.get(&format!("{asked}&save=csv"));
     assert!(
         saved.headers.contains("content-disposition: attachment; filename=\"access-log-record.csv\""),
@@ -143,4 +148,32 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     );
     assert!(saved.text.starts_with("\u{FEFF}\"Who\",") && saved.text.contains("\"Germany\","), "{}", saved.text);
     assert!(saved.text.contains(",\"UTC"), "times have their zone: {}", saved.text);
+}
+
+fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: &str) {
+    let open = |browser: &mut Browser, path: &str| browser.open(&format!("http://{}{path}", visitor.address)).unwrap();
+    look(browser, axe, &visitor.address, "/audit/report", "audit-report");
+    let pages = printed_pages(browser, "audit-report");
+    assert!((1..=3).contains(&pages), "{pages}");
+    let figures = "[...document.querySelectorAll('a[href^=\"/audit/report/rows\"]')]\
+        .map(link => [link.getAttribute('href'), parseInt(link.textContent)])";
+    let figures: Vec<(String, u64)> = serde_json::from_value(browser.find(figures).unwrap()).unwrap();
+    assert!(["weeks", "sent", "changes"].iter().all(|it| figures.iter().any(|(to, _)| to.contains(it))), "{figures:?}");
+    visitor.act_as("fr-auditor-audit-1");
+    for (to, count) in figures {
+        let rows = visitor.get(&format!("{to}&save=csv")).text;
+        let mut rows = rows.lines().map(|line| Vec::from_iter(line.split("\",\"")));
+        let column = rows.next().unwrap().iter().position(|name| *name == "How often").unwrap();
+        assert_eq!(rows.map(|row| row[column].parse::<u64>().unwrap()).sum::<u64>(), count, "{to}");
+    }
+
+    open(browser, "/audit/report");
+    let file = browser.find("decodeURIComponent(document.querySelector('a[download]').href.split(',')[1])").unwrap();
+    let digest = comity_core::canonical::Hex32(comity_core::sha256(file.as_str().unwrap().as_bytes()));
+    browser.click("main form button").unwrap();
+    assert!(text(browser).contains("You have signed off the review"), "{}", text(browser));
+    let leaves = visitor.get("/audit/person?name=audit-1&role=auditor&save=csv").text;
+    assert!(leaves.contains(&format!("\"Report of the review\",\"{digest}\"")), "{leaves}");
+    open(browser, "/audit/report");
+    assert!(text(browser).contains("by audit-1 (auditor)"), "{}", text(browser));
 }

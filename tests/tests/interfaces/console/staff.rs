@@ -47,7 +47,7 @@ async fn two_people_keep_the_staff_table_and_the_auditor_sees_who_read_what() {
     assert!(page.contains(&record) && !page.contains(title) && page.contains("right to see titles"), "{page}");
     the_table_is_changed_by_two_people(&setup, &visitor).await;
     assert!(records().contains(title));
-    let answer = format!("/audit/record?record={record}");
+    let answer = format!("/audit/record?record={record}&details=yes");
     let page = visitor.get(&answer).text;
     assert!(page.contains(title) && page.contains("Anna Maria Weber") && page.contains("read titles only"), "{page}");
     assert!(!visitor.get(&format!("{answer}&save=csv")).text.contains(title));

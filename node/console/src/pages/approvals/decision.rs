@@ -18,7 +18,10 @@ texts! { struct Words {
     no: "Refuse", "Refuser";
     no_note: "Nothing is carried out. Your colleague will see your reason.", "Rien n’est exécuté. Votre collègue verra votre motif.";
     reason: "Reason for refusing", "Motif du refus";
-    reason_hint: "Required only if you refuse. It is shown to your colleague and recorded in the access log.", "Obligatoire en cas de refus seulement. Il est communiqué à votre collègue et consigné au journal des accès.";
+    reason_hint: "Required only if you refuse. Your colleague sees it, and it is kept with the request. The access log \
+        records only that you refused.",
+        "Obligatoire en cas de refus seulement. Il est communiqué à votre collègue et conservé avec la demande. Le \
+        journal des accès ne consigne que le refus.";
     signs: "If you approve, your own key signs: {}.", "Si vous approuvez, votre propre clé signe : {}.";
     send: "Confirm decision", "Confirmer la décision";
     own: "You made this request, so a colleague must decide on it.", "Vous êtes l’auteur de cette demande : il revient à un collègue de se prononcer.";

@@ -9,11 +9,14 @@ use comity_core::RecordId;
 
 use super::proof::{self, Proof};
 use super::question::{self, Kind, Question};
+use super::readers::Reader;
 use super::rows::{self, Names};
 use super::unverified;
+use crate::fields::address;
+use crate::language::capitalised;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, Form, Item, Listing};
+use crate::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -23,6 +26,11 @@ const TITLES_MAX: usize = 2_000;
 
 texts! { struct Words {
     ask: "Search the log", "Rechercher dans le journal";
+    report: "Open the report", "Ouvrir le rapport";
+    all_details: "See each access of everybody", "Voir chaque accès de tous";
+    about: "About", "Concerne";
+    since: "Period from", "Période du";
+    until: "Period to", "Période au";
     pick: "Choose a record from the log", "Choisir un document dans le journal";
     nothing: "No entries match your search", "Aucune entrée ne correspond à votre recherche";
     left_out: "There are too many results, so {} accesses are not shown. Choose a shorter period.", "Les résultats étant trop nombreux, {} accès ne sont pas affichés. Choisissez une période plus courte.";
@@ -35,6 +43,7 @@ texts! { struct Words {
 struct Page {
     words: &'static Words,
     is_about_record: bool,
+    button: &'static str,
     form: Form,
     fields: Vec<Item>,
     /// `None` before a question was asked.
@@ -45,7 +54,10 @@ struct Answer {
     /// The record that the question is about.
     record: Option<Cell>,
     listing: Listing,
-    save: Cell,
+    /// Whom the question is about, and its period.
+    caption: String,
+    /// To the details, if they are not shown, and to the file.
+    links: Vec<Cell>,
     proof: Proof,
     notes: Vec<String>,
 }
@@ -53,42 +65,86 @@ struct Answer {
 pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let fields = question::fields(visit, kind).await?;
-    let mut page = Page { words, is_about_record: kind == Kind::Record, form: visit.form(), fields, answer: None };
+    let button = if kind == Kind::Report { words.report } else { words.ask };
+    let mut page =
+        Page { words, is_about_record: kind == Kind::Record, button, form: visit.form(), fields, answer: None };
     // A form with errors has no answer.
     let Some(question) = Question::asked(visit, kind)?.filter(|_| visit.problem.is_none()) else {
         return PageContent::new(kind.title(language), HighestMarking::default(), &page);
     };
-    let (mut found, archived, left_out) = find(visit, &question).await?;
+    let (found, archived, left_out) = find(visit, &question).await?;
     let (titles, has_all_titles) = titles_of(visit, &found).await?;
     let names = Names { language, people: &visit.display_names, titles: &titles };
-    let mut whole = rows::table(&names, kind, &found);
-    let save = whole.save(visit);
+    let (about, period) = (about(visit, &question), question.period.in_words(language));
+    let caption = if about.is_empty() { capitalised(&period) } else { format!("{about}, {period}") };
     // A saved file has no marking, so it has no titles.
-    let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, kind, &found);
-    if let Some(file) = untitled.saved(visit, &format!("access-log-{}", kind.path().trim_start_matches("/audit/"))) {
+    let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, kind, &caption, &found);
+    let mut links = vec![untitled.save(visit)];
+    if let Some(file) = saved(visit, kind, &question, untitled) {
         return Ok(file);
     }
-    // The listing decides which rows are shown. Their ticks carry their positions through it, and are never displayed.
-    for (position, row) in whole.rows.iter_mut().enumerate() {
-        if let Some(cell) = row.first_mut() {
-            *cell = std::mem::take(cell).tick("row", position.to_string(), false);
-        }
-    }
-    let mut listing = visit.listing(whole);
-    let positions = listing.table.rows.iter().filter_map(|row| row.first()?.tick.as_ref()?.value.parse::<usize>().ok());
-    found = positions.filter_map(|position| found.get(position).cloned()).collect();
-    let proof = proof::of_rows(visit, &question, &mut found).await?;
-    listing.table.rows = rows::table(&names, kind, &found).rows;
+    let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
+    let is_short = record.is_some() && visit.query.raw("details").is_none();
+    let (listing, proof) = if is_short {
+        let asked = ["record", "since", "until"].map(|name| (name, visit.asked(name)));
+        let details = |reader: Option<&str>| {
+            address(kind.path(), asked.into_iter().chain([("details", "yes")]).chain(reader.map(|key| ("reader", key))))
+        };
+        links.insert(0, Cell::link(words.all_details, details(None)));
+        let table = |readers: &[Reader]| rows::readers(&names, &caption, readers, |key| details(Some(key)));
+        let readers = Reader::all(&found);
+        let (mut listing, mut shown) = listed(visit, table(&readers), &readers);
+        let proof = proof::of_rows(visit, &question, shown.iter_mut().flat_map(|it| &mut it.rows).collect()).await?;
+        listing.table.rows = table(&shown).rows;
+        (listing, proof)
+    } else {
+        let (mut listing, mut shown) = listed(visit, rows::table(&names, kind, &caption, &found), &found);
+        let proof = proof::of_rows(visit, &question, shown.iter_mut().collect()).await?;
+        listing.table.rows = rows::table(&names, kind, &caption, &shown).rows;
+        (listing, proof)
+    };
     let notes = [
         (left_out > 0).then(|| fill(words.left_out, &[&left_out.to_string()])),
         (!has_all_titles).then(|| fill(words.few_titles, &[&TITLES_MAX.to_string()])),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
     let notes = rows::notes(language, &titles, archived).chain(notes.into_iter().flatten()).collect();
-    let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
     let record = record.map(|id| Cell { to: String::new(), ..rows::record(language, &titles, id) });
-    page.answer = Some(Answer { record, listing, save, proof, notes });
+    page.answer = Some(Answer { record, listing, caption, links, proof, notes });
     PageContent::new(kind.title(language), HighestMarking::of(titles.banners()), &page)
+}
+
+/// The partner, person or record that a question is about. Empty for the others.
+fn about(visit: &Visit, Question { filter, .. }: &Question) -> String {
+    let partner = filter.member.map(|member| visit.language.member(member.as_str()).to_owned());
+    let person = || filter.who.as_ref().map(|who| visit.colleague(&who.to_string()));
+    partner.or_else(person).or_else(|| filter.resource.clone()).unwrap_or_default()
+}
+
+/// The table as a file, if that was requested. Its last columns say whom and which period it is about.
+fn saved(visit: &Visit, kind: Kind, question: &Question, mut table: Table) -> Option<PageContent> {
+    let (words, (first, last)) = (Words::of(visit.language), question.period.days());
+    let cells = [about(visit, question), first.map(|day| day.to_string()).unwrap_or_default(), last.to_string()];
+    table.columns.extend([words.about, words.since, words.until]);
+    table.rows.iter_mut().for_each(|row| row.extend(cells.clone().map(Cell::from)));
+    let mut name = format!("access-log{}", kind.path().trim_start_matches("/audit").replace('/', "-"));
+    name.extend(question.filter.member.map(|member| format!("-{member}")));
+    name.extend(first.map(|first| format!("-{first}-{last}")));
+    table.saved(visit, &name)
+}
+
+/// The listing of a table, and the items of the rows that it shows.
+fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
+    // The ticks carry the positions of the rows through the listing, and are never displayed.
+    for (position, row) in table.rows.iter_mut().enumerate() {
+        if let Some(cell) = row.first_mut() {
+            *cell = std::mem::take(cell).tick("row", position.to_string(), false);
+        }
+    }
+    let listing = visit.listing(table);
+    let positions = listing.table.rows.iter().filter_map(|row| row.first()?.tick.as_ref()?.value.parse::<usize>().ok());
+    let shown = positions.filter_map(|position| items.get(position).cloned()).collect();
+    (listing, shown)
 }
 
 /// All rows, in the order of their first access, so that later accesses do not move them. Also the first entry that is not archived,

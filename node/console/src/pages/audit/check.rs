@@ -15,7 +15,7 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 /// How long a person waits for a page.
-const CHECK_MAX: Duration = Duration::from_secs(120);
+pub(super) const CHECK_MAX: Duration = Duration::from_secs(120);
 
 texts! { struct Words {
     title: "Integrity of the access log", "Intégrité du journal des accès";
@@ -33,6 +33,8 @@ texts! { struct Words {
     withheld: "Entries {} to {} are missing.", "Les entrées {} à {} sont manquantes.";
     missing: "Entry {} is missing.", "L’entrée {} est manquante.";
     rewritten: "The log does not continue the one that other states have cosigned.", "Le journal ne prolonge pas celui que d’autres États ont cosigné.";
+    sign_off: "The node names an earlier review that is not in its log.",
+        "Le nœud mentionne une revue antérieure qui ne figure pas dans son journal.";
     unreadable: "An entry cannot be read.", "Une entrée est illisible.";
     index: "The entries are intact, but the node’s search index does not match them.", "Les entrées sont intactes, mais l’index de recherche du nœud ne leur correspond pas.";
     files: "These archive files are not in the node’s archive folder, or have been changed: {}. Ask your administrator where they are kept.", "Ces fichiers d’archive sont absents du dossier d’archives du nœud, ou ont été modifiés : {}. Demandez à votre administrateur où ils sont conservés.";
@@ -48,22 +50,29 @@ struct Page {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
-    let proof = match tokio::time::timeout(CHECK_MAX, Box::pin(LogCheck::run(visit.node()))).await {
-        Ok(check) => result(visit, &check.map_err(|error| not_proven(visit.language, error))?),
-        Err(_) => {
-            Proof { title: words.incomplete, sentence: words.too_long.to_owned(), class: "warning", facts: Vec::new() }
-        }
+    let Ok(check) = tokio::time::timeout(CHECK_MAX, Box::pin(LogCheck::run(visit.node()))).await else {
+        return too_long(visit, words.title, words.too_long);
     };
+    let proof = result(visit, &check.map_err(|error| not_proven(visit.language, error))?);
     PageContent::new(words.title, HighestMarking::default(), &Page { proof })
 }
 
-fn result(visit: &Visit, check: &LogCheck) -> Proof {
+/// The page in place of one that has taken more than [`CHECK_MAX`].
+pub(super) fn too_long(visit: &Visit, title: &'static str, sentence: &str) -> Result<PageContent, Problem> {
+    let incomplete = Words::of(visit.language).incomplete;
+    let proof = Proof { title: incomplete, sentence: sentence.to_owned(), class: "warning", facts: Vec::new() };
+    PageContent::new(title, HighestMarking::default(), &Page { proof })
+}
+
+pub(super) fn result(visit: &Visit, check: &LogCheck) -> Proof {
     let words = Words::of(visit.language);
     let facts = facts(visit.language, check.cosigned.checkpoint.size, &check.cosigned.attested);
     if let Some(fault) = &check.fault {
         let (title, class) = match fault {
             LogFault::Archives(_) => (words.incomplete, "warning"),
-            LogFault::Tampering(_) | LogFault::UnreadableLeaf | LogFault::Index => (words.failed, "error"),
+            LogFault::Tampering(_) | LogFault::UnreadableLeaf | LogFault::Index | LogFault::SignOff => {
+                (words.failed, "error")
+            }
         };
         return Proof { title, sentence: describe(words, fault), class, facts };
     }
@@ -74,9 +83,9 @@ fn result(visit: &Visit, check: &LogCheck) -> Proof {
     };
     let is_by_node = visit.is_served_by_node();
     let sentences = [
-        Some(fill(if is_by_node { words.by_node } else { words.here }, &[&check.size.to_string()])),
+        Some(fill(if is_by_node { words.by_node } else { words.here }, &[&check.head.checkpoint.size.to_string()])),
         (check.archived > 0).then(|| fill(words.archived, &[&check.archived.to_string()])),
-        (check.cosigned.checkpoint.size < check.size).then(|| words.newer.to_owned()),
+        (check.cosigned.checkpoint.size < check.head.checkpoint.size).then(|| words.newer.to_owned()),
         is_by_node.then(|| words.independent.to_owned()),
     ];
     Proof { title, sentence: sentences.into_iter().flatten().collect::<Vec<_>>().join(" "), class, facts }
@@ -87,6 +96,7 @@ fn describe(words: &Words, fault: &LogFault) -> String {
     let what = match fault {
         LogFault::Archives(files) => return fill(words.files, &[&files.join(", ")]),
         LogFault::Index => words.index.to_owned(),
+        LogFault::SignOff => words.sign_off.to_owned(),
         LogFault::UnreadableLeaf => words.unreadable.to_owned(),
         LogFault::Tampering(Tampering::Edited { first, last, .. }) => range(words.edited, first, last),
         LogFault::Tampering(Tampering::Withheld { first, last }) => range(words.withheld, first, last),

@@ -47,7 +47,11 @@ pub(super) async fn of_log(visit: &Visit) -> Result<Vec<Fact>, Problem> {
 
 /// For the rows on a page. The first and the last entry of each row are fetched with their proofs, and must match the row. The times of the
 /// row are taken from them.
-pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Touch, Seen)]) -> Result<Proof, Problem> {
+pub(super) async fn of_rows(
+    visit: &Visit,
+    question: &Question,
+    rows: Vec<&mut (Touch, Seen)>,
+) -> Result<Proof, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut leaves: Vec<u64> = rows.iter().flat_map(|(_, seen)| [seen.first_leaf, seen.last_leaf]).collect();
     leaves.sort_unstable();

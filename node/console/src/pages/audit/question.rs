@@ -3,15 +3,16 @@
 use std::collections::BTreeSet;
 
 use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
+use comity_client::audit_report::{Figure, Selection};
 use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
-use jiff::civil::Date;
-use jiff::{SignedDuration, Timestamp};
 
+use super::period::Period;
+use super::{figure, readers};
 use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::page::Done;
@@ -35,13 +36,22 @@ texts! { struct Words {
     role: "In which role?", "Dans quel rôle ?";
     party: "Partner", "Partenaire";
     since: "From", "Du";
-    since_hint: "The first day, such as 1 December 2026. Leave it empty to begin with the oldest entry.", "Le premier jour, par exemple 1er décembre 2026. Laissez vide pour commencer à l’entrée la plus ancienne.";
+    since_hint: "The first day, such as 1 December 2026, or a whole period, such as December 2026 or Q4 2026. Leave it \
+        empty to begin with the oldest entry.",
+        "Le premier jour, par exemple 1er décembre 2026, ou une période entière, par exemple décembre 2026 ou T4 2026. \
+        Laissez vide pour commencer à l’entrée la plus ancienne.";
+    since_review: "The first day, or a whole period, such as December 2026 or Q4 2026. Leave it empty to begin where \
+        the last review ends.",
+        "Le premier jour, ou une période entière, par exemple décembre 2026 ou T4 2026. Laissez vide pour commencer à \
+        la fin de la dernière revue.";
     until: "To", "Au";
-    until_hint: "The last day. Leave it empty to include today.", "Le dernier jour. Laissez vide pour aller jusqu’à aujourd’hui.";
+    until_hint: "The last day, month or quarter. Leave it empty to end today, or with the whole period above.",
+        "Le dernier jour, mois ou trimestre. Laissez vide pour aller jusqu’à aujourd’hui, ou à la fin de la période.";
+    report: "Which period do you want to review?", "Quelle période voulez-vous revoir ?";
+    figure: "The entries behind a figure of the report", "Les entrées derrière un chiffre du rapport";
     no_id: "Enter the full reference number, such as FR-P-8K3M9QXT2V4N6R7W.", "Saisissez le numéro complet, par exemple FR-P-8K3M9QXT2V4N6R7W.";
     no_name: "Enter their full display name, or a user name such as desk-1.", "Saisissez son nom d’affichage complet, ou un identifiant tel que desk-1.";
     choose: "Select one of these options.", "Sélectionnez l’une de ces options.";
-    order: "The last day cannot be before the first day.", "Le dernier jour ne peut pas précéder le premier.";
 } }
 
 /// The kinds of questions.
@@ -53,6 +63,10 @@ pub(super) enum Kind {
     Person,
     Partner,
     Refused,
+    /// The period of a report, which is a page of its own.
+    Report,
+    /// The rows behind a figure of a report. It has no form.
+    Figure,
 }
 
 impl Kind {
@@ -67,6 +81,8 @@ impl Kind {
             Self::Person => words.person,
             Self::Partner => words.partner,
             Self::Refused => words.refused,
+            Self::Report => words.report,
+            Self::Figure => words.figure,
         }
     }
 
@@ -77,6 +93,8 @@ impl Kind {
             Self::Person => "/audit/person",
             Self::Partner => "/audit/partner",
             Self::Refused => "/audit/refused",
+            Self::Report => "/audit/report",
+            Self::Figure => figure::PATH,
         }
     }
 
@@ -86,7 +104,7 @@ impl Kind {
             Self::Record => &["record"],
             Self::Person => &["name", "role"],
             Self::Partner => &["party"],
-            Self::Records | Self::Refused => &[],
+            Self::Records | Self::Refused | Self::Report | Self::Figure => &[],
         }
     }
 }
@@ -115,9 +133,10 @@ pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Probl
             let parties = parties.iter().map(|party| choice("party", party.as_str(), language.member(party.as_str())));
             vec![Item::Choices(visit.choices("party", words.party, parties.collect()))]
         }
-        Kind::Records | Kind::Refused => Vec::new(),
+        Kind::Records | Kind::Refused | Kind::Report => Vec::new(),
+        Kind::Figure => return Ok(Vec::new()),
     };
-    fields.push(text("since", words.since, words.since_hint));
+    fields.push(text("since", words.since, if kind == Kind::Report { words.since_review } else { words.since_hint }));
     fields.push(text("until", words.until, words.until_hint));
     Ok(fields)
 }
@@ -127,12 +146,17 @@ pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Probl
 pub(super) struct Question {
     kind: Kind,
     pub(super) filter: AccessFilter,
+    pub(super) period: Period,
+    figure: Option<(Figure, Selection)>,
+    /// The one reader of a record whose details are wanted.
+    reader: Option<String>,
 }
 
 impl Question {
     /// `None` if no question was asked yet.
     pub(super) fn asked(visit: &Visit, kind: Kind) -> Result<Option<Self>, Problem> {
-        if visit.query.is_empty() { Ok(None) } else { Self::read(visit, kind, &visit.query).map(Some) }
+        let is_asked = !visit.query.is_empty() && kind != Kind::Report;
+        is_asked.then(|| Self::read(visit, kind, &visit.query)).transpose()
     }
 
     fn read(visit: &Visit, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
@@ -156,39 +180,45 @@ impl Question {
                 let party = fields.get("party").parse::<MemberId>();
                 filter.member = Some(party.map_err(|_| Problem::field("party", words.choose))?);
             }
-            Kind::Records => {}
+            Kind::Records | Kind::Report => {}
+            Kind::Figure => {
+                let (figure, selection) = figure::read(fields).ok_or(Problem::Missing)?;
+                let (since, until) = (selection.start.since.map(|at| at.to_jiff()), Some(selection.until.to_jiff()));
+                (filter.since, filter.until) = (since.filter(|_| selection.start.late_from.is_none()), until);
+                let (period, figure) = (Period { since, until }, Some((figure, selection)));
+                return Ok(Self { kind, filter, period, figure, reader: None });
+            }
             Kind::Refused => filter.outcome = Some(Outcome::Denied),
         }
-        let day = |name: &str| match fields.get(name) {
-            "" => Ok(None),
-            text => visit.language.read_day(text).map(Some).map_err(|why| Problem::field(name, why)),
-        };
-        let (since, until) = (day("since")?, day("until")?);
-        if since.zip(until).is_some_and(|(since, until)| until < since) {
-            return Err(Problem::field("until", words.order));
-        }
-        filter.since = since.and_then(begin);
-        filter.until = until.and_then(end);
-        Ok(Self { kind, filter })
+        let period = Period::read(visit.language, fields)?;
+        (filter.since, filter.until) = (period.since, period.until);
+        Ok(Self { kind, filter, period, figure: None, reader: fields.raw("reader").map(str::to_owned) })
     }
 
     /// The rows of an access for this question. Details that do not matter are removed, so that similar accesses become one row.
     pub(super) fn rows(&self, access: &Access) -> Vec<Touch> {
-        access.touches().into_iter().filter_map(|touch| self.row(touch)).collect()
+        let touches = match &self.figure {
+            Some((figure, selection)) if selection.contains(access) => figure.rows(access, &time_zone::local()),
+            Some(_) => Vec::new(),
+            None => access.touches(),
+        };
+        let is_wanted = |touch: &Touch| self.reader.as_ref().is_none_or(|key| readers::keys_of(touch).contains(key));
+        touches.into_iter().filter_map(|touch| self.row(touch)).filter(is_wanted).collect()
     }
 
     fn row(&self, touch: Touch) -> Option<Touch> {
-        let is_policy = matches!(touch.part, Part::Sent | Part::Withdrawn) || is_pin(&touch);
-        let policies = if is_policy { touch.policies } else { BTreeSet::new() };
+        let is_policy = matches!(touch.part, Part::Sent | Part::Withdrawn);
+        let policies =
+            if is_policy || is_pin(&touch) || touch.authority().is_some() { touch.policies } else { BTreeSet::new() };
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
             Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) && !is_pin(&touch) => None,
             Kind::Refused if names_certificate(&touch.resource) => None,
             Kind::Person if touch.resource.is_empty() && !is_routine(&touch) => None,
-            Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
+            Kind::Partner if !is_policy => None,
             // The port does not identify the caller.
-            Kind::Refused | Kind::Record => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
-            Kind::Records | Kind::Person | Kind::Partner => Some(touch),
+            Kind::Refused | Kind::Record | Kind::Figure => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
+            Kind::Records | Kind::Person | Kind::Partner | Kind::Report => Some(touch),
         }
     }
 }
@@ -221,16 +251,6 @@ pub(super) fn whole_id(typed: &str) -> Option<String> {
     }
 }
 
-/// The first instant of a day in the time zone of this machine.
-fn begin(day: Date) -> Option<Timestamp> {
-    day.to_zoned_datetime(time_zone::local()).ok().map(|begin| begin.timestamp())
-}
-
-/// The last instant of a day in the time zone of this machine. The log has times in microseconds.
-fn end(day: Date) -> Option<Timestamp> {
-    begin(day.tomorrow().ok()?)?.checked_sub(SignedDuration::from_micros(1)).ok()
-}
-
 /// Checks the form and opens the page with the answer. Its address can be saved.
 pub(super) async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
     Question::read(visit, kind, &visit.typed)?;
@@ -256,12 +276,5 @@ mod tests {
         ] {
             assert_eq!(whole_id(typed).as_deref(), found, "{typed}");
         }
-    }
-
-    #[test]
-    fn a_day_ends_at_its_last_microsecond() {
-        let day = jiff::civil::date(2026, 12, 1);
-        let length = end(day).unwrap().duration_since(begin(day).unwrap());
-        assert_eq!(length, SignedDuration::from_hours(24) - SignedDuration::from_micros(1));
     }
 }

@@ -11,6 +11,7 @@ use comity_core::{RecordId, Timestamp};
 use jiff::SignedDuration;
 
 use super::question::{self, Kind, Question};
+use super::readers::OPENINGS;
 use super::{rows, unverified};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -25,15 +26,6 @@ const SHOWN_MAX: usize = 2_000;
 const COUNTED_MAX: usize = 200_000;
 /// The period until the auditor chooses one.
 const FIRST_PERIOD: SignedDuration = SignedDuration::from_hours(30 * 24);
-/// The calls that show the content of a record to a person.
-const OPENINGS: [&str; 6] = [
-    "RecordService/GetRecord",
-    "ApprovalService/GetApproval",
-    "SetService/ListApprovalItems",
-    "RecordService/ListDrafts",
-    "RecordService/ExportDrafts",
-    "DossierService/ExportDossier",
-];
 /// The call for this page's own titles, which would make every record recent.
 const OWN_CALL: &str = "AuditService/ListAuditedTitles";
 

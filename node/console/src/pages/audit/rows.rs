@@ -2,11 +2,14 @@
 
 use comity_client::accesses::{Part, Seen, Touch};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
+use comity_core::access::NOTHING_SHOWN;
 use comity_core::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
+use comity_core::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
 use comity_core::rpc::Rpc;
 use comity_core::{RecordId, Role, SpiffeId};
 
 use super::question::{Kind, whole_id};
+use super::readers::Reader;
 use crate::fields::address;
 use crate::language::Language;
 use crate::motion::kind_name;
@@ -15,7 +18,17 @@ use crate::texts::{fill, texts};
 use crate::time_zone;
 
 texts! { struct Words {
-    answer: "Results", "Résultats";
+    most: "The most that they saw", "Ce qui a été vu de plus complet";
+    details: "Details", "Détails";
+    each_access: "See each access", "Voir chaque accès";
+    in_dossier: "got it in a dossier", "réception dans un dossier";
+    written_by: "written by {}", "établi par {}";
+    lost_since: "has lost access to it since", "accès retiré depuis";
+    also_refused: "was also refused", "a aussi essuyé un refus";
+    whole: "all of it", "l’intégralité";
+    hash: "A checksum or a ballot number in the request", "Empreinte ou numéro de scrutin cité dans la demande";
+    checkpoint: "Checkpoint", "Point de contrôle";
+    report: "Report of the review", "Rapport de la revue";
     who: "Who", "Qui";
     group: "Group of partners @{}", "Groupe de partenaires @{}";
     what: "Item", "Objet";
@@ -60,18 +73,19 @@ pub(super) struct Names<'a> {
 }
 
 /// The answer to a question.
-pub(super) fn table(names: &Names<'_>, kind: Kind, rows: &[(Touch, Seen)]) -> Table {
+pub(super) fn table(names: &Names<'_>, kind: Kind, caption: &str, rows: &[(Touch, Seen)]) -> Table {
     type Column<'a> = (&'static str, &'a dyn Fn(&Touch) -> Cell);
     let (language, words) = (names.language, Words::of(names.language));
     let who: Column<'_> = (words.who, &|touch| who(language, names.people, touch));
-    let thing: Column<'_> = (words.what, &|touch| thing(language, names.titles, touch));
+    let thing: Column<'_> = (words.what, &|touch| thing(language, names.titles, &touch.resource, is_any_hash(touch)));
     let done: Column<'_> = (words.done, &|touch| done(language, touch));
     let sees: Column<'_> = (words.sees, &|touch| sees(language, touch));
-    let tried: Column<'_> = (words.tried, &|touch| action(language, touch));
+    let tried: Column<'_> = (words.tried, &|touch| action(language, &touch.action));
     let why: Column<'_> = (words.why, &|touch| why(language, touch));
     let columns = match kind {
         Kind::Record => vec![who, done, sees],
-        Kind::Records | Kind::Person | Kind::Partner => vec![thing, done, sees],
+        Kind::Figure => vec![who, done, thing, sees],
+        Kind::Records | Kind::Person | Kind::Partner | Kind::Report => vec![thing, done, sees],
         Kind::Refused => vec![who, tried, thing, why],
     };
     let times = [words.times, words.first, words.last];
@@ -80,7 +94,33 @@ pub(super) fn table(names: &Names<'_>, kind: Kind, rows: &[(Touch, Seen)]) -> Ta
         let cells = columns.iter().map(|(_, write)| write(touch));
         cells.chain(when(language, seen)).collect()
     });
-    Table::new(language, words.answer, &headings, rows.collect())
+    Table::new(language, caption, &headings, rows.collect())
+}
+
+/// The short answer to who saw a record. `details` gives the address of a reader's rows.
+pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], details: impl Fn(&str) -> String) -> Table {
+    let (language, words) = (names.language, Words::of(names.language));
+    let row = |reader: &Reader| {
+        let [(most, _), ..] = &reader.rows;
+        let by = who(language, names.people, most);
+        let (who, done) = match &reader.authority {
+            Some(authority) => {
+                (authority.as_str().into(), Cell::from(words.in_dossier).note(fill(words.written_by, &[&by.text])))
+            }
+            None => (by, done(language, most)),
+        };
+        let sees = match most.view.as_str() {
+            _ if most.part == Part::Refused => in_words(language, "view", NOTHING_SHOWN),
+            _ if reader.has_read_all() => words.whole.to_owned(),
+            view => in_words(language, "view", view),
+        };
+        let notes = [reader.has_lost_it.then_some(words.lost_since), reader.was_refused.then_some(words.also_refused)];
+        let sees = Cell::from(sees).note(Vec::from_iter(notes.into_iter().flatten()).join("; "));
+        let [times, first, last] = when(language, &reader.seen());
+        vec![who, sees, done, times, first, last, Cell::link(words.each_access, details(&reader.key))]
+    };
+    let headings = [words.who, words.most, words.done, words.times, words.first, words.last, words.details];
+    Table::new(language, caption, &headings, readers.iter().map(row).collect())
 }
 
 /// What an answer leaves out. `archived` is the first entry that was searched.
@@ -143,13 +183,12 @@ fn who(language: Language, people: &DisplayNames, touch: &Touch) -> Cell {
 }
 
 /// What a name in the log means. One without words in `terms.tsv`, such as that of a file, is shown as it is.
-fn in_words(language: Language, group: &str, name: &str) -> String {
+pub(super) fn in_words(language: Language, group: &str, name: &str) -> String {
     language.known_term(group, name).unwrap_or(name).to_owned()
 }
 
 /// Some actions have details after their name: `unlisted /a/path`, `start unconfirmed, 1 of 2 heard`.
-fn action(language: Language, touch: &Touch) -> Cell {
-    let action = touch.action.as_str();
+pub(super) fn action(language: Language, action: &str) -> Cell {
     if let Some(rpc) = Rpc::find(action) {
         return match language {
             Language::English => rpc.english.into(),
@@ -169,8 +208,8 @@ fn done(language: Language, touch: &Touch) -> Cell {
     match touch.part {
         Part::Sent => words.received.into(),
         Part::Withdrawn => words.withdrawn.into(),
-        Part::Refused => Cell::tag(words.refused, Tone::Alarm).note(action(language, touch).text),
-        Part::Person | Part::Received | Part::Other => action(language, touch),
+        Part::Refused => Cell::tag(words.refused, Tone::Alarm).note(action(language, &touch.action).text),
+        Part::Person | Part::Received | Part::Other => action(language, &touch.action),
     }
 }
 
@@ -194,9 +233,14 @@ fn why(language: Language, touch: &Touch) -> Cell {
     in_words(language, "reason", &touch.reason).into()
 }
 
+/// Whether a hash in this row need not be a ballot's. The leaf of a refused call has every hash in its request.
+fn is_any_hash(touch: &Touch) -> bool {
+    touch.part == Part::Refused && !touch.action.starts_with("BallotService/")
+}
+
 /// The record or other object, with its number as a link to the question who saw it.
-fn thing(language: Language, titles: &Titles, touch: &Touch) -> Cell {
-    let (words, id) = (Words::of(language), touch.resource.as_str());
+pub(super) fn thing(language: Language, titles: &Titles, id: &str, is_any_hash: bool) -> Cell {
+    let words = Words::of(language);
     if let Some(party) = id.strip_prefix("policy/") {
         return Cell::link(fill(words.policy, &[language.member(party)]), format!("/partners/{party}"));
     }
@@ -206,6 +250,7 @@ fn thing(language: Language, titles: &Titles, touch: &Touch) -> Cell {
     let kind = match id.parse::<RecordId>() {
         Ok(id) => return record(language, titles, id),
         Err(_) if id.starts_with("A-") => words.approval.to_owned(),
+        Err(_) if id.len() == 64 && is_any_hash => words.hash.to_owned(),
         Err(_) if id.len() == 64 => words.ballot.to_owned(),
         Err(_) => words.entry.to_owned(),
     };
@@ -218,8 +263,12 @@ fn named(language: Language, name: &str) -> Cell {
     if let Some(member) = name.strip_prefix("member/") {
         return fill(words.member, &[language.member(member)]).into();
     }
-    if let Some(key) = name.strip_prefix(KEY_PREFIX) {
-        return Cell::from(words.key).long_note(key, &short(key));
+    for (prefix, kind) in
+        [(KEY_PREFIX, words.key), (CHECKPOINT_PREFIX, words.checkpoint), (REPORT_PREFIX, words.report)]
+    {
+        if let Some(hash) = name.strip_prefix(prefix) {
+            return Cell::from(kind).long_note(hash, &short(hash));
+        }
     }
     if let Some(serial) = name.strip_prefix(SERIAL_PREFIX) {
         return Cell::from(words.certificate).note(serial);
@@ -254,7 +303,7 @@ fn short(text: &str) -> String {
 mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, PAGE_SENT, Touched};
+    use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, Touched};
 
     use super::*;
 
@@ -267,25 +316,35 @@ mod tests {
         let seen = Seen { times: 1, first: at, last: at, first_leaf: 7, last_leaf: 7 };
         let rows = [(touch, seen)];
         let (people, titles) = (&DisplayNames::default(), &Titles::default());
-        let table = table(&Names { language: Language::English, people, titles }, Kind::Record, &rows);
+        let table = table(&Names { language: Language::English, people, titles }, Kind::Record, "", &rows);
         let cells: Vec<_> = table.rows[0].iter().map(|cell| (cell.text.as_str(), cell.to.as_str())).collect();
         assert_eq!(
             cells[..3],
             [("Germany", "/audit/partner?party=DE"), ("received it", ""), ("the text, without its sources", "")]
         );
-        let table = super::table(&Names { language: Language::French, people, titles }, Kind::Partner, &rows);
+        let table = super::table(&Names { language: Language::French, people, titles }, Kind::Partner, "", &rows);
         assert_eq!(table.rows[0][0].to, "/audit/record?record=FR-P-0000000000000000");
         assert!(table.rows[0][4].saved.starts_with("2027-01-1"), "{:?}", table.rows[0][4]);
     }
+
+    #[test]
+    fn a_hash_in_a_refused_request_is_not_taken_for_a_ballot() {
+        let at = Timestamp::from_micros(0).unwrap();
+        for (action, outcome, is_ballot) in [
+            ("ApprovalService/DecideApproval", Outcome::Allowed, true),
+            ("ApprovalService/DecideApproval", Outcome::Denied, false),
+            ("BallotService/CastVote", Outcome::Denied, true),
+        ] {
+            let touched = vec![Touched::resource("ab".repeat(32))];
+            let record = AccessRecord { outcome, touched, ..AccessRecord::new(at, "x", action) };
+            let touch = Access { leaf: 7, record }.touches().remove(0);
+            let cell = thing(Language::English, &Titles::default(), &touch.resource, is_any_hash(&touch));
+            assert_eq!(cell.text == "Ballot", is_ballot, "{action}");
+        }
+    }
+
     #[test]
     fn names_with_values_are_translated() {
-        let at = Timestamp::from_micros(1_800_000_000_000_000).unwrap();
-        let touch = |action: &str, resource: &str| {
-            let touched = vec![Touched::resource(resource)];
-            Access { leaf: 7, record: AccessRecord { touched, ..AccessRecord::new(at, "x", action) } }
-                .touches()
-                .remove(0)
-        };
         for (name, words) in [
             ("unlisted /comity.v1.X/Y", "requested a function that the node does not have"),
             ("start unconfirmed, 1 of 2 heard", "started the node before other states had confirmed its access log"),
@@ -293,7 +352,7 @@ mod tests {
             ("console page /staff/person", "tried to use the console page /staff/person"),
             ("handshake operator", "tried to connect as a member of staff"),
         ] {
-            assert_eq!(action(Language::English, &touch(name, "list")).text, words);
+            assert_eq!(action(Language::English, name).text, words);
         }
         for (name, words) in [
             ("member/DE", "Allemagne : son statut de membre"),
@@ -303,7 +362,7 @@ mod tests {
             ("3 more", "3 autres"),
             ("gaps", "Lacunes de la liste commune"),
         ] {
-            assert_eq!(thing(Language::French, &Titles::default(), &touch("x", name)).text, words);
+            assert_eq!(thing(Language::French, &Titles::default(), name, false).text, words);
         }
     }
 }

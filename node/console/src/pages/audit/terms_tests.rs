@@ -6,6 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::access::certificate::{PRESENTED, Port};
+use comity_core::access::review::{REVIEW, SIGNED_OFF};
 use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
 use comity_core::reason::Reason;
@@ -129,8 +130,8 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("action", actions.map(str::to_owned).into());
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
     add("action", Port::ALL.iter().map(|port| port.action().to_owned()).collect());
-    add("action", [PINS_APPLIED, PINS_FROM_FILE].map(str::to_owned).into());
-    add("resource", vec![PINS.to_owned()]);
+    add("action", [PINS_APPLIED, PINS_FROM_FILE, SIGNED_OFF].map(str::to_owned).into());
+    add("resource", [PINS, REVIEW].map(str::to_owned).into());
     add("view", PinEvent::ALL.iter().map(ToString::to_string).collect());
     add("view", vec![PRESENTED.to_owned()]);
     add("because", HardRule::ALL.map(|rule| rule.as_str().to_owned()).into());

@@ -1,0 +1,182 @@
+//! The report for a period, and its sign-off.
+
+mod tables;
+
+use askama::Template;
+use comity_client::audit_report::{Report, ReportOptions, review_of, sign_off};
+use comity_core::access::review::Review;
+use comity_core::{Timestamp, canonical};
+
+use super::check::{self, CHECK_MAX};
+use super::period::Period;
+use super::proof::Proof;
+use super::unverified::not_proven;
+use crate::language::capitalised;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{CompleteForm, Confirm, Fact, Item, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::time_zone;
+use crate::visit::Visit;
+
+/// The hidden field with what is signed off.
+const REVIEW: &str = "review";
+/// The height of the chart's highest bar, in the units of its picture.
+const BAR_MAX: u64 = 100;
+
+texts! { struct Words {
+    title: "Review of the access log", "Revue du journal des accès";
+    period: "Period", "Période";
+    from_to: "{} to {}", "{} – {}";
+    oldest: "The oldest entry", "Entrée la plus ancienne";
+    other_period: "Choose another period", "Choisir une autre période";
+    previous: "Reviewed before", "Revue précédente";
+    previous_by: "up to {}, by {}", "jusqu’au {}, par {}";
+    no_previous: "No review has been signed off yet", "Aucune revue n’a encore été visée";
+    root: "Checkpoint", "Point de contrôle";
+    digest: "SHA-256 of the report", "Empreinte SHA-256 du rapport";
+    future: "This period has not begun yet.", "Cette période n’a pas encore commencé.";
+    too_long: "The log is too long to review in two minutes. Run “comity audit report”, which has no time limit.",
+        "Le journal est trop long pour une revue en deux minutes. Exécutez « comity audit report », sans limite de \
+        durée.";
+    archived: "Part of this period may be missing: entries before number {} ({}) are in archive files, which this \
+        report has not read.",
+        "Une partie de la période peut manquer : les entrées antérieures au numéro {} ({}) sont dans des archives \
+        que ce rapport n’a pas lues.";
+    late: "The figures include entries that were written after the last report, with an earlier time: {}.",
+        "Les chiffres incluent des entrées consignées après le dernier rapport, avec une heure antérieure : {}.";
+    too_many: "There are too many figures or findings to keep them all, so some are missing or may be wrong.",
+        "Les chiffres ou constats sont trop nombreux pour être tous conservés : certains manquent ou peuvent être \
+        erronés.";
+    weeks: "Accesses by your ministry’s staff, by week", "Accès des agents de votre ministère, par semaine";
+    no_weeks: "There were none.", "Aucun accès.";
+    sign: "Sign-off", "Visa";
+    save: "Save the report as a file", "Enregistrer le rapport dans un fichier";
+    sentence: "the log records that you have reviewed this period, and the next report begins where it ends. The log \
+        keeps only the digest of the report, so save the file first.",
+        "le journal consigne que vous avez revu cette période, et le prochain rapport commence à sa fin. Le journal ne \
+        conserve que l’empreinte du rapport : enregistrez d’abord le fichier.";
+    button: "Sign off this review", "Viser cette revue";
+    not_proven: "This report cannot be signed off, because the log is not proven.",
+        "Ce rapport ne peut pas être visé, car l’intégrité du journal n’est pas établie.";
+    gap: "This report cannot be signed off, because the time between the last review and this period is not reviewed.",
+        "Ce rapport ne peut pas être visé, car l’intervalle entre la dernière revue et cette période n’est pas revu.";
+    signed: "You have signed off the review up to {}. It is entry {} of the log.",
+        "Vous avez visé la revue jusqu’au {}. Il s’agit de l’entrée {} du journal.";
+} }
+
+#[derive(Template)]
+#[template(path = "audit/report.html")]
+struct Page {
+    words: &'static Words,
+    facts: Vec<Fact>,
+    proof: Proof,
+    notes: Vec<String>,
+    weeks: Vec<Week>,
+    /// Each with a note on what it leaves out.
+    tables: Vec<(Table, String)>,
+    /// The name of the report's file, and its contents as the data of a URL.
+    file: (String, String),
+    digest: Vec<Fact>,
+    /// The form, or why there is none.
+    ask: Result<CompleteForm, &'static str>,
+}
+
+/// A bar of the chart.
+struct Week {
+    label: String,
+    count: u64,
+    height: u64,
+    to: String,
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let Period { since, until } = Period::read(language, &visit.query)?;
+    let [since, until] = [since, until].map(|at| at.map(Timestamp::from_jiff));
+    if since > Some(comity_system::now()) {
+        return Err(Problem::field("since", words.future));
+    }
+    let options = ReportOptions { since, until, zone: time_zone::local(), rules: None, older: Vec::new() };
+    let Ok(report) = tokio::time::timeout(CHECK_MAX, Box::pin(Report::make(visit.node(), options, |_, _| ()))).await
+    else {
+        return check::too_long(visit, words.title, words.too_long);
+    };
+    let report = report.map_err(|error| not_proven(language, error))?;
+    let period = Period { since: report.since.map(Timestamp::to_jiff), until: Some(report.until.to_jiff()) };
+    let json = report.to_json();
+    let ask = match review_of(&json) {
+        Err(_) => Err(words.not_proven),
+        Ok(_) if report.leaves_gap() => Err(words.gap),
+        Ok(review) => {
+            let form =
+                CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.button));
+            Ok(form.hidden(REVIEW, String::from_utf8_lossy(&canonical::to_vec(&review))))
+        }
+    };
+    let data = String::from_iter(form_urlencoded::byte_serialize(&json)).replace('+', "%20");
+    let mut proof = check::result(visit, &report.check);
+    proof.facts.push(Fact::new(words.root, report.log.root.to_string()));
+    let page = Page {
+        words,
+        facts: facts(visit, &report),
+        proof,
+        notes: notes(visit, &report),
+        weeks: weeks(visit, &report),
+        tables: tables::all(visit, &report),
+        file: (format!("access-review-{}-{}.json", report.member, period.days().1), data),
+        digest: vec![Fact::new(words.digest, canonical::Hex32(comity_core::sha256(&json)).to_string())],
+        ask,
+    };
+    let caption = format!("{}, {}", language.member(report.member.as_str()), period.in_words(language));
+    Ok(PageContent::new(words.title, HighestMarking::of([report.marking.as_str()]), &page)?
+        .caption(capitalised(&caption)))
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let review: Review = serde_json::from_str(visit.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
+    let signed = sign_off(visit.node(), &review).await?;
+    let until = visit.language.time(Some(review.until.to_jiff()));
+    Ok(Done::new("/audit", fill(Words::of(visit.language).signed, &[&until, &signed.leaf.to_string()])))
+}
+
+fn facts(visit: &Visit, report: &Report) -> Vec<Fact> {
+    let (words, time) = (Words::of(visit.language), |at: Timestamp| visit.language.time(Some(at.to_jiff())));
+    let since = report.since.map_or_else(|| words.oldest.to_owned(), time);
+    let previous = report.previous.as_ref().map_or_else(
+        || words.no_previous.to_owned(),
+        |it| fill(words.previous_by, &[&time(it.review.until), &visit.colleague(&it.who.to_string())]),
+    );
+    vec![
+        Fact::new(words.period, fill(words.from_to, &[&since, &time(report.until)])),
+        Fact::new(words.previous, previous),
+    ]
+}
+
+fn notes(visit: &Visit, report: &Report) -> Vec<String> {
+    let (words, found) = (Words::of(visit.language), &report.anomalies);
+    let archived = report.unread_archives.map(|it| {
+        fill(words.archived, &[&it.before_leaf.to_string(), &visit.language.time(it.before.map(Timestamp::to_jiff))])
+    });
+    let late = (report.late > 0).then(|| fill(words.late, &[&report.late.to_string()]));
+    let too_many = (report.left_out + found.left_out + found.forgotten > 0).then(|| words.too_many.to_owned());
+    [archived, late, too_many].into_iter().flatten().collect()
+}
+
+fn weeks(visit: &Visit, report: &Report) -> Vec<Week> {
+    let weeks = report.weeks();
+    let most = weeks.iter().map(|(_, week)| week.count).max().unwrap_or(1).max(1);
+    let bars = weeks.iter().map(|(monday, week)| Week {
+        label: format!("{} {}", monday.day(), short_month(visit.language.month(monday.month()))),
+        count: week.count,
+        height: week.count.saturating_mul(BAR_MAX).div_ceil(most),
+        to: super::figure::link(&week.figure, &report.selection),
+    });
+    bars.collect()
+}
+
+/// French needs four letters to tell June from July.
+fn short_month(name: &str) -> String {
+    name.chars().take(if name.starts_with("jui") || name.chars().count() == 4 { 4 } else { 3 }).collect()
+}

@@ -1,0 +1,196 @@
+//! The tables of the report. Each figure is a link to its rows.
+
+use comity_client::answer::Titles;
+use comity_client::audit_report::{Counted, Figure, Report, Section};
+use comity_core::anomaly::{Finding, Identity, Rule};
+use comity_core::pins::{PINS, PinEvent};
+use comity_core::{Role, SpiffeId, Timestamp};
+
+use crate::fields::address;
+use crate::pages::audit::{figure, rows};
+use crate::parts::{Cell, Table};
+use crate::texts::{fill, texts};
+use crate::time_zone;
+use crate::visit::Visit;
+
+/// The most rows of a table. The report's file has all.
+const SHOWN: usize = 100;
+
+texts! { struct Words {
+    more: "{} more rows are in the report’s file.", "{} autres lignes figurent dans le fichier du rapport.";
+    sent: "Sent to partners, in versions of records", "Envois aux partenaires, en versions de documents";
+    dossiers: "Dossiers for authorities", "Dossiers remis à des autorités";
+    recalls_made: "Your ministry’s recalls, and their answers", "Rappels de votre ministère, et leurs réponses";
+    recalls_received: "Partners’ recalls, and your answers", "Rappels des partenaires, et vos réponses";
+    refusals: "Refusals", "Refus";
+    changes: "Changes of policies, people and keys", "Modifications des politiques, du personnel et des clés";
+    new_keys: "Keys that were used for the first time", "Clés utilisées pour la première fois";
+    losses: "Declared losses", "Pertes déclarées";
+    anomalies: "Anomalies, which are not accusations", "Anomalies, qui ne sont pas des accusations";
+    partner: "Partner", "Partenaire";
+    party: "State or body", "État ou organisme";
+    authority: "Authority", "Autorité";
+    entry: "Entry", "Inscription";
+    discover: "Existence only", "Existence seule";
+    read: "Without sources", "Sans sources";
+    read_sources: "With sources", "Avec sources";
+    public_part: "Tabled text", "Texte déposé";
+    retract: "Withdrawn", "Retraits";
+    written: "Dossiers written", "Dossiers établis";
+    requested: "Requested", "Demandés";
+    told: "Notified", "Notifiés";
+    deleted: "Deleted", "Supprimés";
+    destroyed: "Destroyed", "Détruits";
+    retained: "Retained", "Conservés";
+    cannot_comply: "Cannot comply", "Impossibles";
+    answered: "Answer not logged", "Réponse non consignée";
+    who: "Who", "Qui";
+    what: "Item", "Objet";
+    change: "Change", "Modification";
+    approved: "approved a change", "approbation d’une modification";
+    why: "Reason", "Motif";
+    times: "How often", "Fréquence";
+    keys: "Keys", "Clés";
+    when: "When", "Quand";
+    finding: "Finding", "Constat";
+    strangers: "Callers without a valid certificate", "Appelants sans certificat valide";
+    own_node: "Your ministry’s node", "Le nœud de votre ministère";
+    first_time: "read or received a record for the first time, or after a long pause",
+        "premier accès à un document, ou premier accès après une longue période";
+    out_of_hours: "{} reads outside working hours", "{} consultations en dehors des heures de travail";
+    denial_run: "{} refusals in a row", "{} refus consécutifs";
+    mass_export: "{} different records in a short time", "{} documents différents en peu de temps";
+    after_change: "{} new records just after a change of policy or clearances",
+        "{} nouveaux documents juste après une modification de politique ou d’habilitations";
+    older_key: "used an older key after a newer one: there may be two holders",
+        "ancienne clé utilisée après une plus récente : il y a peut-être deux détenteurs";
+} }
+
+/// Each table, with a note on the rows that it leaves out.
+pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let table = |title: &str, columns: &[&'static str], mut rows: Vec<Vec<Cell>>| {
+        let more = rows.len().saturating_sub(SHOWN);
+        rows.truncate(SHOWN);
+        let note = if more > 0 { fill(words.more, &[&more.to_string()]) } else { String::new() };
+        (Table::new(language, title, columns, rows), note)
+    };
+    let count = |Counted { figure, count }: &Counted| match count {
+        0 => Cell::from("0"),
+        _ => Cell::link(count.to_string(), figure::link(figure, &report.selection)),
+    };
+    let grid = |section: Section, title: &str, names: &[&'static str]| {
+        let (kinds, rows) = report.grid(section);
+        let row = |row: &Vec<Counted>| {
+            let named = row.iter().take(1).flat_map(|Counted { figure, .. }| match section {
+                Section::Dossiers => vec![figure.subject.as_str().into(), figure.object.as_str().into()],
+                _ => vec![Cell::from(language.member(&figure.subject))],
+            });
+            named.chain(row.iter().map(count)).collect()
+        };
+        let columns = Vec::from_iter(names.iter().copied().chain(kinds.iter().map(|kind| heading(words, kind))));
+        table(title, &columns, rows.iter().map(row).collect())
+    };
+    let time = |at: Timestamp| language.time(Some(at.to_jiff()));
+    let refusals = report.section(Section::Refusals).map(|it| {
+        let reason = rows::in_words(language, "reason", &it.figure.kind);
+        vec![who(visit, &it.figure.subject, words.strangers), reason.into(), count(it)]
+    });
+    let changes = report.section(Section::Changes).map(|it| {
+        let [what, change] = change(visit, &it.figure);
+        vec![who(visit, &it.figure.subject, words.own_node), what, change, count(it)]
+    });
+    let keys = report.new_keys().into_iter().map(|(id, keys)| {
+        let to = about(&Identity::Id(id.clone()), report.since, report.until);
+        vec![who(visit, &id.to_string(), ""), Cell::link(keys.to_string(), to)]
+    });
+    let losses = report.losses.iter().map(|loss| {
+        let by = [&loss.declared_by, &loss.approved_by].map(|id| visit.colleague(&id.to_string())).join(", ");
+        let to = figure::link(&Figure::losses(), &report.selection);
+        vec![Cell::link(time(loss.at), to), by.into(), loss.reason.as_str().into()]
+    });
+    let findings = report.anomalies.findings.iter().map(|it| {
+        let found = Cell::link(finding(words, it), about(&it.who, Some(it.from), it.to));
+        vec![who(visit, &it.who.to_string(), ""), found, time(it.from).into()]
+    });
+    vec![
+        grid(Section::Sent, words.sent, &[words.partner]),
+        grid(Section::Dossiers, words.dossiers, &[words.authority, words.entry]),
+        grid(Section::RecallsMade, words.recalls_made, &[words.party]),
+        grid(Section::RecallsReceived, words.recalls_received, &[words.partner]),
+        table(words.refusals, &[words.who, words.why, words.times], refusals.collect()),
+        table(words.changes, &[words.who, words.what, words.change, words.times], changes.collect()),
+        table(words.new_keys, &[words.who, words.keys], keys.collect()),
+        table(words.losses, &[words.when, words.who, words.why], losses.collect()),
+        table(words.anomalies, &[words.who, words.finding, words.when], findings.collect()),
+    ]
+}
+
+/// The heading of one of [`Section::kinds`].
+fn heading(words: &'static Words, kind: &'static str) -> &'static str {
+    match kind {
+        "discover" => words.discover,
+        "read" => words.read,
+        "read_sources" => words.read_sources,
+        "public_part" => words.public_part,
+        "retract" => words.retract,
+        "written" => words.written,
+        "requested" => words.requested,
+        "recall" => words.told,
+        "deleted" => words.deleted,
+        "destroyed" => words.destroyed,
+        "retained" => words.retained,
+        "cannot_comply" => words.cannot_comply,
+        "answered" => words.answered,
+        other => other,
+    }
+}
+
+/// A person, a party or an address.
+fn who(visit: &Visit, name: &str, nobody: &str) -> Cell {
+    match name {
+        "" => nobody.into(),
+        _ if name.parse::<SpiffeId>().is_ok() => visit.colleague(name).into(),
+        _ => visit.language.member(name).into(),
+    }
+}
+
+/// What was changed, and how.
+fn change(visit: &Visit, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
+    let language = visit.language;
+    let thing = |name: &str| Cell { to: String::new(), ..rows::thing(language, &Titles::default(), name, false) };
+    match kind.as_str() {
+        _ if kind.parse::<PinEvent>().is_ok() => {
+            [thing(PINS).note(if object == PINS { "" } else { object }), rows::in_words(language, "view", kind).into()]
+        }
+        "ApprovalService/DecideApproval" => [thing(object), Words::of(language).approved.into()],
+        _ => [thing(object), rows::action(language, kind)],
+    }
+}
+
+fn finding(words: &Words, finding: &Finding) -> String {
+    let text = match finding.rule {
+        Rule::FirstTimeReader => words.first_time,
+        Rule::OutOfHours => words.out_of_hours,
+        Rule::DenialRun => words.denial_run,
+        Rule::MassExport => words.mass_export,
+        Rule::PolicyChangeThenReads => words.after_change,
+        Rule::OlderKey => words.older_key,
+    };
+    fill(text, &[&finding.count.to_string()])
+}
+
+/// The question about what somebody did on these days.
+fn about(who: &Identity, since: Option<Timestamp>, until: Timestamp) -> String {
+    let day = |at: Timestamp| time_zone::local().to_datetime(at.to_jiff()).date().to_string();
+    let (since, until) = (since.map(day).unwrap_or_default(), day(until));
+    let (path, asked) = match who {
+        Identity::Id(id) if id.role() != Role::Node => {
+            ("/audit/person", vec![("name", id.name()), ("role", id.role().as_str())])
+        }
+        Identity::Party(party) => ("/audit/partner", vec![("party", party.as_str())]),
+        // Nodes and strangers are found only for their refusals.
+        Identity::Id(_) | Identity::Source(_) => ("/audit/refused", Vec::new()),
+    };
+    address(path, asked.into_iter().chain([("since", since.as_str()), ("until", until.as_str())]))
+}
