@@ -3,6 +3,7 @@
 mod age;
 mod audit;
 mod audit_bundle;
+mod audit_report;
 mod backup;
 mod batch;
 mod compare_etcd;
@@ -97,6 +98,10 @@ enum Bench {
     ///
     /// An operation is a leaf. Both read the file from the disk or from the system's cache, alternating.
     AuditBundle(audit_bundle::BundleOptions),
+    /// `comity audit report` at a node with a long log, compared with `comity audit verify`
+    ///
+    /// An operation is a leaf. They alternate, and the memory is that of the command's process.
+    AuditReport(audit_bundle::BundleOptions),
     /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same bytes
     ///
     /// A case is pages, changes or files. An operation is a written entry. `prove` is the time before that, for every signature.
@@ -179,6 +184,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Bench::AuditBundle(bundle) => {
             let measured = runtime.block_on(audit_bundle::run(&bundle));
             (bundle.options, measured)
+        }
+        Bench::AuditReport(log) => {
+            let measured = runtime.block_on(audit_report::run(&log));
+            (log.options, measured)
         }
         Bench::Publish(publish) => {
             let rows = publish::run(&publish);

@@ -3,7 +3,7 @@
 
 mod filled;
 mod reference;
-mod sample;
+pub(super) mod sample;
 
 use std::path::Path;
 use std::time::{Duration, Instant};

@@ -33,9 +33,9 @@ const PIECE_BYTES: usize = 256 * 1024;
 pub(super) struct BundleOptions {
     #[command(flatten)]
     pub(super) options: Options,
-    /// How many leaves the bundle has
+    /// How many leaves the log has
     #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = clap::value_parser!(u64).range(1_000..))]
-    leaves: u64,
+    pub(super) leaves: u64,
 }
 
 pub(super) async fn run(options: &BundleOptions) -> Result<(Vec<Row>, Vec<String>), Problem> {

@@ -5,12 +5,12 @@ use comity_core::access::{AccessRecord, Touched};
 
 use crate::Problem;
 
-pub(super) fn member() -> Result<MemberId, Problem> {
+pub(in crate::bench) fn member() -> Result<MemberId, Problem> {
     Ok("FR".parse()?)
 }
 
 /// An access record of the usual length: an operator reads a record.
-pub(super) fn record(n: u64) -> Result<AccessRecord, Problem> {
+pub(in crate::bench) fn record(n: u64) -> Result<AccessRecord, Problem> {
     let touched = Touched {
         because: vec!["own-people".to_owned()],
         view: Some("read".to_owned()),
