@@ -156,7 +156,10 @@ fn read_pair<L>(
 
 impl fmt::Debug for Credentials {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Credentials").field("leaf", &self.leaf).finish_non_exhaustive()
+        f.debug_struct("Credentials")
+            .field("id", self.id())
+            .field("not_after", &self.not_after())
+            .finish_non_exhaustive()
     }
 }
 
