@@ -110,7 +110,7 @@ pub(crate) enum ApproveCommand {
         /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
-        /// The reason, which the author sees and the access log records
+        /// The reason, which the author sees; it is kept with the request
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },

@@ -79,10 +79,10 @@ pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(
         return Err(not_proven(problem));
     }
     remembered.write(&report.check.head)?;
-    session.output.note(&match &options.out {
-        _ if report.leaves_gap() => "it leaves a gap after the last review, so it cannot be signed off".to_owned(),
-        Some(path) => format!("next:  comity audit sign-off {}", in_shell(&path.to_string_lossy())),
-        None => "to sign it off, repeat this with -O FILE".to_owned(),
+    session.output.note(&match (audit_report::review_of(&report.to_json()), &options.out) {
+        (Err(error), _) => format!("it cannot be signed off: {error}"),
+        (Ok(_), Some(path)) => format!("next:  comity audit sign-off {}", in_shell(&path.to_string_lossy())),
+        (Ok(_), None) => "to sign it off, repeat this with -O FILE".to_owned(),
     });
     Ok(())
 }
@@ -134,7 +134,7 @@ fn page(report: &Report, style: &Style) -> String {
     ] {
         let (kinds, rows) = report.grid(section);
         let kinds = Vec::from_iter(
-            kinds.iter().map(|kind| if *kind == "recall" { "TOLD".into() } else { kind.to_uppercase() }),
+            kinds.iter().map(|kind| if *kind == "recall" { "NOTICES".into() } else { kind.to_uppercase() }),
         );
         let row = |row: Vec<Counted>| {
             let names = row.iter().take(1).flat_map(|it| [it.figure.subject.clone(), it.figure.object.clone()]);
@@ -196,6 +196,10 @@ fn head(report: &Report) -> Vec<String> {
                 "also counted: {} written after the last report, with an earlier time",
                 counted(report.late, "leaf")
             )
+        }),
+        (report.ahead > 0).then(|| {
+            let ahead = counted(report.ahead, "leaf");
+            format!("NOT COUNTED: {ahead} with a time in the future. List them with  comity audit log --since 0s")
         }),
         (report.left_out + found.left_out + found.forgotten > 0)
             .then(|| "INCOMPLETE: there are too many figures or findings to keep them all".to_owned()),

@@ -33,6 +33,8 @@ use crate::log_trust::{NotProven, Reading};
 
 /// The most weeks of the chart.
 const WEEKS_MAX: usize = 53;
+/// How far the node's clock may be ahead of the reader's.
+const CLOCK_AHEAD_MAX_S: i64 = 3_600;
 
 /// Which report is wanted.
 #[derive(Debug, Clone)]
@@ -91,6 +93,8 @@ pub struct Report {
     pub unread_archives: Option<UnreadArchives>,
     /// How many of its leaves have a time before the period, and were written after the previous report.
     pub late: u64,
+    /// How many leaves have a time in the future. No report counts them before then.
+    pub ahead: u64,
     /// Empty if the leaves do not match the checkpoint.
     pub figures: Vec<Counted>,
     /// How many accesses are missing from the figures, because those would be too many.
@@ -140,6 +144,9 @@ struct Counting {
     losses: Vec<Loss>,
     archived: Option<UnreadArchives>,
     late: u64,
+    /// In seconds. A leaf with a later time is in the future.
+    latest: i64,
+    ahead: u64,
     fault: Option<LogFault>,
 }
 
@@ -147,7 +154,13 @@ impl Counting {
     fn new(selection: Selection, options: &ReportOptions, previous: Option<SignOff>) -> Self {
         let rules = options.rules.clone().unwrap_or_else(|| thresholds::usual(options.zone.clone()));
         Self {
-            fault: previous.as_ref().filter(|it| it.leaf >= selection.size).map(|_| LogFault::SignOff),
+            // INVARIANT: a sign-off comes after its checkpoint. So one whose leaf is archived, and cannot be compared,
+            // takes no leaf that can be read out of the period.
+            fault: previous
+                .as_ref()
+                .filter(|it| !(it.review.size..selection.size).contains(&it.leaf))
+                .map(|_| LogFault::SignOff),
+            latest: comity_system::now().as_seconds() + CLOCK_AHEAD_MAX_S,
             anomalies: AnomalySearch::new(rules, selection.start),
             zone: options.zone.clone(),
             selection,
@@ -156,6 +169,7 @@ impl Counting {
             losses: Vec::new(),
             archived: None,
             late: 0,
+            ahead: 0,
         }
     }
 
@@ -173,6 +187,7 @@ impl Counting {
             self.fault = Some(LogFault::SignOff);
         }
         let (at, access) = (record.at, Access { leaf: number, record });
+        self.ahead += u64::from(at.as_seconds() > self.latest);
         if at <= self.selection.until {
             self.anomalies.take(&access);
         }
@@ -224,7 +239,7 @@ impl Report {
             counting = begin(counting.selection.size);
         }
         let unread_archives = counting.unread_archives();
-        let Counting { mut selection, figures, losses, anomalies, late, .. } = counting;
+        let Counting { mut selection, figures, losses, anomalies, late, ahead, .. } = counting;
         // A search for the rows of a figure need not read earlier leaves then.
         selection.start.late_from = selection.start.late_from.filter(|_| late > 0);
         Ok(Self {
@@ -238,6 +253,7 @@ impl Report {
             log: LogState::of(&check),
             unread_archives,
             late,
+            ahead,
             left_out: figures.left_out(),
             figures: figures
                 .rows()
@@ -254,12 +270,6 @@ impl Report {
     pub fn to_json(&self) -> Vec<u8> {
         // INVARIANT: this cannot fail, because all keys are strings.
         [serde_json::to_vec_pretty(self).unwrap_or_default(), b"\n".to_vec()].concat()
-    }
-
-    /// Whether some time between the last review and this period would stay unreviewed, so that the node refuses a
-    /// sign-off.
-    pub fn leaves_gap(&self) -> bool {
-        self.previous.as_ref().is_some_and(|previous| !previous.review.is_continued_from(self.since))
     }
 
     pub fn section(&self, section: Section) -> impl Iterator<Item = &Counted> {

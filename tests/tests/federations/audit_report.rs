@@ -42,9 +42,13 @@ fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
     for record in records {
         let mut add = |key: String| *sums.entry(key).or_default() += record.count;
         let (action, views) = (record.action.as_str(), record.touched.iter().filter_map(|it| it.view.as_deref()));
-        let is_routine = ["connection", "NodeService/GetNodeStatus", "ListService/GetListStatus"];
+        let is_routine = ["NodeService/GetNodeStatus", "ListService/GetListStatus"];
         let is_person = record.who.as_ref().is_some_and(|who| !who.to_string().contains("/node/"));
-        if is_person && !is_routine.iter().any(|it| action.starts_with(it)) {
+        if is_person
+            && action.contains("Service/")
+            && !action.contains(' ')
+            && !is_routine.iter().any(|it| action.starts_with(it))
+        {
             add("weeks".to_owned());
         }
         match (record.outcome, action) {

@@ -13,6 +13,8 @@ use crate::error::{AppError, InternalError};
 
 /// How far the clock of an auditor's desk may be ahead.
 const CLOCK_AHEAD_MAX_S: i64 = 3_600;
+/// A quarter begins at most this much later in an auditor's zone than in UTC.
+const ZONES_BEHIND_S: i64 = 12 * 3_600;
 
 impl AccessLog {
     /// The sign-off whose period ends last.
@@ -27,7 +29,7 @@ impl AccessLog {
     /// Writes the leaf of a sign-off. `key` names the auditor's key, and `from` is their address.
     ///
     /// # Errors
-    /// The checkpoint is not of this log, or the period has not ended or leaves a gap after the last one.
+    /// The checkpoint is not of this log, or the period has not ended or leaves a gap.
     #[boxed]
     pub async fn sign_off(
         &self,
@@ -47,6 +49,12 @@ impl AccessLog {
         // INVARIANT: no time after the first sign-off stays unreviewed.
         if let Some(last) = last.as_ref().filter(|last| !last.is_continued_from(review.since)) {
             let problem = format!("the last review ends at {}: make a report that begins there", last.until);
+            return refuse("review.since", problem);
+        }
+        if let (None, Some(since)) = (&last, review.since)
+            && let Some(quarter) = self.skipped_quarter(since, at).await?
+        {
+            let problem = format!("the first review must begin with {quarter} or earlier: leave out the beginning");
             return refuse("review.since", problem);
         }
         let is_own = review.origin == self.access_log_origin()
@@ -77,8 +85,19 @@ impl AccessLog {
         if let Some(last) = self.last_sign_off().await? {
             return Ok(Some(last.review.next_quarter()).filter(|quarter| *quarter <= ended));
         }
-        let has_leaves = self.stored.last_until(ended.end()).await.map_err(AppError::of_search)?.is_some();
-        Ok((has_leaves || self.stored.archived() > 0).then_some(ended))
+        Ok(self.has_leaves_until(ended.end()).await?.then_some(ended))
+    }
+
+    /// The quarter, the last or the current one, whose leaves a first review that begins at `since` would leave out.
+    async fn skipped_quarter(&self, since: Timestamp, now: Timestamp) -> Result<Option<Quarter>, AppError> {
+        let ended = Quarter::of(now).previous();
+        let quarter = if self.has_leaves_until(ended.end()).await? { ended } else { Quarter::of(now) };
+        let begins_later = since.as_seconds() > quarter.previous().end().as_seconds() + ZONES_BEHIND_S + 1;
+        Ok((begins_later && self.has_leaves_until(since).await?).then_some(quarter))
+    }
+
+    async fn has_leaves_until(&self, until: Timestamp) -> Result<bool, AppError> {
+        Ok(self.stored.archived() > 0 || self.stored.last_until(until).await.map_err(AppError::of_search)?.is_some())
     }
 }
 
@@ -121,6 +140,20 @@ mod tests {
             let caller = (String::new(), Touched::resource("key/00"));
             log.sign_off(&operator(), caller, review).await.map_err(|error| error.reason())
         };
+        for (since, now, skipped) in [
+            ("2020-01-01T05:00:00Z", "2020-04-10T00:00:00Z", None),
+            ("2020-01-20T00:00:00Z", "2020-04-10T00:00:00Z", None),
+            ("2020-03-01T00:00:00Z", "2020-03-10T00:00:00Z", Some("Q1 2020")),
+            ("2020-04-01T00:00:00Z", "2020-04-10T00:00:00Z", Some("Q1 2020")),
+            ("2020-04-01T05:00:00Z", "2020-07-10T00:00:00Z", None),
+        ] {
+            let found = log.skipped_quarter(at(since), at(now)).await.unwrap().map(|quarter| quarter.to_string());
+            assert_eq!(found.as_deref(), skipped, "{since} {now}");
+        }
+        let now = comity_system::now();
+        let just_now = Review { since: Some(now), until: now, ..review(None, "2020-03-01T00:00:00Z") };
+        assert_eq!(sign(just_now).await, Err(Reason::FieldInvalid));
+
         // The quarter ends in Tokyo.
         let first = sign(review(None, "2020-03-31T14:59:59.999999Z")).await.unwrap();
         assert!(first.is_in(&log.stored.leaves(first.leaf, 1).await.unwrap()[0].record().unwrap()));

@@ -1,7 +1,6 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
 use comity_core::Role;
-use comity_core::access::certificate::Port;
 use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, TABLED, Touched};
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
@@ -19,6 +18,7 @@ const EXPORT_DOSSIER: &str = Rpc::named("DossierService/ExportDossier").name;
 const FETCH_RECALLS: &str = Rpc::named("PeerService/FetchRecalls").name;
 const ANSWER_RECALL: &str = Rpc::named("PeerService/AnswerRecall").name;
 const START_RECALL: &str = Rpc::named("RecallService/StartRecall").name;
+const RECALL_LOST: &str = Rpc::named("RecallService/RecallLostRecords").name;
 /// What changes or confirms policies or keys without an approval.
 const CHANGES: [&str; 7] = [
     Rpc::named("PolicyService/SetPartyGroup").name,
@@ -104,8 +104,7 @@ impl Figure {
         let party = record.member.as_ref().map_or("", |member| member.as_str());
         let person = record.who.as_ref().filter(|who| who.role() != Role::Node);
         let name = || person.map(ToString::to_string).unwrap_or_default();
-        let is_routine = || Rpc::find(action).is_some_and(|rpc| rpc.recording != Recording::EachCall);
-        if person.is_some() && Port::of_action(action).is_none() && !is_routine() {
+        if person.is_some() && Rpc::find(action).is_some_and(|rpc| rpc.recording == Recording::EachCall) {
             let day = zone.to_datetime(record.at.to_jiff()).date();
             count(Self::week(day.saturating_sub(day.weekday().to_monday_zero_offset().days())), first);
         }
@@ -135,7 +134,7 @@ impl Figure {
                 things.for_each(|(it, ..)| count(S::RecallsMade, party, "", "recall", it))
             }
             // The rest was done even if its answer was withheld.
-            (_, START_RECALL) => count(S::RecallsMade, party, "", "requested", first),
+            (_, START_RECALL | RECALL_LOST) => count(S::RecallsMade, party, "", "requested", first),
             (_, ANSWER_RECALL) => {
                 things.for_each(|(it, _, view)| count(S::RecallsMade, party, "", view.unwrap_or("answered"), it));
             }

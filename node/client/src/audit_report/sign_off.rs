@@ -22,27 +22,34 @@ pub enum NotSignable {
     NotAReport(String),
     #[error("its log is not proven: {0}")]
     NotProven(String),
+    #[error("the last review ends at {0}, and the time from then to its period would stay unreviewed")]
+    Gap(Timestamp),
 }
 
 /// What a sign-off of this report's JSON says.
 ///
 /// # Errors
-/// It is not a report, or not one of a proven log.
+/// It is not a report, or not one of a proven log, or it does not continue the review before it.
 pub fn review_of(json: &[u8]) -> Result<Review, NotSignable> {
     #[derive(Deserialize)]
     struct Head {
         format: String,
         since: Option<Timestamp>,
         until: Timestamp,
+        previous: Option<SignOff>,
         log: LogState,
     }
-    let Head { format, since, until, log } =
+    let Head { format, since, until, previous, log } =
         serde_json::from_slice(json).map_err(|error| NotSignable::NotAReport(error.to_string()))?;
     if format != FORMAT {
         return Err(NotSignable::NotAReport(format!("expected the format {FORMAT}")));
     }
     if !log.proven {
         return Err(NotSignable::NotProven(log.problem.unwrap_or_default()));
+    }
+    // A later sign-off may close the gap, but this report lacks the leaves that were written late into it.
+    if let Some(previous) = previous.filter(|previous| !previous.review.is_continued_from(since)) {
+        return Err(NotSignable::Gap(previous.review.until));
     }
     Ok(Review { since, until, origin: log.origin, size: log.size, root: log.root, report_sha256: Hex32(sha256(json)) })
 }

@@ -41,7 +41,7 @@ fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> Coun
 #[test]
 fn the_next_period_has_what_was_logged_after_a_review_with_an_earlier_time() {
     let log = [read_on(5), read_on(11), read_on(4), signed(previous().review.touched()), read_on(30)];
-    for (since, until, accesses, late) in [(None, 20, 3, 1), (Some(5), 20, 4, 1), (Some(12), 30, 2, 0), (None, 9, 2, 0)]
+    for (since, until, accesses, late) in [(None, 20, 2, 1), (Some(5), 20, 3, 1), (Some(12), 30, 1, 0), (None, 9, 2, 0)]
     {
         let counting = counted(since, until, &log);
         let all: u64 = counting.figures.rows().map(|(_, seen)| seen.times).sum();
@@ -56,6 +56,20 @@ fn a_sign_off_that_the_log_does_not_have_is_a_fault() {
     for end in [vec![], vec![read_on(12)], vec![signed(shorter.touched())]] {
         assert!(matches!(counted(None, 20, &[&begin[..], &end].concat()).fault, Some(LogFault::SignOff)));
     }
+}
+
+#[test]
+fn an_archived_sign_off_hides_no_leaf_that_can_be_read() {
+    let counting = counted(None, 20, &[None, None, None, None, read_on(4)]);
+    assert_eq!((counting.late, counting.fault.is_none(), counting.unread_archives().is_some()), (1, true, true));
+    let forged = SignOff { review: Review { size: 5, ..previous().review }, ..previous() };
+    let options = ReportOptions { since: None, until: None, zone: TimeZone::UTC, rules: None, older: Vec::new() };
+    assert!(matches!(Counting::new(counting.selection, &options, Some(forged)).fault, Some(LogFault::SignOff)));
+}
+
+#[test]
+fn leaves_with_a_time_in_the_future_are_pointed_out() {
+    assert_eq!(counted(None, 20, &[read_on(11), read_on(30), read_on(100_000)]).ahead, 1);
 }
 
 #[test]

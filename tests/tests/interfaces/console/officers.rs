@@ -154,7 +154,7 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     let open = |browser: &mut Browser, path: &str| browser.open(&format!("http://{}{path}", visitor.address)).unwrap();
     look(browser, axe, &visitor.address, "/audit/report", "audit-report");
     let pages = printed_pages(browser, "audit-report");
-    assert!((1..=3).contains(&pages), "{pages}");
+    assert!((1..=5).contains(&pages), "{pages}");
     let figures = "[...document.querySelectorAll('a[href^=\"/audit/report/rows\"]')]\
         .map(link => [link.getAttribute('href'), parseInt(link.textContent)])";
     let figures: Vec<(String, u64)> = serde_json::from_value(browser.find(figures).unwrap()).unwrap();

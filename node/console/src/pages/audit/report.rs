@@ -3,7 +3,7 @@
 mod tables;
 
 use askama::Template;
-use comity_client::audit_report::{Report, ReportOptions, review_of, sign_off};
+use comity_client::audit_report::{NotSignable, Report, ReportOptions, review_of, sign_off};
 use comity_core::access::review::Review;
 use comity_core::{Timestamp, canonical};
 
@@ -46,6 +46,10 @@ texts! { struct Words {
         que ce rapport n’a pas lues.";
     late: "The figures include entries that were written after the last report, with an earlier time: {}.",
         "Les chiffres incluent des entrées consignées après le dernier rapport, avec une heure antérieure : {}.";
+    ahead: "Some entries have a time in the future, and no report counts them before then: {}. The node’s clock was \
+        wrong, or was changed. Ask your administrator why.",
+        "Des entrées portent une heure future, et aucun rapport ne les compte d’ici là : {}. L’horloge du nœud était \
+        inexacte ou a été modifiée. Demandez-en la raison à votre administrateur.";
     too_many: "There are too many figures or findings to keep them all, so some are missing or may be wrong.",
         "Les chiffres ou constats sont trop nombreux pour être tous conservés : certains manquent ou peuvent être \
         erronés.";
@@ -107,8 +111,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let period = Period { since: report.since.map(Timestamp::to_jiff), until: Some(report.until.to_jiff()) };
     let json = report.to_json();
     let ask = match review_of(&json) {
-        Err(_) => Err(words.not_proven),
-        Ok(_) if report.leaves_gap() => Err(words.gap),
+        Err(NotSignable::Gap(_)) => Err(words.gap),
+        Err(NotSignable::NotAReport(_) | NotSignable::NotProven(_)) => Err(words.not_proven),
         Ok(review) => {
             let form =
                 CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.button));
@@ -161,7 +165,8 @@ fn notes(visit: &Visit, report: &Report) -> Vec<String> {
     });
     let late = (report.late > 0).then(|| fill(words.late, &[&report.late.to_string()]));
     let too_many = (report.left_out + found.left_out + found.forgotten > 0).then(|| words.too_many.to_owned());
-    [archived, late, too_many].into_iter().flatten().collect()
+    let ahead = (report.ahead > 0).then(|| fill(words.ahead, &[&report.ahead.to_string()]));
+    [archived, late, ahead, too_many].into_iter().flatten().collect()
 }
 
 fn weeks(visit: &Visit, report: &Report) -> Vec<Week> {

@@ -38,7 +38,7 @@ texts! { struct Words {
     retract: "Withdrawn", "Retraits";
     written: "Dossiers written", "Dossiers établis";
     requested: "Requested", "Demandés";
-    told: "Notified", "Notifiés";
+    told: "Notices sent", "Notifications envoyées";
     deleted: "Deleted", "Supprimés";
     destroyed: "Destroyed", "Détruits";
     retained: "Retained", "Conservés";
