@@ -216,7 +216,7 @@ impl PinnedKeys {
     /// Warns that a restore may have brought back keys that were removed, or undone that pinning was switched on.
     pub(crate) async fn note_restored(&self) -> Result<(), AppError> {
         let _file = self.file.lock().await;
-        match self.in_force().filter(|last| !last.applied.pins.keys.is_empty()) {
+        match self.in_force() {
             Some(last) => self.store(last.restored(comity_system::now())).await,
             None => Ok(()),
         }

@@ -131,3 +131,14 @@ async fn a_store_that_lacks_the_newest_pins_takes_them_from_the_file_and_warns()
     restored.pins.note_restored().await.unwrap();
     assert_eq!(is_off_and_unconfirmed(&restored), Some(false));
 }
+
+#[tokio::test]
+async fn a_restore_to_a_time_without_pinning_warns_and_no_key_of_that_time_ends_the_warning() {
+    for pins in [Pins::default(), Pins { enforced: false, ..pins_with(&[]) }] {
+        let node = TestNode::new().await;
+        apply(&node, &pins).await;
+        node.pins.note_restored().await.unwrap();
+        assert_eq!(is_off_and_unconfirmed(&node), Some(false));
+        assert_eq!(node.pins.confirm(AUDITOR, 1).await.unwrap_err().reason(), Reason::KeyTooNew);
+    }
+}

@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::answer::{NodeStatus, TaskFilter};
 use comity_core::rpc::Rpc;
+use comity_core::warning::Warning;
 use futures::future::join4;
 
 use super::asked::Asked;
@@ -61,6 +62,8 @@ struct Start {
     certificate: Option<String>,
     /// Lists that could not be read, and what to do.
     problems: Vec<String>,
+    /// Warnings of a change of the pinned keys, which are for everybody.
+    pins: Vec<String>,
     warnings: Vec<String>,
 }
 
@@ -88,6 +91,11 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let marking = tasks.marking.and(&asked.marking());
     let marking = news.iter().fold(marking, |marking, news| marking.and(&news.marking));
     let asked = asked.table(visit).await;
+    let warnings = |about_pins: bool| {
+        let all = status.warnings.iter();
+        let wanted = all.filter(|it| matches!(it.message.code, Some(Warning::PinsUnconfirmed { .. })) == about_pins);
+        wanted.map(|warning| node_warning::sentence(language, warning)).collect()
+    };
     let page = Start {
         words,
         tasks,
@@ -96,7 +104,8 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         news,
         certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
         problems,
-        warnings: status.warnings.iter().map(|warning| node_warning::sentence(language, warning)).collect(),
+        pins: warnings(true),
+        warnings: warnings(false),
     };
     Ok(PageContent::new(words.title, marking, &page)?.waiting(waiting))
 }

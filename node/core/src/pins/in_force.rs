@@ -68,7 +68,8 @@ impl Unconfirmed {
     const NEW_KEY_DAYS: u32 = 14;
 
     fn after(last: Option<&PinsInForce>, is_off: bool, at: Timestamp) -> Self {
-        let pins = last.iter().flat_map(|it| it.applied.pins.pins());
+        // While pinning is off, one person can list any key.
+        let pins = last.iter().filter(|it| it.applied.pins.enforced).flat_map(|it| it.applied.pins.pins());
         let auditors = pins.filter(|(_, role, _)| *role == Role::Auditor).map(|(.., key)| key).collect();
         match last.and_then(|last| last.unconfirmed.clone()) {
             Some(earlier) => Self { at, is_off: is_off || earlier.is_off, ..earlier },
