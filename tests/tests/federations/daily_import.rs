@@ -54,6 +54,8 @@ async fn a_job_imports_only_replaced_files_and_can_do_nothing_else() {
     put("1.xml", &list_of("RITA ROE"), 7);
     put("2.xml", &list_of("ADA DAY"), 7);
     assert_eq!(run("FR").await.1, "unchanged imported");
+    let reassigned = ["import", "un-xml", forced[2], "--list", "two", "--member", "FR"];
+    setup.refused(Exit::RoleMayNot, "FR", Operator, &reassigned, &["IMPORTS_ONLY"]).await;
     // Germany's node lacks these imports, as one that was restored would.
     assert_eq!(run("DE").await.1, "imported imported");
 }

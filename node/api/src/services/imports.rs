@@ -47,9 +47,12 @@ impl v1::import_service_server::ImportService for Imports {
         let first = messages.message().await?.ok_or_else(cut_short)?;
         let list: Slug = parse("list", &first.list)?;
         scope.touch(Touched::resource(list.as_str()));
-        // Only a person overrules the checks of a list.
-        if first.anyway && !self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
-            return Err(status::not_admitted(NotAdmitted::ImportsOnly, &caller.peer));
+        // Only a person overrules the checks of a list, or changes whose measures it has.
+        if !self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
+            let newest = self.node.official_lists.snapshots(None, None).await.map_err(status::of)?;
+            if first.anyway || newest.iter().any(|it| it.list == list && it.member != first.member.parse().ok()) {
+                return Err(status::not_admitted(NotAdmitted::ImportsOnly, &caller.peer));
+            }
         }
         let author = &caller.peer.id;
         let call = Repeatable::of_message(&self.node, &caller, scope, &first, &first.request_id)?;
