@@ -1,4 +1,4 @@
-//! The node of the last release and today's lead each other, whichever versions of openraft they are built with.
+//! The node of 0.4.0 and today's lead each other, whichever versions of openraft they are built with.
 
 use std::time::Duration;
 
