@@ -21,12 +21,16 @@ pub struct Reached {
     /// The same as codes of [`Obstacle`], in the same order. They are sent beside the JSON, and not by released nodes.
     #[serde(skip)]
     pub missing_codes: Vec<RawCode>,
+    /// Whether a new policy would show the partner more than it sees now. It is sent beside the JSON, from 0.5.0 on.
+    #[serde(skip)]
+    pub widens: Option<bool>,
 }
 
 impl Reached {
     pub fn new(party: MemberId, record: RecordId, sees: Option<Action>, missing: &[Obstacle]) -> Self {
         let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
-        Self { party, record, sees, missing: missing.iter().map(ToString::to_string).collect(), missing_codes }
+        let missing = missing.iter().map(ToString::to_string).collect();
+        Self { party, record, sees, missing, missing_codes, widens: None }
     }
 
     /// Whether the partner sees nothing only because its node cannot read the record. It gets the record after an upgrade.

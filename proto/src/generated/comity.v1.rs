@@ -180,11 +180,14 @@ pub struct SetDecision {
     #[prost(message, repeated, tag = "2")]
     pub signatures: ::prost::alloc::vec::Vec<ItemSignature>,
 }
-/// Why a partner would see nothing of a record.
+/// Why a partner would see nothing of a record, or that it would see more.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ApprovalObstacles {
     #[prost(message, repeated, tag = "1")]
     pub codes: ::prost::alloc::vec::Vec<Code>,
+    /// For a policy: whether the partner would see more of the record than now. Not set by nodes before 0.5.0.
+    #[prost(bool, optional, tag = "2")]
+    pub widens: ::core::option::Option<bool>,
 }
 /// What author and approver should know. It does not prevent the approval.
 #[derive(Clone, PartialEq, ::prost::Message)]

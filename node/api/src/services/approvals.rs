@@ -37,7 +37,8 @@ fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::Li
 }
 
 fn obstacles(reached: Reached) -> v1::ApprovalObstacles {
-    v1::ApprovalObstacles { codes: reached.missing_codes.into_iter().map(convert::raw_code).collect() }
+    let codes = reached.missing_codes.into_iter().map(convert::raw_code).collect();
+    v1::ApprovalObstacles { codes, widens: reached.widens }
 }
 
 /// What a decision is about, each with the state of the approval. The items of an approved set have their own results, which

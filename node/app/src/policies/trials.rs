@@ -153,7 +153,8 @@ impl Policies {
         };
         let reached = simulation.changes.into_iter().map(|change| {
             let missing = change.after.is_none().then_some(Obstacle::EndedByNewPolicy);
-            Reached::new(party, change.record, change.after, missing.as_slice())
+            let widens = Some(change.after > change.before);
+            Reached { widens, ..Reached::new(party, change.record, change.after, missing.as_slice()) }
         });
         Ok((reached.collect(), simulation.unnamed))
     }

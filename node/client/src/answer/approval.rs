@@ -266,6 +266,7 @@ fn read_details(json: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<De
     for (reached, obstacles) in details.reaches.iter_mut().zip(obstacles) {
         let raw = |code: v1::Code| RawCode { code: code.code, arguments: code.arguments };
         reached.missing_codes = obstacles.codes.into_iter().map(raw).collect();
+        reached.widens = obstacles.widens;
     }
     Some(details)
 }
