@@ -393,6 +393,18 @@ impl Subject {
     }
 }
 
+/// The code `male`, `female` or `other`, for a gender as official lists write it.
+///
+/// INVARIANT: published files follow from this, so another spelling needs a new edition.
+pub fn gender_code(written: &str) -> Option<&'static str> {
+    match written.to_ascii_lowercase().as_str() {
+        "male" | "m" => Some("male"),
+        "female" | "f" => Some("female"),
+        "other" => Some("other"),
+        _ => None,
+    }
+}
+
 struct Lists<'a> {
     field: &'a str,
     violations: &'a mut Violations,

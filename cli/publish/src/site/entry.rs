@@ -208,12 +208,7 @@ pub(crate) fn identifier(identifier: &comity_core::subject::Identifier, language
 
 /// Translates the gender if it is a word that official lists use.
 fn gender(written: &str, language: Language) -> Value<'_> {
-    let code = match written.to_ascii_lowercase().as_str() {
-        "male" | "m" => "male",
-        "female" | "f" => "female",
-        "other" => "other",
-        _ => return Value::record(written),
-    };
+    let Some(code) = comity_core::subject::gender_code(written) else { return Value::record(written) };
     Value::own(language.term("gender", code))
 }
 

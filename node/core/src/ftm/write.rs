@@ -223,14 +223,8 @@ impl Writer {
     }
 
     fn gender(&mut self, gender: &str) {
-        let known = match gender.to_ascii_lowercase().as_str() {
-            "male" | "m" => "male",
-            "female" | "f" => "female",
-            "other" => "other",
-            _ => return self.note("gender", gender),
-        };
-        match self.kind {
-            SubjectKind::Person => self.main.add("gender", known),
+        match (self.kind, crate::subject::gender_code(gender)) {
+            (SubjectKind::Person, Some(known)) => self.main.add("gender", known),
             _ => self.note("gender", gender),
         }
     }
