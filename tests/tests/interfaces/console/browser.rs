@@ -67,13 +67,17 @@ pub fn send(browser: &mut Browser) -> String {
     said.as_str().unwrap().to_owned()
 }
 
-/// From a draft's task list, fills in one of its pages and saves it.
+/// From any page of a draft, fills in one of them, saves it and returns to the task list.
 pub fn write(browser: &mut Browser, page: &str, fields: &[(&str, &str)]) {
+    if browser.find("location.search").unwrap() != "" {
+        browser.click(".breadcrumbs a[href$='/edit']").unwrap();
+    }
     browser.click(&format!("main a[href$='?page={page}']")).unwrap();
     for (field, text) in fields {
         browser.fill(field, text).unwrap();
     }
-    let said = send(browser);
+    browser.click("button[value='sections']").unwrap();
+    let said = text(browser);
     assert!(said.contains("Saved: "), "{said}");
 }
 

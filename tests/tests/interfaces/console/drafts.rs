@@ -20,6 +20,21 @@ fn create(visitor: &Visitor, page: &str, fields: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_full_draft_takes_ten_pages() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let (mut address, mut steps) = ("/proposals/new".to_owned(), Vec::new());
+    let fields = "subject.kind=person&primary_name=DOE&marking.tier=restricted";
+    while !address.ends_with("/edit") && steps.len() < 20 {
+        let sent = send_from(&visitor, &visitor.get(&address).text, address.split('?').next().unwrap(), fields);
+        address = sent.goes_on.unwrap_or_else(|| panic!("{}", sent.text));
+        steps.push(address.rsplit(['=', '/']).next().unwrap().to_owned());
+    }
+    assert_eq!(steps.join(" "), "names identifiers details case incidents assessment sources marking edit");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs chromium, axe-core"]
 async fn drafts_are_written_page_by_page_and_nobodys_text_is_lost() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -9,6 +9,7 @@ use super::merge::{Conflict, Merged, SEEN};
 use super::reader::Reader;
 use super::step::{Context, Draft, Step};
 use super::task_list::is_editable;
+use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Confirm, Form, Item, Section};
@@ -33,11 +34,15 @@ texts! { struct Words {
     theirs: "Your colleague’s version", "La version de votre collègue";
     theirs_hint: "This is what is saved now. Your own text is still in the form below. Copy into it whatever should be kept: saving again replaces this version.", "Voici ce qui est enregistré actuellement. Votre texte figure toujours dans le formulaire ci-dessous. Reportez-y ce qui doit être conservé : un nouvel enregistrement remplacera cette version.";
     empty: "(empty)", "(vide)";
+    leave: "Save and return to the sections", "Enregistrer et revenir aux rubriques";
+    position: "{} – section {} of {}", "{} – rubrique {} sur {}";
 } }
 
 /// The name of the step, in the address and in the form.
 const PAGE: &str = "page";
 const ETAG: &str = "etag";
+/// The name of the buttons that lead elsewhere than to the next step.
+const THEN: &str = "then";
 
 #[derive(Template)]
 #[template(path = "editor/step.html")]
@@ -50,6 +55,8 @@ pub(crate) struct StepForm {
     pub(crate) hidden: Vec<(&'static str, String)>,
     sections: Vec<Section>,
     has_items: bool,
+    /// Whether it belongs to a stored draft, which has a task list.
+    is_stored: bool,
     confirm: Confirm,
 }
 
@@ -72,16 +79,22 @@ impl StepForm {
             form: visit.form(),
             hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
             has_items: merged.groups.iter().any(|group| group.is_item),
+            is_stored: false,
             sections: merged.groups.into_iter().map(|group| group.into_section(visit)).collect(),
             confirm: Confirm::new(visit.language, sentence, words.save),
         }
     }
 }
 
-/// Opens the task list of a record that was just created.
-pub(crate) fn created<T: Draft>(visit: &Visit, record: &Record) -> Done {
+/// The address of a step, or else of the task list.
+fn address_of<T: Draft>(record: &Record, step: Option<&Step<T>>) -> String {
+    address(&format!("{}/{}/edit", T::PATH, record.id), step.map(|step| (PAGE, step.name)))
+}
+
+/// Opens a step of a record that was just created, or else its task list.
+pub(crate) fn created<T: Draft>(visit: &Visit, record: &Record, step: Option<&Step<T>>) -> Done {
     let message = fill(Words::of(visit.language).created, &[&visit.language.record_title(record)]);
-    Done::new(format!("{}/{}/edit", T::PATH, record.id), message).marked(&record.banner)
+    Done::new(address_of(record, step), message).marked(&record.banner)
 }
 
 /// One page of a stored draft.
@@ -112,6 +125,20 @@ impl<'a, T: Draft> StepPage<'a, T> {
         Ok(Some(Self { context: Context { visit, parties, incidents: Vec::new() }, step, record, stored }))
     }
 
+    /// The place of this step among all, from 1.
+    fn number(&self) -> usize {
+        T::STEPS.iter().take_while(|step| step.name != self.step.name).count() + 1
+    }
+
+    /// Where the button that was pressed leads.
+    fn next_address(&self) -> String {
+        match self.context.visit.typed(THEN) {
+            "" => address_of(self.record, T::STEPS.get(self.number())),
+            "sections" => address_of::<T>(self.record, None),
+            _ => address_of(self.record, Some(self.step)),
+        }
+    }
+
     fn merged(&self) -> Merged {
         let visit = self.context.visit;
         let is_newer = !visit.typed.is_empty() && visit.typed(ETAG) != self.record.etag.to_string();
@@ -124,6 +151,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
         let sentence = if record.all_shares.is_empty() { words.sentence } else { words.sentence_shared };
         let mut form = StepForm::new(visit, (self.step.readers)(language).to_owned(), self.merged(), sentence);
         form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
+        form.is_stored = true;
         let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
         let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
         let address = format!("{}/{}", T::PATH, record.id);
@@ -132,8 +160,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
             (self.stored.name().to_owned(), address.clone()),
             (words.sections.to_owned(), format!("{address}/edit")),
         ];
+        let [number, count] = [self.number(), T::STEPS.len()].map(|it| it.to_string());
         Ok(PageContent::new((self.step.title)(language), marking, &form)?
-            .caption(self.stored.name())
+            .caption(fill(words.position, &[self.stored.name(), &number, &count]))
             .breadcrumbs(above))
     }
 
@@ -157,8 +186,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
     pub(crate) async fn save(&self, edited: Edited<T>) -> Result<Done, Problem> {
         let (visit, record) = (self.context.visit, self.record);
         let (language, words) = (visit.language, Words::of(visit.language));
-        let page = if visit.typed("then").is_empty() { String::new() } else { format!("?{PAGE}={}", self.step.name) };
-        let to = format!("{}/{}/edit{page}", T::PATH, record.id);
+        let to = self.next_address();
         // INVARIANT: a page without a change makes no new version, so partners keep the one they have.
         if edited.draft == *self.stored {
             // After a double click, the browser shows only the second answer.

@@ -8,6 +8,7 @@ use super::form;
 use crate::page::{Done, PageContent};
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
+use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::problem::Problem;
@@ -34,7 +35,8 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
     let incident = form::read_facts(&mut reader, marking);
     reader.check()?;
     let document = Document::Incident(incident.ok_or(Problem::NotMade)?);
-    Ok(created::<Incident>(visit, &Record::create(visit.node(), &document, None).await?))
+    // This form had the fields of the first step.
+    Ok(created(visit, &Record::create(visit.node(), &document, None).await?, Incident::STEPS.get(1)))
 }
 
 async fn own_incident(visit: &Visit) -> Result<(Record, Incident), Problem> {

@@ -130,7 +130,9 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
     let amends = original.and_then(|it| it.amends).or(amended_entry(visit)?);
     let record =
         Record::create(visit.node(), &proposal.into_document(), amends.as_ref().map(|entry| (entry, copy_of))).await?;
-    Ok(created::<Proposal>(visit, &record))
+    // A copy and an amendment are complete, so the person chooses the section to change.
+    let first = Proposal::STEPS.first().filter(|_| copy_of.is_none() && amends.is_none());
+    Ok(created(visit, &record, first))
 }
 
 async fn step_page<'a>(
