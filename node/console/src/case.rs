@@ -2,7 +2,9 @@
 
 use comity_core::network::Relation;
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source};
-use comity_core::subject::{Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind};
+use comity_core::subject::{
+    Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
+};
 use comity_core::word_runs::WordRuns;
 
 use crate::language::Language;
@@ -196,13 +198,14 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
     let address = |address: &comity_core::subject::Address| {
         Cell::from(language.address(address)).note(address.remark.clone().unwrap_or_default())
     };
+    let gender = |written: &String| gender_code(written).map_or(written.clone(), |code| language.term("gender", code));
     let facts = [
         Fact::several(words.kind, [language.term("kind", subject.kind.as_str())]),
         Fact::several(words.names, subject.names.iter().map(|name| name_cell(language, name))),
         Fact::several(born, subject.birth_dates.iter().map(|date| language.dates(*date))),
         Fact::several(words.birth_place, &subject.birth_places),
         Fact::several(words.nationality, subject.nationalities.iter().map(|code| language.member(code.as_str()))),
-        Fact::several(words.gender, &subject.gender),
+        Fact::several(words.gender, subject.gender.iter().map(gender)),
         Fact::several(words.position, &subject.positions),
         Fact::several(words.identifiers, subject.identifiers.iter().map(|number| identifier(language, number))),
         Fact::several(words.address, subject.addresses.iter().map(address)),

@@ -1,12 +1,18 @@
 //! The fields of a form or an address, as a browser sends them.
 
+use std::collections::HashMap;
+
 /// Names and values, in the order of the form. One name may be there several times.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub(crate) struct Fields(Vec<(String, String)>);
+pub(crate) struct Fields {
+    all: Vec<(String, String)>,
+    /// The positions of each name in `all`.
+    places: HashMap<String, Vec<usize>>,
+}
 
 impl Fields {
     /// More than any form of the console has.
-    const MAX: usize = 5_000;
+    const MAX: usize = 20_000;
 
     /// Reads `application/x-www-form-urlencoded`. Line ends become `\n`.
     pub(crate) fn read(encoded: &[u8]) -> Self {
@@ -15,7 +21,12 @@ impl Fields {
 
     pub(crate) fn of(fields: impl IntoIterator<Item = (String, String)>) -> Self {
         let fields = fields.into_iter().take(Self::MAX);
-        Self(fields.map(|(name, value)| (name, value.replace("\r\n", "\n"))).collect())
+        let all = Vec::from_iter(fields.map(|(name, value)| (name, value.replace("\r\n", "\n"))));
+        let mut places = HashMap::<_, Vec<_>>::new();
+        for (at, (name, _)) in all.iter().enumerate() {
+            places.entry(name.clone()).or_default().push(at);
+        }
+        Self { all, places }
     }
 
     /// The first value with this name, without spaces around it. Empty if there is none.
@@ -25,20 +36,20 @@ impl Fields {
 
     /// The first value with this name, unchanged.
     pub(crate) fn raw(&self, name: &str) -> Option<&str> {
-        self.0.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+        self.all(name).next()
     }
 
     /// All values with this name.
-    pub(crate) fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a str> {
-        self.0.iter().filter(move |(known, _)| known == name).map(|(_, value)| value.as_str())
+    pub(crate) fn all<'a>(&'a self, name: &str) -> impl Iterator<Item = &'a str> + use<'a> {
+        self.places.get(name).into_iter().flatten().filter_map(|at| Some(self.all.get(*at)?.1.as_str()))
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
+        self.all.iter().map(|(name, value)| (name.as_str(), value.as_str()))
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.all.is_empty()
     }
 }
 

@@ -36,6 +36,14 @@ impl Language {
         relation.words().into_iter().nth(self as usize).unwrap_or_default()
     }
 
+    /// All codes of a group with their words, in the order of the words.
+    pub(crate) fn terms(self, group: &str) -> Vec<(&'static str, String)> {
+        let codes = TERMS.keys().filter(|(known, _)| *known == group);
+        let mut terms = Vec::from_iter(codes.map(|(_, code)| (*code, self.term(group, code))));
+        terms.sort_by_cached_key(|(_, words)| plain(words));
+        terms
+    }
+
     /// The code of a group for its words in any language.
     pub(crate) fn term_code(group: &str, word: &str) -> Option<&'static str> {
         let word = plain(word);

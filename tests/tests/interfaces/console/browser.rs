@@ -195,8 +195,14 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
     assert!(said.contains("Saved: QASRELI, Bahur"), "{said}");
     let proposal = path(browser).trim_end_matches("/edit").to_owned();
     write(browser, "names", &[("textarea[name='original_names']", "بحور قصرلي")]);
-    let passport = ("textarea[name='subject.identifiers']", "Passport: N-2019-4788, Syria");
-    write(browser, "identifiers", &[passport, ("textarea[name='subject.birth_dates']", "about 1961")]);
+    let identifiers = [
+        ("[name='subject.identifiers[new].kind']", "passport"),
+        ("[name='subject.identifiers[new].value']", "N-2019-4788"),
+        ("[name='subject.identifiers[new].country']", "Syria"),
+        ("textarea[name='subject.birth_dates']", "about 1961"),
+    ];
+    write(browser, "identifiers", &identifiers);
+    look(browser, axe, address, &format!("{proposal}/edit?page=identifiers"), "proposal-identifiers");
     let statement = ("textarea[name='statement_of_case']", "He signed for the precursors.");
     write(browser, "case", &[statement, ("input[name='involvement'][value='produces']", "")]);
     let tab = format!("Proposals – {} – France – comity", proposal.trim_start_matches("/proposals/"));

@@ -20,6 +20,36 @@ fn create(visitor: &Visitor, page: &str, fields: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn documents_and_addresses_are_stored_field_by_field() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let mut visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
+    let page = format!("/proposals/{proposal}/edit?page=identifiers");
+    let stored =
+        async || setup.ok("FR", Operator, &["proposal", "show", &proposal]).await["document"]["subject"].take();
+    let (document, address) = ("subject.identifiers[new]", "subject.addresses[new]");
+    let passport =
+        |number: &str| format!("{document}.kind=passport&{document}.country=Syria&{document}.value={number}");
+    for number in ["N0012345+(Syria)", "N0054321,+Syria,+expires+12+May+2029"] {
+        let refused = visitor.send(&page, &passport(number));
+        assert!(refused.status == 422 && refused.text.contains("Enter one number and nothing"), "{}", refused.text);
+    }
+    let again = visitor.send(&page, &format!("{}&then=subject.identifiers", passport("N0054321"))).text;
+    assert!(again.contains("<h2>Document 1</h2>"), "{again}");
+    let more = format!("{document}.scheme=Homs&{address}.city=Los+Angeles&{address}.region=CA");
+    visitor.send(&page, &format!("{}&{more}&subject.gender=male", passport("N0012345")));
+    visitor.send(&page, "subject.identifiers[0].remove=yes");
+    let subject = stored().await;
+    let expected = json!([{ "kind": "passport", "value": "N0012345", "country": "SY", "scheme": "Homs" }]);
+    assert_eq!(subject["identifiers"], expected);
+    assert_eq!(subject["addresses"], json!([{ "city": "Los Angeles", "region": "CA" }]));
+    assert!(visitor.get(&format!("/proposals/{proposal}")).text.contains(">Male<"));
+    visitor.read_in("fr");
+    assert!(visitor.get(&format!("/proposals/{proposal}")).text.contains(">Masculin<"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_full_draft_takes_ten_pages() {
     let setup = Setup::start(&["FR"], "quorum(1/1)").await;
     let visitor = Visitor::at(&setup).await;

@@ -1,5 +1,6 @@
 //! The fields of a page with their values, before they are shown or read.
 
+use crate::language::Language;
 use crate::parts::{Choice, Item, Section};
 use crate::visit::Visit;
 
@@ -9,8 +10,10 @@ pub(crate) struct Group {
     pub(crate) title: String,
     pub(crate) hint: &'static str,
     pub(crate) inputs: Vec<Input>,
-    /// Whether it is one item of a list, such as a source. The fields of two people's items are never mixed.
-    pub(crate) is_item: bool,
+    /// The list of which it is one item, such as `sources`. The fields of two people's items are never mixed.
+    pub(crate) list: Option<&'static str>,
+    /// The value and the text of each button below it.
+    pub(crate) buttons: Vec<(&'static str, &'static str)>,
 }
 
 pub(crate) struct Input {
@@ -33,15 +36,17 @@ enum Control {
 
 impl Group {
     pub(crate) fn plain(inputs: Vec<Input>) -> Self {
-        Self { title: String::new(), hint: "", inputs, is_item: false }
+        Self::titled("", "", inputs)
     }
 
     pub(crate) fn titled(title: &str, hint: &'static str, inputs: Vec<Input>) -> Self {
-        Self { title: title.to_owned(), hint, inputs, is_item: false }
+        Self { title: title.to_owned(), hint, inputs, list: None, buttons: Vec::new() }
     }
 
+    /// Radio buttons without a choice are left out.
     pub(crate) fn into_section(self, visit: &Visit) -> Section {
-        Section::new(self.title, self.hint, self.inputs.into_iter().map(|input| input.into_item(visit)).collect())
+        let inputs = self.inputs.into_iter().filter(|it| it.control != Control::One || !it.choices.is_empty());
+        Section::new(self.title, self.hint, inputs.map(|input| input.into_item(visit)).collect())
     }
 }
 
@@ -62,8 +67,18 @@ impl Input {
         Self::new(name, label, Control::One, choices, vec![chosen.to_owned()])
     }
 
-    pub(crate) fn select(name: &str, label: &str, choices: Vec<Choice>, chosen: &str) -> Self {
+    /// A stored value that is not among the choices becomes one, so that saving the page keeps it.
+    pub(crate) fn select(name: &str, label: &str, mut choices: Vec<Choice>, chosen: &str) -> Self {
+        if choices.iter().all(|choice| choice.value != chosen) {
+            choices.push(Choice::new(chosen, chosen.replace('_', " ")));
+        }
         Self::new(name, label, Control::Select, choices, vec![chosen.to_owned()])
+    }
+
+    /// A list with an empty choice and the terms of a group.
+    pub(crate) fn term(language: Language, name: &str, label: &str, group: &str, chosen: &str) -> Self {
+        let terms = language.terms(group).into_iter().map(|(code, words)| Choice::new(code, words));
+        Self::select(name, label, [Choice::new("", "–")].into_iter().chain(terms).collect(), chosen)
     }
 
     pub(crate) fn many<'a>(

@@ -1,9 +1,8 @@
-//! Fields with one item on each line: names, numbers and addresses. An unchanged line keeps the details that it does not show.
+//! Fields with one item on each line, such as names and dates. An unchanged line keeps the details that it does not
+//! show.
 
 use comity_core::edtf::DateRange;
-use comity_core::subject::{
-    Address, Contact, CountryCode, Identifier, Link, Name, NameKind, NameQuality, Slug, Subject,
-};
+use comity_core::subject::{Contact, CountryCode, Link, Name, NameKind, NameQuality, Slug, Subject};
 use unicode_script::{Script, UnicodeScript as _};
 
 use crate::language::Language;
@@ -15,10 +14,7 @@ texts! { struct Words {
     which_country: "specify which state you mean: {}.", "précisez de quel État il s’agit : {}.";
     too_many: "There are {} lines. Enter no more than {}.", "Ce champ compte {} lignes. Saisissez-en {} au plus.";
     or: " or ", " ou ";
-    number: "enter the number after the colon.", "saisissez le numéro après le deux-points.";
-    address: "enter a street, a city or a country.", "saisissez une rue, une ville ou un pays.";
     kind: "start with the type and a colon, as in the example.", "commencez par le type, suivi d’un deux-points, comme dans l’exemple.";
-    identifier: "start with the type of document, as in “Passport: 000478882, Syria”.", "commencez par le type de document, par exemple « Passeport : 000478882, Syrie ».";
 } }
 
 /// An item that is written on one line.
@@ -151,82 +147,6 @@ pub(crate) fn other_script(text: &str) -> Option<Script> {
     text.chars().map(|c| c.script()).find(is_other)
 }
 
-/// Other spellings for a kind of number, besides its full name.
-fn short_kind(text: &str) -> Option<&'static str> {
-    match text.to_lowercase().replace('’', "'").as_str() {
-        "imo" | "omi" => Some("imo_number"),
-        "id" | "id card" | "identity card" | "carte d'identité" => Some("national_id"),
-        "passport no" | "passport no." | "passport number" | "n° de passeport" | "numéro de passeport" => {
-            Some("passport")
-        }
-        "bic" | "swift" => Some("swift_bic"),
-        "vat" | "tva" => Some("vat_number"),
-        _ => None,
-    }
-}
-
-impl Line for Identifier {
-    fn write(&self, language: Language) -> String {
-        let kind = language.term("identifier", self.kind.as_str());
-        let scheme = self.scheme.as_ref().map(|scheme| format!(" ({scheme})")).unwrap_or_default();
-        let country = self.country.map(|country| format!(", {}", language.member(country.as_str())));
-        format!("{kind}{scheme}: {}{}", self.value, country.unwrap_or_default())
-    }
-
-    fn read(language: Language, line: &str) -> Result<Self, String> {
-        let wrong = Words::of(language).identifier;
-        let (label, rest) = line.split_once(':').ok_or(wrong)?;
-        let (kind, scheme) = match label.trim().strip_suffix(')').and_then(|kind| kind.split_once('(')) {
-            Some((kind, scheme)) => (kind.trim(), Some(scheme.trim().to_owned())),
-            None => (label.trim(), None),
-        };
-        let code = Language::term_code("identifier", kind).or_else(|| short_kind(kind)).map(str::to_owned);
-        let code = code.unwrap_or_else(|| kind.to_lowercase().replace(' ', "_"));
-        let (kind, scheme) = match code.parse() {
-            Ok(kind) => (kind, scheme),
-            Err(_) if kind.is_empty() => return Err(wrong.to_owned()),
-            // Words that make no code, such as "Permis de séjour", are kept as they were written.
-            Err(_) => ("other_id".parse().map_err(|_| wrong)?, Some(label.trim().to_owned())),
-        };
-        let (value, country) = match rest.rsplit_once(',') {
-            Some((value, last)) if CountryCode::of_text(last.trim()).is_some() => {
-                (value, CountryCode::of_text(last.trim()))
-            }
-            // INVARIANT: a country that is not understood never becomes a part of the number, which would then match nobody.
-            Some((_, last)) if !last.contains(|c: char| c.is_numeric()) => {
-                return Err(no_country(language, last.trim()));
-            }
-            _ => (rest, None),
-        };
-        if value.trim().is_empty() {
-            return Err(Words::of(language).number.to_owned());
-        }
-        Ok(Self { kind, value: value.trim().to_owned(), country, scheme })
-    }
-}
-
-impl Line for Address {
-    fn write(&self, language: Language) -> String {
-        let line = language.address(self);
-        if line.is_empty() { self.remark.clone().unwrap_or_default() } else { line }
-    }
-
-    fn read(language: Language, line: &str) -> Result<Self, String> {
-        let mut parts: Vec<&str> = line.split(',').map(str::trim).filter(|part| !part.is_empty()).collect();
-        let last = *parts.last().ok_or(Words::of(language).address)?;
-        let country = CountryCode::of_text(last);
-        if country.is_some() {
-            parts.pop();
-        } else if language.regions_with(last).len() > 1 {
-            // Otherwise "Congo" would become the city.
-            return Err(no_country(language, last));
-        }
-        let city = parts.pop().map(str::to_owned);
-        let street = Some(parts.join(", ")).filter(|street| !street.is_empty());
-        Ok(Self { street, city, country, ..Self::default() })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -240,36 +160,15 @@ mod tests {
 
     #[test]
     fn lines_are_read_as_people_write_them_in_either_language() {
-        let number: Identifier = again("Passport: 000478882, Syria");
-        assert_eq!((number.kind.as_str(), number.value.as_str()), ("passport", "000478882"));
-        assert_eq!(number.country.unwrap().as_str(), "SY");
-        assert_eq!(again::<Identifier>("IMO: 9074729").kind.as_str(), "imo_number");
-        assert_eq!(again::<Identifier>("Permis de séjour : 12").scheme.unwrap(), "Permis de séjour");
         assert_eq!(again::<Contact>("Site web : https://example.org").value, "https://example.org");
-        assert_eq!(again::<Link>("appartient a : X").relation.as_str(), "owned_by");
-        let coin: Identifier = again("Digital currency address (XBT): 1abc,2");
-        assert_eq!((coin.scheme.as_deref(), coin.value.as_str()), (Some("XBT"), "1abc,2"));
-        let address: Address = again("P.O. Box 1200, Damascus, Syria");
-        assert_eq!((address.street.as_deref(), address.city.as_deref()), (Some("P.O. Box 1200"), Some("Damascus")));
-        assert!(Identifier::read(Language::English, "000478882").is_err());
         assert!(CountryCode::read(Language::English, "Atlantis").is_err());
-        assert!(Identifier::read(Language::English, "Passport: 000478882, Atlantis").is_err());
-        let number: Identifier = again("Passport: 000478882, Syrian Arab Republic");
-        assert_eq!((number.value.as_str(), number.country.unwrap().as_str()), ("000478882", "SY"));
-        let address: Address = again("1 Example Street, London, UK");
-        assert_eq!((address.city.as_deref(), address.country.unwrap().as_str()), (Some("London"), "GB"));
-        assert_eq!(Language::French.address(&address), "1 Example Street, London, Royaume-Uni");
+        assert_eq!(again::<CountryCode>("Syrian Arab Republic").as_str(), "SY");
     }
 
     #[test]
-    fn an_ambiguous_country_name_is_refused_in_every_field() {
+    fn an_ambiguous_country_name_is_refused() {
         let french = Language::French;
-        for wrong in [
-            CountryCode::read(french, "Congo").err(),
-            CountryCode::read(french, "congolaise").err(),
-            Identifier::read(french, "Passeport : 12, congo").err(),
-            Address::read(french, "1 rue Haute, Goma, Congo").err(),
-        ] {
+        for wrong in [CountryCode::read(french, "Congo").err(), CountryCode::read(french, "congolaise").err()] {
             assert!(wrong.unwrap().ends_with("République du Congo ou République démocratique du Congo."));
         }
         let typed = read::<CountryCode>(french, "Egypte\négyptienne\netats unis\nRDC\nÉgypte", &[]).unwrap();

@@ -41,11 +41,12 @@ impl Merged {
             let values: Vec<String> = typed.all(name).map(str::to_owned).collect();
             (!values.is_empty() || input.has_tick_boxes()).then_some(values)
         };
-        let names = names_when_opened(&groups, &opened);
+        let lists = groups.chunk_by(|a, b| a.list == b.list);
+        let names = Vec::from_iter(lists.flat_map(|groups| names_when_opened(groups, &opened)));
         let (mut conflicts, mut has_own_changes, mut has_other_changes) = (Vec::new(), false, false);
         let mut is_edited = false;
         for (group, names) in groups.iter_mut().zip(&names) {
-            let size = if group.is_item { group.inputs.len().max(1) } else { 1 };
+            let size = if group.list.is_some() { group.inputs.len().max(1) } else { 1 };
             for (unit, names) in group.inputs.chunks_mut(size).zip(names.chunks(size)) {
                 let is_other = is_newer && unit.iter().zip(names).any(|(input, name)| differs(name, &input.values));
                 has_other_changes |= is_other;
@@ -76,11 +77,14 @@ impl Merged {
     }
 }
 
-/// The names that the fields of each group had on the person's page. An item has another number if a colleague removed one before it.
+/// The names that the fields of each group had on the person's page. The groups are those of one list, or of none. An
+/// item has another number if a colleague removed one before it.
 fn names_when_opened(groups: &[Group], opened: &HashMap<&str, &str>) -> Vec<Vec<String>> {
     let names = |group: &Group| group.inputs.iter().map(|input| input.name.clone()).collect::<Vec<_>>();
-    let items = || groups.iter().filter(|group| group.is_item);
-    let mut free: Vec<Vec<String>> = items().map(names).collect();
+    let mut free: Vec<Vec<String>> = groups.iter().map(names).collect();
+    if groups.iter().all(|group| group.list.is_none()) {
+        return free;
+    }
     let unchanged = |item: &Group| {
         if item.inputs.iter().flat_map(|input| &input.values).all(String::is_empty) {
             return None;
@@ -90,14 +94,10 @@ fn names_when_opened(groups: &[Group], opened: &HashMap<&str, &str>) -> Vec<Vec<
         let place = free.iter().position(|names| names.iter().zip(&digests).all(was_shown))?;
         Some(free.remove(place))
     };
-    let found: Vec<Option<Vec<String>>> = items().map(unchanged).collect();
+    let found: Vec<Option<Vec<String>>> = groups.iter().map(unchanged).collect();
     // Changed, added and removed items keep their order.
-    let (mut found, mut free) = (found.into_iter(), free.into_iter());
-    let of_group = |group: &Group| {
-        let moved = if group.is_item { found.next().flatten().or_else(|| free.next()) } else { None };
-        moved.unwrap_or_else(|| names(group))
-    };
-    groups.iter().map(of_group).collect()
+    let mut free = free.into_iter();
+    found.into_iter().filter_map(|names| names.or_else(|| free.next())).collect()
 }
 
 /// The same for values that differ only in what a browser changes: their order, line ends and spaces around them.
@@ -113,7 +113,10 @@ mod tests {
     use super::*;
 
     fn page([a, b]: [&str; 2], is_item: bool) -> Vec<Group> {
-        vec![Group { is_item, ..Group::plain(vec![Input::line("a", "A", a), Input::line("b", "B", b)]) }]
+        vec![Group {
+            list: is_item.then_some("list"),
+            ..Group::plain(vec![Input::line("a", "A", a), Input::line("b", "B", b)])
+        }]
     }
 
     /// The values and the stored texts in conflict, for a page that was opened with `1` and `2`.
@@ -138,7 +141,7 @@ mod tests {
     #[test]
     fn an_item_is_followed_when_a_colleague_removes_the_one_before_it() {
         let items = |texts: [&str; 2]| -> Vec<Group> {
-            let item = |(name, text)| Group { is_item: true, ..Group::plain(vec![Input::line(name, "", text)]) };
+            let item = |(name, text)| Group { list: Some("list"), ..Group::plain(vec![Input::line(name, "", text)]) };
             ["a", "b"].into_iter().zip(texts).map(item).collect()
         };
         let seen = Merged::of(items(["1", "2"]), &Fields::default(), false).seen;
@@ -151,6 +154,18 @@ mod tests {
             let fields = merged.fields();
             assert_eq!(([fields.get("a"), fields.get("b")], merged.conflicts.len()), (expected, conflicts));
         }
+    }
+
+    #[test]
+    fn an_item_is_never_taken_for_one_of_another_list() {
+        let items = |texts: [&str; 2]| -> Vec<Group> {
+            let item = |(name, text)| Group { list: Some(name), ..Group::plain(vec![Input::line(name, "", text)]) };
+            ["a", "b"].into_iter().zip(texts).map(item).collect()
+        };
+        let seen = Merged::of(items(["1", "2"]), &Fields::default(), false).seen.join("&seen=");
+        let typed = Fields::read(format!("a=1&b=mine&seen={seen}").as_bytes());
+        let fields = Merged::of(items(["2", "2"]), &typed, true).fields();
+        assert_eq!([fields.get("a"), fields.get("b")], ["2", "mine"]);
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! Reads the fields of a page one after another, and collects the errors.
 
+use comity_core::subject::Slug;
+
 use super::lines::{self, Line};
 use crate::fields::Fields;
 use crate::language::Language;
@@ -10,6 +12,9 @@ use crate::visit::is_within;
 texts! { struct Words {
     choose: "Select one of these options.", "Sélectionnez l’une de ces options.";
 } }
+
+/// The last part of the name of the tick box that removes an item.
+pub(super) const REMOVE: &str = "remove";
 
 pub(crate) struct Reader {
     pub(crate) language: Language,
@@ -48,6 +53,11 @@ impl Reader {
         }
     }
 
+    /// Reads the code that was selected. `None` after an error.
+    pub(crate) fn code(&mut self, field: &str) -> Option<Slug> {
+        self.typed.get(field).parse().map_err(|_| self.wrong(field, Words::of(self.language).choose)).ok()
+    }
+
     /// Reads a field with one value. `None` if it is empty or wrong.
     pub(crate) fn value<T: Line>(&mut self, field: &str) -> Option<T> {
         T::read(self.language, &self.optional(field)?).map_err(|why| self.wrong(field, why)).ok()
@@ -61,13 +71,14 @@ impl Reader {
         }
     }
 
-    /// Reads the items of a list. `read` gets the beginning of the names of each item's fields, such as `sources[2]`. Empty items are
-    /// left out, and so is a new one that is there already, as after a double click.
+    /// Reads the items of a list. `read` gets the beginning of the names of each item's fields, such as `sources[2]`.
+    /// Empty and removed items are left out, and so is a new one that is there already, as after a double click.
     pub(crate) fn items<T: PartialEq>(&mut self, list: &str, read: impl Fn(&mut Self, &str) -> Option<T>) -> Vec<T> {
         let filled = self.typed.iter().filter(|(name, text)| is_within(name, list) && !text.trim().is_empty());
         let mut places: Vec<String> =
             filled.filter_map(|(name, _)| name.split_inclusive(']').next()).map(str::to_owned).collect();
         places.dedup();
+        places.retain(|place| self.typed.get(&format!("{place}.{REMOVE}")).is_empty());
         let mut items = Vec::new();
         for place in places {
             if let Some(item) = read(self, &place).filter(|item| !(place.ends_with("[new]") && items.contains(item))) {

@@ -7,9 +7,9 @@ use comity_core::subject::Subject;
 
 use super::input::{Group, Input};
 use super::merge::SEEN;
-use super::reader::Reader;
+use super::reader::{REMOVE, Reader};
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::parts::{Cell, Choice, Tone};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -17,7 +17,8 @@ texts! { struct Words {
     completed: "Completed", "Terminé";
     incomplete: "Incomplete", "À compléter";
     optional: "Optional: not started", "Facultatif : non commencé";
-    remove: "To remove it, clear all its fields.", "Pour supprimer cet élément, videz tous ses champs.";
+    remove: "Remove", "Supprimer";
+    another: "Save and add another", "Enregistrer et ajouter un élément";
 } }
 
 /// A document that is written on several pages.
@@ -79,7 +80,7 @@ impl Context<'_> {
     /// A group for each item of a list, and an empty one for a new item. `titles` are those of an item, with its number, and of the new one.
     pub(crate) fn items<T>(
         &self,
-        list: &str,
+        list: &'static str,
         [numbered, new]: [&str; 2],
         items: &[T],
         inputs: impl Fn(&str, Option<&T>) -> Vec<Input>,
@@ -87,16 +88,16 @@ impl Context<'_> {
         // The person may have changed an item that a colleague has removed since.
         let number = |seen: &str| seen.strip_prefix(list)?.strip_prefix('[')?.split(']').next()?.parse::<usize>().ok();
         let seen = self.visit.typed.all(SEEN).filter_map(number).filter(|at| *at < Subject::MAX_ITEMS).max();
-        let hint = Words::of(self.visit.language).remove;
-        let stored = (0..items.len().max(seen.map_or(0, |at| at + 1))).map(|at| Group {
-            title: fill(numbered, &[&(at + 1).to_string()]),
-            hint,
-            inputs: inputs(&format!("{list}[{at}]"), items.get(at)),
-            is_item: true,
+        let words = Words::of(self.visit.language);
+        let stored = (0..items.len().max(seen.map_or(0, |at| at + 1))).map(|at| {
+            let (title, place) = (fill(numbered, &[&(at + 1).to_string()]), format!("{list}[{at}]"));
+            let mut inputs = inputs(&place, items.get(at));
+            inputs.push(Input::many(&format!("{place}.{REMOVE}"), words.remove, vec![Choice::new("yes", &title)], []));
+            Group { list: Some(list), ..Group::titled(&title, "", inputs) }
         });
         // It has no number, so that two people who each add an item do not write into the same one.
-        let new =
-            Group { title: new.to_owned(), hint: "", inputs: inputs(&format!("{list}[new]"), None), is_item: true };
+        let new = Group::titled(new, "", inputs(&format!("{list}[new]"), None));
+        let new = Group { list: Some(list), buttons: vec![(list, words.another)], ..new };
         stored.chain([new]).collect()
     }
 }

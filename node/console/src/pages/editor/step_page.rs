@@ -8,11 +8,11 @@ use super::marking;
 use super::merge::{Conflict, Merged, SEEN};
 use super::reader::Reader;
 use super::step::{Context, Draft, Step};
-use super::task_list::is_editable;
+use super::task_list::{is_editable, share_warning};
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Confirm, Form, Item, Section};
+use crate::parts::{Confirm, Form, Item, Section, field_id};
 use crate::problem::{Problem, invalid_field};
 use crate::roster;
 use crate::texts::{fill, texts};
@@ -22,7 +22,6 @@ texts! { struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";
     sentence_shared: "a change is saved as a new version, and partners lose access immediately. You can then share the new version with them.", "toute modification crée une nouvelle version, et les partenaires perdent aussitôt l’accès au document. Vous pourrez ensuite partager la nouvelle version avec eux.";
     save: "Save and continue", "Enregistrer et continuer";
-    another: "Save and add another", "Enregistrer et ajouter un élément";
     sections: "Edit the draft", "Modifier le projet";
     created: "Saved: {}. No other state can see this draft.", "Enregistré : {}. Aucun autre État n’a accès à ce projet.";
     saved: "Saved: {}.", "Enregistré : {}.";
@@ -53,11 +52,17 @@ pub(crate) struct StepForm {
     theirs: Vec<(String, String)>,
     form: Form,
     pub(crate) hidden: Vec<(&'static str, String)>,
-    sections: Vec<Section>,
-    has_items: bool,
+    parts: Vec<Part>,
     /// Whether it belongs to a stored draft, which has a task list.
     is_stored: bool,
     confirm: Confirm,
+}
+
+/// A group as it is shown.
+struct Part {
+    section: Section,
+    is_item: bool,
+    buttons: Vec<(&'static str, &'static str)>,
 }
 
 impl StepForm {
@@ -72,15 +77,19 @@ impl StepForm {
             let label = if group.is_empty() { label } else { format!("{group} – {label}") };
             (label, if stored.is_empty() { words.empty.to_owned() } else { stored.join("\n") })
         };
+        let part = |group: Group| Part {
+            is_item: group.list.is_some(),
+            buttons: group.buttons.clone(),
+            section: group.into_section(visit),
+        };
         Self {
             words,
             intro,
             theirs: merged.conflicts.into_iter().map(theirs).collect(),
             form: visit.form(),
             hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
-            has_items: merged.groups.iter().any(|group| group.is_item),
             is_stored: false,
-            sections: merged.groups.into_iter().map(|group| group.into_section(visit)).collect(),
+            parts: merged.groups.into_iter().map(part).collect(),
             confirm: Confirm::new(visit.language, sentence, words.save),
         }
     }
@@ -135,7 +144,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
         match self.context.visit.typed(THEN) {
             "" => address_of(self.record, T::STEPS.get(self.number())),
             "sections" => address_of::<T>(self.record, None),
-            _ => address_of(self.record, Some(self.step)),
+            // The news that a share has ended is at the top of the page.
+            _ if !self.record.shared_with.is_empty() => address_of(self.record, Some(self.step)),
+            list => format!("{}#{}", address_of(self.record, Some(self.step)), field_id(list)),
         }
     }
 
@@ -163,6 +174,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
         let [number, count] = [self.number(), T::STEPS.len()].map(|it| it.to_string());
         Ok(PageContent::new((self.step.title)(language), marking, &form)?
             .caption(fill(words.position, &[self.stored.name(), &number, &count]))
+            .cautions(share_warning(language, record))
             .breadcrumbs(above))
     }
 

@@ -4,6 +4,7 @@ use askama::Template;
 use comity_client::answer::{Record, RecordState};
 
 use super::step::Draft;
+use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, TaskRow};
@@ -28,7 +29,6 @@ struct TaskList {
     words: &'static Words,
     /// Why it cannot be edited.
     locked: Option<&'static str>,
-    shared: String,
     common: Vec<String>,
     rows: Vec<TaskRow>,
     record: String,
@@ -40,6 +40,13 @@ pub(super) fn is_editable(record: &Record) -> bool {
         RecordState::Draft | RecordState::Shared => true,
         state => state == RecordState::Tabled && record.ballot.is_none(),
     }
+}
+
+/// The warning that a change would end the access of partners.
+pub(crate) fn share_warning(language: Language, record: &Record) -> Option<Cell> {
+    let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
+    let applies = is_editable(record) && !record.shared_with.is_empty();
+    applies.then(|| fill(Words::of(language).shared, &[&parties]).into())
 }
 
 /// `common`: the passages for publication that the secret parts have too. `next`: links to what follows the writing.
@@ -56,12 +63,10 @@ pub(crate) fn show<T: Draft>(
         let link = Cell::link((step.title)(language), format!("{address}/edit?page={}", step.name));
         TaskRow::new(link.note((step.readers)(language)), (step.state)(draft).tag(language))
     });
-    let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
     let page = TaskList {
         words,
         locked: (!is_editable(record))
             .then(|| if record.is_withdrawn_or_recalled() { words.closed } else { words.tabled }),
-        shared: if record.shared_with.is_empty() { String::new() } else { fill(words.shared, &[&parties]) },
         common,
         rows: rows.collect(),
         record: address.clone(),
@@ -70,5 +75,6 @@ pub(crate) fn show<T: Draft>(
     let above = vec![(T::list_title(language).to_owned(), T::PATH.to_owned()), (draft.name().to_owned(), address)];
     Ok(PageContent::new(draft.name(), HighestMarking::of([record.banner.as_str()]), &page)?
         .caption(words.caption)
+        .cautions(share_warning(language, record))
         .breadcrumbs(above))
 }

@@ -1,6 +1,8 @@
 //! The pages of a proposal's task list.
 
+mod addresses;
 mod details;
+mod documents;
 pub(super) mod incidents;
 pub(super) mod names;
 pub(super) mod statement;

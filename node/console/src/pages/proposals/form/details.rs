@@ -1,8 +1,9 @@
 //! The pages with what identifies a subject, and with the less usual details that official lists bring.
 
 use comity_core::proposal::Proposal;
-use comity_core::subject::{Craft, Programme, SubjectKind};
+use comity_core::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
 
+use super::{addresses, documents};
 use crate::case::{self, source_record};
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
@@ -15,8 +16,6 @@ texts! { struct Words {
     per_line: "One per line.", "Un élément par ligne.";
     born_hint: "One per line, as precisely as it is known. For example, 7 February 1961, about 1961, or between 1960 and 1962.", "Une date par ligne, aussi précise que possible. Par exemple : 7 février 1961, vers 1961, entre 1960 et 1962.";
     nationalities_hint: "One per line. For example, Syrian or Syria.", "Une nationalité par ligne. Par exemple : syrienne ou Syrie.";
-    identifiers_hint: "One per line: type, number and issuing country. For example, Passport: 000478882, Syria.", "Un document par ligne : type, numéro et pays de délivrance. Par exemple : Passeport : 000478882, Syrie.";
-    addresses_hint: "One per line: street, city, country.", "Une adresse par ligne : rue, ville, pays.";
     contacts_hint: "One per line, starting with Telephone, E-mail or Website. For example, Website: example.org.", "Un élément par ligne, précédé de Téléphone, Courriel ou Site web. Par exemple : Site web : example.org.";
     links_hint: "One per line. Give the number if the other subject is listed, and otherwise the name. For example, Front for: CW-2026-0001. Begin with Commands, Controls, Owns, Owned by, Part of, Director of, Employed by, Member of, Front for, Procures for, Acts for or Linked to.", "Un lien par ligne. Indiquez le numéro si l’autre personne ou entité est inscrite, sinon son nom. Par exemple : Sert d’écran à : CW-2026-0001. Commencez par Commande, Contrôle, Possède, Appartient à, Fait partie de, Dirige, Travaille pour, Membre de, Sert d’écran à, Achète pour, Agit pour ou Lié à.";
     note: "Remark {}", "Remarque {}";
@@ -51,34 +50,39 @@ pub(super) fn identifiers(context: &Context<'_>, proposal: &Proposal) -> Vec<Gro
     let mut inputs = vec![lines("birth_dates", born, words.born_hint, write(language, &subject.birth_dates))];
     let personal = [
         lines("birth_places", labels.birth_place, words.per_line, write(language, &subject.birth_places)),
-        Input::line("subject.gender", labels.gender, subject.gender.as_deref().unwrap_or_default()),
+        Input::term(language, "subject.gender", labels.gender, "gender", gender(subject)),
         lines("positions", labels.position, words.per_line, write(language, &subject.positions)),
     ];
     // A field that has a value is always there, because reading the page would otherwise clear it.
     inputs.extend(personal.into_iter().filter(|input| is_person || !input.in_words().is_empty()));
-    inputs.extend([
-        lines("nationalities", labels.nationality, words.nationalities_hint, write(language, &subject.nationalities)),
-        lines("identifiers", labels.identifiers, words.identifiers_hint, write(language, &subject.identifiers)),
-        lines("addresses", labels.address, words.addresses_hint, write(language, &subject.addresses)),
-    ]);
+    let nationalities = write(language, &subject.nationalities);
+    inputs.push(lines("nationalities", labels.nationality, words.nationalities_hint, nationalities));
     if subject.craft.is_some() || matches!(subject.kind, SubjectKind::Vessel | SubjectKind::Aircraft) {
         for (name, value) in craft_fields(&mut subject.craft.clone().unwrap_or_default()) {
             let label = language.term("craft", name.trim_start_matches("craft_"));
             inputs.push(Input::line(&format!("subject.craft.{name}"), &label, value.take().unwrap_or_default()));
         }
     }
-    vec![Group::plain(inputs)]
+    let rows = [documents::groups(context, &subject.identifiers), addresses::groups(context, &subject.addresses)];
+    [Group::plain(inputs)].into_iter().chain(rows.into_iter().flatten()).collect()
+}
+
+/// The value of the choice that stands for the stored gender.
+fn gender(subject: &Subject) -> &str {
+    subject.gender.as_deref().map_or("", |written| gender_code(written).unwrap_or(written))
 }
 
 pub(super) fn read_identifiers(reader: &mut Reader, proposal: &mut Proposal) {
     let subject = &mut proposal.subject;
     reader.lines("subject.birth_dates", &mut subject.birth_dates);
     reader.lines("subject.birth_places", &mut subject.birth_places);
-    subject.gender = reader.optional("subject.gender");
+    if reader.typed.get("subject.gender") != gender(subject) {
+        subject.gender = reader.optional("subject.gender");
+    }
     reader.lines("subject.positions", &mut subject.positions);
     reader.lines("subject.nationalities", &mut subject.nationalities);
-    reader.lines("subject.identifiers", &mut subject.identifiers);
-    reader.lines("subject.addresses", &mut subject.addresses);
+    subject.identifiers = documents::read(reader, &subject.identifiers);
+    subject.addresses = addresses::read(reader);
     let mut craft = Craft::default();
     for (name, value) in craft_fields(&mut craft) {
         *value = reader.optional(&format!("subject.craft.{name}"));
