@@ -36,6 +36,7 @@ mod consequences;
 mod console;
 mod dates;
 mod emblem_file;
+mod entry_search;
 mod escape;
 mod field_problem;
 mod fields;

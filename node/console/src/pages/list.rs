@@ -15,15 +15,14 @@ pub(super) mod to_end;
 mod words;
 
 use askama::Template;
-use comity_client::answer::{Entry, EntryFilter};
+use comity_client::answer::Entry;
 use comity_core::Role;
-use comity_core::list::EntryId;
-use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
 
 pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
 use self::words::Words;
+use crate::entry_search;
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -109,7 +108,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let is_all = visit.asked("all") == "yes";
     let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.asked(name).is_empty());
     let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.asked(NextPage::TOKEN)) };
-    let (entries, token) = found(visit, is_all, size, from).await?;
+    let (entries, token) = entry_search::page(visit, visit.asked(Search::NAME), is_all, size, from).await?;
     let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
     let table = Table::new(language, caption, &columns, entries.iter().map(|entry| row(visit, entry)).collect());
@@ -165,39 +164,4 @@ fn row(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         Cell::from(measures).sorted_by(i64::try_from(states.len()).unwrap_or(i64::MAX)),
         language.time(entry.list_time).into(),
     ]
-}
-
-/// The entries with a name, or the entry with a number.
-async fn found(visit: &Visit, all: bool, size: usize, token: &str) -> Result<(Vec<Entry>, String), Problem> {
-    let name = visit.asked(Search::NAME).to_owned();
-    if let Some(id) = entry_number(&name) {
-        match Entry::get(visit.node(), &id).await {
-            Ok(entry) => return Ok((vec![entry], String::new())),
-            // The number of a document can have the same form.
-            Err(error) if error.reason() == Some(Reason::NotFound) => {}
-            Err(error) => return Err(error.into()),
-        }
-    }
-    let filter = EntryFilter { all, name, status: None };
-    Ok(Entry::page(visit.node(), &filter, size, token).await?)
-}
-
-/// The number of an entry, with any punctuation, and with or without its leading zeros.
-fn entry_number(text: &str) -> Option<EntryId> {
-    let parts: Vec<&str> = text.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty()).collect();
-    let [list, year, number] = parts.as_slice() else { return None };
-    format!("{}-{year}-{number:0>4}", list.to_ascii_uppercase()).parse().ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_number_of_an_entry_is_read_as_people_type_it() {
-        for typed in ["CW-2026-0002", "cw 2026 2", "CW\u{2013}2026\u{2013}0002"] {
-            assert_eq!(entry_number(typed).unwrap().to_string(), "CW-2026-0002", "{typed}");
-        }
-        assert_eq!(["CW 2026 2 1", "CW 2026", "Abu Ali Hassan"].map(entry_number), [None, None, None]);
-    }
 }

@@ -33,6 +33,37 @@ fn files_with(path: &Path, text: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_end_of_a_link_is_chosen_by_its_name() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let entry = setup.listed("FR", &["FR"], "ORLANTE, Mira").await;
+    let draft = setup.draft_of("FR", "DOE, Ada", "The case.").await;
+    let (page, new) = (format!("/proposals/{draft}/edit?page=details"), "subject.links[new]");
+    let send = |name: &str, more: &str| visitor.send(&page, &format!("{new}.relation=owns&{new}.name={name}&{more}"));
+    let chosen = format!("{new}.end={entry}");
+    for (name, more, status, text) in [
+        ("orlante", "then=search", 200, "ORLANTE, Mira</label>"),
+        ("orlante", "", 422, "Select who is meant"),
+        (&entry, "", 422, "ORLANTE, Mira</label>"),
+        ("Selda+Star", &chosen, 422, "Select who is meant"),
+        ("CW-2020-0009", "", 422, "No entry has this number"),
+        ("orlante", &chosen, 200, "Saved: "),
+        ("Selda+Star", "", 200, "Saved: "),
+    ] {
+        let answer = send(name, more);
+        assert!(answer.status == status && answer.text.contains(text), "{name} {more}: {}", answer.text);
+    }
+    assert_shows(&visitor, &page, "ORLANTE, Mira</label>");
+    visitor.send(&page, "subject.links[0].relation=front_for");
+    let links = json!([
+        { "relation": "front_for", "name": entry, "record": { "list": "agreed", "id": entry } },
+        { "relation": "owns", "name": "Selda Star" },
+    ]);
+    assert_eq!(setup.ok("FR", Operator, &["proposal", "show", &draft]).await["document"]["subject"]["links"], links);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs chromium, axe-core"]
 async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
     let mut setup = Setup::start(&MEMBERS, "quorum(1/2)").await;

@@ -2,7 +2,7 @@
 //! show.
 
 use comity_core::edtf::DateRange;
-use comity_core::subject::{Contact, CountryCode, Link, Name, NameKind, NameQuality, Slug, Subject};
+use comity_core::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
 use unicode_script::{Script, UnicodeScript as _};
 
 use crate::language::Language;
@@ -96,31 +96,17 @@ fn no_country(language: Language, text: &str) -> String {
     }
 }
 
-/// Reads `kind: text`, where the kind is a term of a group.
-fn with_kind(language: Language, group: &str, line: &str) -> Result<(Slug, String), String> {
-    let read = line.split_once(':').filter(|(_, text)| !text.trim().is_empty()).and_then(|(kind, text)| {
-        Some((Language::term_code(group, kind.trim())?.parse().ok()?, text.trim().to_owned()))
-    });
-    read.ok_or_else(|| Words::of(language).kind.to_owned())
-}
-
 impl Line for Contact {
     fn write(&self, language: Language) -> String {
         format!("{}: {}", language.term("contact", self.kind.as_str()), self.value)
     }
 
     fn read(language: Language, line: &str) -> Result<Self, String> {
-        with_kind(language, "contact", line).map(|(kind, value)| Self { kind, value })
-    }
-}
-
-impl Line for Link {
-    fn write(&self, language: Language) -> String {
-        format!("{}: {}", language.term("relation", self.relation.as_str()), self.name)
-    }
-
-    fn read(language: Language, line: &str) -> Result<Self, String> {
-        with_kind(language, "relation", line).map(|(relation, name)| Self { relation, name, record: None })
+        let read = line.split_once(':').filter(|(_, text)| !text.trim().is_empty()).and_then(|(kind, text)| {
+            let kind = Language::term_code("contact", kind.trim())?.parse().ok()?;
+            Some(Self { kind, value: text.trim().to_owned() })
+        });
+        read.ok_or_else(|| Words::of(language).kind.to_owned())
     }
 }
 

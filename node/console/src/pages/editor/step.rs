@@ -1,8 +1,12 @@
 //! The description of the pages of a draft.
 
+use std::collections::BTreeMap;
+
 use comity_client::answer::Record;
 use comity_core::MemberId;
 use comity_core::document::Document;
+use comity_core::list::EntryId;
+use comity_core::network::End;
 use comity_core::subject::Subject;
 
 use super::input::{Group, Input};
@@ -74,6 +78,10 @@ pub(crate) struct Context<'a> {
     pub(crate) visit: &'a Visit,
     pub(crate) parties: Vec<MemberId>,
     pub(crate) incidents: Vec<Record>,
+    /// The entries that the draft links to.
+    pub(crate) linked: BTreeMap<EntryId, End>,
+    /// The entries that the name of a new link may mean.
+    pub(crate) found: Vec<End>,
 }
 
 impl Context<'_> {

@@ -41,7 +41,7 @@ texts! { struct Words {
 const PAGE: &str = "page";
 const ETAG: &str = "etag";
 /// The name of the buttons that lead elsewhere than to the next step.
-const THEN: &str = "then";
+pub(crate) const THEN: &str = "then";
 
 #[derive(Template)]
 #[template(path = "editor/step.html")]
@@ -131,7 +131,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
         }
         let step = T::STEPS.iter().find(|step| step.name == name).ok_or(Problem::Missing)?;
         let parties = if name == marking::PAGE { roster::others(visit).await? } else { Vec::new() };
-        Ok(Some(Self { context: Context { visit, parties, incidents: Vec::new() }, step, record, stored }))
+        let context = Context { visit, parties, incidents: Vec::new(), linked: [].into(), found: Vec::new() };
+        Ok(Some(Self { context, step, record, stored }))
     }
 
     /// The place of this step among all, from 1.

@@ -8,7 +8,7 @@ use comity_core::marking::{Marking, Tier};
 use comity_core::proposal::Proposal;
 use comity_core::subject::{Subject, SubjectKind};
 
-use super::form::{incidents, names, statement};
+use super::form::{incidents, links, names, statement};
 use super::official;
 use super::record::own_proposal;
 use crate::marking::HighestMarking;
@@ -144,6 +144,9 @@ async fn step_page<'a>(
     if page.step.name == incidents::PAGE {
         page.context.incidents = incidents::recorded(visit).await?;
     }
+    if page.step.name == links::PAGE {
+        Box::pin(links::look_up(&mut page.context, &proposal.subject.links)).await?;
+    }
     Ok(Some(page))
 }
 
@@ -171,7 +174,11 @@ fn next(visit: &Visit, record: &Record, proposal: &Proposal) -> Vec<Cell> {
 pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let page = step_page(visit, &record, &proposal).await?.ok_or(Problem::Missing)?;
+    if let Some(results) = links::search_results(visit) {
+        return Ok(Done::show(page.show()?.cautions([results])));
+    }
     let mut edited = page.read()?;
+    links::ensure_chosen(&page.context)?;
     incidents::cite(&page.context, &mut edited.draft).await?;
     Box::pin(page.save(edited)).await
 }

@@ -4,6 +4,7 @@ mod addresses;
 mod details;
 mod documents;
 pub(super) mod incidents;
+pub(super) mod links;
 pub(super) mod names;
 pub(super) mod statement;
 
@@ -53,7 +54,7 @@ impl Draft for Proposal {
             read: details::read_identifiers,
         },
         Step {
-            name: "details",
+            name: links::PAGE,
             title: |language| Words::of(language).details,
             readers: public,
             state: details::further_state,

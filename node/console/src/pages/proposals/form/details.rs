@@ -3,7 +3,7 @@
 use comity_core::proposal::Proposal;
 use comity_core::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
 
-use super::{addresses, documents};
+use super::{addresses, documents, links};
 use crate::case::{self, source_record};
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
@@ -17,7 +17,6 @@ texts! { struct Words {
     born_hint: "One per line, as precisely as it is known. For example, 7 February 1961, about 1961, or between 1960 and 1962.", "Une date par ligne, aussi précise que possible. Par exemple : 7 février 1961, vers 1961, entre 1960 et 1962.";
     nationalities_hint: "One per line. For example, Syrian or Syria.", "Une nationalité par ligne. Par exemple : syrienne ou Syrie.";
     contacts_hint: "One per line, starting with Telephone, E-mail or Website. For example, Website: example.org.", "Un élément par ligne, précédé de Téléphone, Courriel ou Site web. Par exemple : Site web : example.org.";
-    links_hint: "One per line. Give the number if the other subject is listed, and otherwise the name. For example, Front for: CW-2026-0001. Begin with Commands, Controls, Owns, Owned by, Part of, Director of, Employed by, Member of, Front for, Procures for, Acts for or Linked to.", "Un lien par ligne. Indiquez le numéro si l’autre personne ou entité est inscrite, sinon son nom. Par exemple : Sert d’écran à : CW-2026-0001. Commencez par Commande, Contrôle, Possède, Appartient à, Fait partie de, Dirige, Travaille pour, Membre de, Sert d’écran à, Achète pour, Agit pour ou Lié à.";
     note: "Remark {}", "Remarque {}";
     new_note: "Add a remark", "Ajouter une remarque";
     note_text: "Text", "Texte";
@@ -103,7 +102,6 @@ pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> 
     let mut inputs = vec![
         Input::text("subject.contacts", labels.contact, 2, write(language, &subject.contacts))
             .hint(words.contacts_hint),
-        Input::text("subject.links", labels.link, 2, write(language, &subject.links)).hint(words.links_hint),
     ];
     let programmes = subject.programmes.iter().map(|it| (programme(it), labels.programme, programme(it)));
     let records =
@@ -117,13 +115,13 @@ pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> 
     let notes = context.items("subject.notes", [words.note, words.new_note], &subject.notes, |at, note| {
         vec![Input::text(at, words.note_text, 3, note.cloned().unwrap_or_default())]
     });
-    [Group::plain(inputs)].into_iter().chain(notes).collect()
+    [Group::plain(inputs)].into_iter().chain(links::groups(context, &subject.links)).chain(notes).collect()
 }
 
 pub(super) fn read_further(reader: &mut Reader, proposal: &mut Proposal) {
     let subject = &mut proposal.subject;
     reader.lines("subject.contacts", &mut subject.contacts);
-    reader.lines("subject.links", &mut subject.links);
+    subject.links = links::read(reader, &subject.links);
     subject.notes = reader.items("subject.notes", |reader, at| reader.optional(at));
     let stays = |value: &str| reader.typed.all(LEAVE_OUT).all(|chosen| chosen != value);
     subject.programmes.retain(|it| stays(&programme(it)));

@@ -1,0 +1,124 @@
+//! The rows for a subject's links. The other end of a new one is found by its name.
+
+use comity_client::answer::Entry;
+use comity_core::network::End;
+use comity_core::subject::{Link, SourceRecord};
+
+use crate::entry_search::{self, CHOICES_MAX, entry_number};
+use crate::language::Language;
+use crate::links::end_cell;
+use crate::pages::editor::input::{Group, Input};
+use crate::pages::editor::reader::Reader;
+use crate::pages::editor::step::Context;
+use crate::pages::editor::step_page::THEN;
+use crate::parts::{Cell, Choice, field_id};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    numbered: "Link {}", "Lien {}";
+    new: "Add a link to another person or entity", "Ajouter un lien avec une autre personne ou entité";
+    relation: "Relation of this subject to the other", "Relation de la personne ou entité visée avec l’autre";
+    name: "Name of the other person or entity", "Nom de l’autre personne ou entité";
+    no_name: "Enter the name of the other person or entity.", "Saisissez le nom de l’autre personne ou entité.";
+    search: "Search the agreed list for this name", "Rechercher ce nom dans la liste commune";
+    results: "Nothing is saved yet. Go to the results of the search",
+        "Rien n’est encore enregistré. Aller aux résultats de la recherche";
+    who: "Who is meant?", "De qui s’agit-il ?";
+    many: "There may be more. Enter more of the name to find them.",
+        "Il peut y en avoir d’autres. Précisez le nom pour les trouver.";
+    none: "No entry was found for this name.", "Aucune inscription n’a été trouvée pour ce nom.";
+    unlisted: "“{}”, who is not on the agreed list", "« {} », qui ne figure pas sur la liste commune";
+    published: "This name will be published with the entry.", "Ce nom sera publié avec l’inscription.";
+    choose: "Select who is meant.", "Sélectionnez la personne ou l’entité dont il s’agit.";
+    no_entry: "No entry has this number, or it was annulled. Search for the name instead.",
+        "Aucune inscription ne porte ce numéro, ou elle a été annulée. Recherchez plutôt le nom.";
+} }
+
+/// The name of the step that has the links.
+pub(crate) const PAGE: &str = "details";
+const LIST: &str = "subject.links";
+const NEW_NAME: &str = "subject.links[new].name";
+/// The choice among the results. Its value is what the link stores: an entry's number, or the typed name.
+const NEW_END: &str = "subject.links[new].end";
+const SEARCH: &str = "search";
+
+/// Reads the names of the linked entries, and searches for the name of a new link.
+pub(crate) async fn look_up(context: &mut Context<'_>, links: &[Link]) -> Result<(), Problem> {
+    let visit = context.visit;
+    context.linked = Entry::ends(visit.node(), links.iter().filter_map(Link::number).collect()).await?;
+    context.found = entry_search::ends(visit, visit.typed(NEW_NAME)).await?;
+    Ok(())
+}
+
+/// The link to the results, if the form was sent to search and not to be saved.
+pub(crate) fn search_results(visit: &Visit) -> Option<Cell> {
+    let is_search = visit.typed(THEN) == SEARCH;
+    is_search.then(|| Cell::link(Words::of(visit.language).results, format!("#{}", field_id(LIST))))
+}
+
+pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
+    let (language, words) = (context.visit.language, Words::of(context.visit.language));
+    let mut groups = context.items(LIST, [words.numbered, words.new], links, |at, link| {
+        let (relation, name) = link.map_or(("", ""), |it| (it.relation.as_str(), it.name.as_str()));
+        let field = format!("{at}.name");
+        let end = link.filter(|it| !it.has_name()).and_then(|it| context.linked.get(&it.number()?));
+        let name = match end {
+            Some(end) => Input::one(&field, words.name, vec![choice(language, name.to_owned(), end)], name),
+            None => Input::line(&field, words.name, name),
+        };
+        vec![Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation), name]
+    });
+    if let Some(new) = groups.last_mut().filter(|_| context.visit.node().row().voting) {
+        let hint = match context.found.len() {
+            0 => words.none,
+            CHOICES_MAX.. => words.many,
+            _ => "",
+        };
+        new.inputs.push(Input::one(NEW_END, words.who, candidates(context), "").hint(hint));
+        new.buttons.insert(0, (SEARCH, words.search));
+    }
+    groups
+}
+
+fn choice(language: Language, value: String, end: &End) -> Choice {
+    let Cell { text, note, .. } = end_cell(language, end);
+    Choice::new(value, text).note(note)
+}
+
+/// The entries that were found, and the typed name by itself.
+fn candidates(context: &Context<'_>) -> Vec<Choice> {
+    let (language, name) = (context.visit.language, context.visit.typed(NEW_NAME));
+    let found = context.found.iter().filter_map(|end| Some(choice(language, end.entry.as_ref()?.to_string(), end)));
+    let words = Words::of(language);
+    let unlisted = Choice::new(name, fill(words.unlisted, &[name])).note(words.published);
+    found.chain((!name.is_empty() && entry_number(name).is_none()).then_some(unlisted)).collect()
+}
+
+/// INVARIANT: a new link leads to an entry only if the person has chosen that by its name.
+pub(crate) fn ensure_chosen(context: &Context<'_>) -> Result<(), Problem> {
+    let (visit, words, candidates) = (context.visit, Words::of(context.visit.language), candidates(context));
+    match visit.typed(NEW_END) {
+        _ if visit.typed(NEW_NAME).is_empty() || !visit.node().row().voting => Ok(()),
+        _ if candidates.is_empty() => Err(Problem::field(NEW_NAME, words.no_entry)),
+        "" if context.found.is_empty() => Ok(()),
+        chosen if candidates.iter().any(|it| it.value == chosen) => Ok(()),
+        _ => Err(Problem::field(NEW_END, words.choose)),
+    }
+}
+
+/// A link keeps its official record as long as it keeps its name.
+pub(super) fn read(reader: &mut Reader, stored: &[Link]) -> Vec<Link> {
+    reader.items(LIST, |reader, at| {
+        let relation = reader.code(&format!("{at}.relation"));
+        let name = reader.required(&format!("{at}.name"), Words::of(reader.language).no_name);
+        let name = reader.optional(&format!("{at}.end")).unwrap_or(name);
+        let position = at.split(['[', ']']).nth(1).and_then(|number| number.parse::<usize>().ok());
+        let record = match position.and_then(|at| stored.get(at)).filter(|before| before.name == name) {
+            Some(before) => before.record.clone(),
+            None => name.parse().ok().map(|entry| SourceRecord::of_entry(&entry)),
+        };
+        Some(Link { relation: relation?, name, record })
+    })
+}
