@@ -79,6 +79,11 @@ impl Visit {
         self.typed.get(name)
     }
 
+    /// A value that comes with the address, and that the form carries on in a hidden field.
+    pub(crate) fn carried(&self, name: &str) -> &str {
+        if self.typed(name).is_empty() { self.asked(name) } else { self.typed(name) }
+    }
+
     /// The id of the request in the form. A form that is sent twice has the same id, so it is carried out once.
     pub(crate) fn request_id(&self) -> String {
         self.typed.get(REQUEST_ID).to_owned()

@@ -6,7 +6,7 @@ pub(super) mod filtered;
 
 use comity_core::approval::ApprovalId;
 use comity_core::approval::Attention;
-use comity_core::document::{Document, IntendedUse, Purpose, ReadBody, SourcesBody, Stance, Title};
+use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Stance, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::proposal::Proposal;
 use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView, ViewName};
@@ -136,6 +136,14 @@ impl Record {
     /// What a partner released in the view `read_sources`.
     pub fn sources_body(&self) -> Option<SourcesBody> {
         canonical::from_slice::<ReadSourcesView>(self.view(ViewName::ReadSources)?).ok().map(|view| view.body)
+    }
+
+    /// What an evidence reference is about, as far as the reader may know. Empty in lists.
+    pub fn links(&self) -> Vec<LinkTarget> {
+        match self.view(ViewName::Links) {
+            Some(view) => canonical::from_slice::<LinksView>(view).map(|view| view.links).unwrap_or_default(),
+            None => self.own_document().map(|own| own.links().to_vec()).unwrap_or_default(),
+        }
     }
 
     /// The marking of an own record, or of a partner's. In lists only that of an own one, from a node of 0.4.0 or later.

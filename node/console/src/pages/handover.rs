@@ -2,13 +2,13 @@
 
 use askama::Template;
 use comity_client::answer::{Record, RecordChange};
-use comity_core::Role;
-use comity_core::document::{CustodyEvent, Document, Evidence};
+use comity_core::document::CustodyEvent;
 use comity_core::rpc::Rpc;
 use comity_core::timestamp::Timestamp;
 use jiff::civil::Time;
 
 use super::editor::reader::Reader;
+use super::record_page::own_evidence;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
@@ -57,15 +57,6 @@ struct Custody {
     table: Table,
     /// `None` for a reference that was withdrawn or recalled.
     form: Option<CompleteForm>,
-}
-
-async fn own_evidence(visit: &Visit) -> Result<(Record, Box<Evidence>), Problem> {
-    if visit.person.role != Role::Operator {
-        return Err(Problem::OtherRole);
-    }
-    let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
-    let Ok(Document::Evidence(evidence)) = record.own_document() else { return Err(Problem::Missing) };
-    Ok((record, evidence))
 }
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {

@@ -8,6 +8,7 @@ use crate::page::Page;
 pub(super) static SUBJECTS: &[&[Page]] = &[
     approvals::PAGES,
     proposals::PAGES,
+    super::evidence::PAGES,
     ballots::PAGES,
     list::PAGES,
     requests::PAGES,
@@ -28,7 +29,7 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
 ];
 
 /// What operators and approvers use every day. They reach their other sections through `/more`.
-const DAILY: [&str; 6] = ["/", "/approvals", "/proposals", "/ballots", "/list", "/more"];
+const DAILY: [&str; 7] = ["/", "/approvals", "/proposals", "/evidence", "/ballots", "/list", "/more"];
 
 /// Whether the header links to a page that is in the navigation. The other roles have few sections, and see them all.
 pub(super) fn is_in_header(page: &Page, role: Role) -> bool {

@@ -3,14 +3,12 @@
 mod conversation;
 mod delivery;
 mod edit;
-mod evidence;
 mod form;
 mod gaps;
 mod list;
 mod official;
 mod preview;
 pub(super) mod record;
-mod reference;
 pub(super) mod share;
 pub(super) mod show;
 mod status;
@@ -69,20 +67,6 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(preview::show(visit)),
         send: None,
-    },
-    Page {
-        path: "/proposals/{id}/evidence",
-        call: Rpc::named("RecordService/CreateRecord"),
-        in_navigation: None,
-        show: |visit| Box::pin(evidence::show(visit)),
-        send: Some(|visit| Box::pin(evidence::send(visit))),
-    },
-    Page {
-        path: "/evidence/{id}",
-        call: Rpc::named("RecordService/GetRecord"),
-        in_navigation: None,
-        show: |visit| Box::pin(reference::show(visit)),
-        send: Some(|visit| Box::pin(reference::send(visit))),
     },
     Page {
         path: "/proposals/{id}/say",

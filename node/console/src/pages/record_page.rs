@@ -2,6 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Record, Titles};
+use comity_core::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::{Language, capitalised};
@@ -52,6 +53,13 @@ pub(super) async fn for_operator(visit: &Visit) -> Result<Record, Problem> {
         return Err(Problem::OtherRole);
     }
     Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
+}
+
+/// The own evidence reference in the address, for an operator.
+pub(super) async fn own_evidence(visit: &Visit) -> Result<(Record, Box<Evidence>), Problem> {
+    let record = for_operator(visit).await?;
+    let Ok(Document::Evidence(evidence)) = record.own_document() else { return Err(Problem::Missing) };
+    Ok((record, evidence))
 }
 
 /// The address of the page that shows a record.

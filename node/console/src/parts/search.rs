@@ -12,7 +12,7 @@ pub(crate) struct Search {
     pub(crate) hint: &'static str,
     pub(crate) value: String,
     /// Other values after the `?`.
-    pub(crate) kept: &'static [(&'static str, &'static str)],
+    pub(crate) kept: Vec<(&'static str, String)>,
 }
 
 impl Search {
@@ -21,12 +21,12 @@ impl Search {
 
     pub(crate) fn new(language: Language, action: &str, value: &str, label: &'static str, hint: &'static str) -> Self {
         let (words, action, value) = (PartWords::of(language), action.to_owned(), value.to_owned());
-        Self { words, action, label, hint, value, kept: &[] }
+        Self { words, action, label, hint, value, kept: Vec::new() }
     }
 
     /// Keeps other values after the `?`.
     #[must_use]
-    pub(crate) fn kept(self, kept: &'static [(&'static str, &'static str)]) -> Self {
-        Self { kept, ..self }
+    pub(crate) fn kept(self, kept: &[(&'static str, &str)]) -> Self {
+        Self { kept: kept.iter().map(|(name, value)| (*name, (*value).to_owned())).collect(), ..self }
     }
 }

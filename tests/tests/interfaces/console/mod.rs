@@ -7,6 +7,7 @@ mod consequences;
 mod demonstration;
 mod design;
 mod drafts;
+mod evidence;
 mod inquiries;
 mod links;
 mod officers;

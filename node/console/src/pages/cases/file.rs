@@ -1,9 +1,7 @@
 //! Reads what belongs to a case.
 
 use comity_client::CallError;
-use comity_client::answer::{
-    Ballot, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, RecordFilter, Titles,
-};
+use comity_client::answer::{Ballot, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, Titles};
 use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
@@ -11,11 +9,9 @@ use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
 use crate::marking::HighestMarking;
+use crate::pages::related::about;
 use crate::problem::Problem;
 use crate::visit::Visit;
-
-/// How many records of each kind a case shows.
-const RECORDS_MAX: usize = 1_000;
 
 /// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.
 #[derive(Default)]
@@ -168,17 +164,6 @@ async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<
         None => None,
     };
     Ok(CaseOutline { entry, ballots: vec![ballot] })
-}
-
-async fn about(visit: &Visit, about: Option<LinkTarget>, kind: RecordKind) -> Result<Vec<Record>, CallError> {
-    if about.is_none() {
-        return Ok(Vec::new());
-    }
-    let filter = RecordFilter { about, ..RecordFilter::of_kind(kind) };
-    let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
-    // The recall of evidence is followed from its own page.
-    records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
-    Ok(records)
 }
 
 async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {

@@ -1,12 +1,9 @@
 //! The proposals, evidence, incidents, ballots and delisting requests of a case. Each is named, and leads to its own page.
 
-use comity_client::answer::{Record, RecordState};
-
 use super::file::CaseFile;
 use crate::motion::kind_name;
 use crate::pages::ballots::{next, position};
-use crate::pages::record_page::page_of;
-use crate::pages::requests;
+use crate::pages::{related, requests};
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::texts;
 use crate::visit::Visit;
@@ -17,13 +14,8 @@ texts! { struct Words {
     proposal: "Proposal", "Proposition";
     originator: "Originator", "État d’origine";
     marking: "Marking", "Marquage";
-    evidence: "Evidence", "Preuves";
     incidents: "Incidents that the evidence concerns", "Incidents auxquels les preuves se rapportent";
-    item: "Item", "Pièce";
-    shared: "Shared with", "Destinataires";
-    nobody: "Not shared", "Aucun";
     ours: "Your ministry", "Votre ministère";
-    taken_back: "Withdrawn or recalled", "Retirée ou rappelée";
     ballots: "Ballots", "Scrutins";
     motion: "Motion", "Motion";
     result: "Result", "Résultat";
@@ -40,8 +32,8 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
     let words = Words::of(visit.language);
     let tables = [
         proposals(visit, file),
-        records(visit, words.evidence, &file.evidence),
-        records(visit, words.incidents, &file.incidents),
+        related::table(visit, related::Words::of(visit.language).evidence, &file.evidence),
+        related::table(visit, words.incidents, &file.incidents),
         ballots(visit, file),
         delisting_requests(visit, file),
     ];
@@ -63,29 +55,6 @@ fn proposals(visit: &Visit, file: &CaseFile) -> Table {
     });
     let caption = if opened.is_some() { words.other_proposals } else { words.proposals };
     Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
-}
-
-fn records(visit: &Visit, caption: &str, records: &[Record]) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let row = |record: &Record| {
-        let is_gone = record.is_withdrawn_or_recalled();
-        let title = Some(language.record_title(record)).filter(|title| !title.is_empty() && !is_gone);
-        let parties: Vec<&str> = record.shared_with.iter().map(|party| language.member(party.as_str())).collect();
-        let shared = match parties.as_slice() {
-            _ if is_gone => Cell::tag(words.taken_back, Tone::Removed),
-            _ if record.state == RecordState::Received => Cell::from(words.ours),
-            [] => Cell::from(words.nobody),
-            parties => Cell::from(parties.join(", ")),
-        };
-        vec![
-            Cell::link(title.unwrap_or_else(|| record.id.to_string()), page_of(record)),
-            Cell::from(language.member(record.originator.as_str())),
-            Cell::marking(&record.banner),
-            shared,
-        ]
-    };
-    let columns = [words.item, words.originator, words.marking, words.shared];
-    Table::new(language, caption, &columns, records.iter().map(row).collect())
 }
 
 fn ballots(visit: &Visit, file: &CaseFile) -> Table {

@@ -1,13 +1,16 @@
 //! The fields of a marking. Compartments and a national wording are not shown, and stay unchanged.
 
-use comity_core::MemberId;
+use comity_client::answer::Record;
 use comity_core::marking::{Caveat, Handling, Marking, Tier};
+use comity_core::{MemberId, RecordKind};
 
 use super::input::{Group, Input};
 use super::reader::Reader;
+use super::task_list::is_editable;
+use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
-use crate::parts::{Choice, Item};
+use crate::parts::{Cell, Choice, Item};
 use crate::problem::Problem;
 use crate::roster;
 use crate::texts::texts;
@@ -25,12 +28,31 @@ texts! { pub(crate) struct Words {
     free: "Yes", "Oui";
     with_consent: "Only with our consent", "Seulement avec notre accord";
     never: "Never", "Jamais";
+    change: "Change the marking", "Modifier le marquage";
+    locked: "The marking cannot be changed while a ballot on the proposal is open, or after its adoption.",
+        "Le marquage ne peut être modifié ni pendant un scrutin sur la proposition ni après son adoption.";
 } }
 
 /// The name of a draft's page with the marking.
 pub(crate) const PAGE: &str = "marking";
+/// The name of the value with the address to which that page returns.
+pub(super) const BACK: &str = "back";
 pub(crate) const TIER: &str = "marking.tier";
 const HANDLINGS: [Handling; 3] = [Handling::Free, Handling::WithConsent, Handling::Never];
+
+/// The link to the marking of an own proposal, incident or evidence reference, or the reason why it cannot be changed.
+/// Saving it returns to the address `back`.
+pub(crate) fn link(language: Language, record: &Record, back: &str) -> Cell {
+    let words = Words::of(language);
+    let kinds =
+        [(RecordKind::Proposal, "proposals"), (RecordKind::Incident, "incidents"), (RecordKind::Evidence, "evidence")];
+    match kinds.into_iter().find(|(kind, _)| *kind == record.kind) {
+        Some((_, list)) if is_editable(record) => {
+            Cell::link(words.change, address(&format!("/{list}/{}/edit", record.id), [("page", PAGE), (BACK, back)]))
+        }
+        _ => Cell::from(if record.ballot.is_some() { words.locked } else { "" }),
+    }
+}
 
 pub(crate) fn tier_input(language: Language, chosen: Tier) -> Input {
     let choice = |tier: Tier| {

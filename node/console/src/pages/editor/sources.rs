@@ -1,10 +1,11 @@
 //! The fields of the sources of a proposal or an incident.
 
-use comity_core::proposal::Source;
+use comity_core::proposal::{Reliability, Source};
 
 use super::input::{Group, Input};
 use super::reader::Reader;
 use super::step::Context;
+use crate::language::Language;
 use crate::parts::Choice;
 use crate::texts::texts;
 
@@ -24,13 +25,11 @@ texts! { pub(crate) struct Words {
 pub(crate) fn groups(context: &Context<'_>, sources: &[Source]) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
     context.items("sources", [words.numbered, words.new], sources, |at, source| {
-        let graded = |field: &str, label: &str, grades: [&str; 6], chosen: Option<String>| {
-            let grades = grades.map(|grade| Choice::new(grade, format!("{grade} – {}", language.term(field, grade))));
-            let choices = [Choice::new("", words.not_graded)].into_iter().chain(grades).collect();
-            Input::select(&format!("{at}.{field}"), label, choices, &chosen.unwrap_or_default())
-        };
-        let reliability = source.and_then(|source| source.reliability).map(|grade| format!("{grade:?}"));
-        let credibility = source.and_then(|source| source.credibility).map(|grade| grade.to_string());
+        let [reliability, credibility] = grade_inputs(
+            language,
+            &format!("{at}."),
+            source.map_or((None, None), |it| (it.reliability, it.credibility)),
+        );
         vec![
             Input::text(
                 &format!("{at}.description"),
@@ -38,8 +37,8 @@ pub(crate) fn groups(context: &Context<'_>, sources: &[Source]) -> Vec<Group> {
                 3,
                 source.map_or("", |it| it.description.as_str()),
             ),
-            graded("reliability", words.reliability, ["A", "B", "C", "D", "E", "F"], reliability),
-            graded("credibility", words.credibility, ["1", "2", "3", "4", "5", "6"], credibility),
+            reliability,
+            credibility,
             Input::line(
                 &format!("{at}.locator"),
                 words.locator,
@@ -51,11 +50,35 @@ pub(crate) fn groups(context: &Context<'_>, sources: &[Source]) -> Vec<Group> {
 
 pub(crate) fn read(reader: &mut Reader) -> Vec<Source> {
     reader.items("sources", |reader, at| {
+        let (reliability, credibility) = read_grades(reader, &format!("{at}."));
         Some(Source {
             description: reader.required(&format!("{at}.description"), Words::of(reader.language).missing),
-            reliability: serde_json::from_value(reader.typed.get(&format!("{at}.reliability")).into()).ok(),
-            credibility: reader.typed.get(&format!("{at}.credibility")).parse().ok(),
+            reliability,
+            credibility,
             locator: reader.optional(&format!("{at}.locator")),
         })
     })
+}
+
+/// The reliability of a source, and the credibility of its information.
+type Grades = (Option<Reliability>, Option<u8>);
+
+/// The names of the fields begin with `prefix`.
+pub(crate) fn grade_inputs(language: Language, prefix: &str, (reliability, credibility): Grades) -> [Input; 2] {
+    let words = Words::of(language);
+    let graded = |field: &str, label: &str, grades: [&str; 6], chosen: Option<String>| {
+        let grades = grades.map(|grade| Choice::new(grade, format!("{grade} – {}", language.term(field, grade))));
+        let choices = [Choice::new("", words.not_graded)].into_iter().chain(grades).collect();
+        Input::select(&format!("{prefix}{field}"), label, choices, &chosen.unwrap_or_default())
+    };
+    let (reliability, credibility) = (reliability.map(|it| format!("{it:?}")), credibility.map(|it| it.to_string()));
+    [
+        graded("reliability", words.reliability, ["A", "B", "C", "D", "E", "F"], reliability),
+        graded("credibility", words.credibility, ["1", "2", "3", "4", "5", "6"], credibility),
+    ]
+}
+
+pub(crate) fn read_grades(reader: &Reader, prefix: &str) -> Grades {
+    let typed = |field: &str| reader.typed.get(&format!("{prefix}{field}"));
+    (serde_json::from_value(typed("reliability").into()).ok(), typed("credibility").parse().ok())
 }

@@ -9,7 +9,8 @@ use super::merge::{Conflict, Merged, SEEN};
 use super::reader::Reader;
 use super::step::{Context, Draft, Step};
 use super::task_list::{is_editable, share_warning};
-use crate::fields::address;
+use crate::fields::{address, is_own};
+use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Confirm, Form, Item, Section, field_id};
@@ -18,7 +19,7 @@ use crate::roster;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-texts! { struct Words {
+texts! { pub(crate) struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";
     sentence_shared: "a change is saved as a new version, and partners lose access immediately. You can then share the new version with them.", "toute modification crée une nouvelle version, et les partenaires perdent aussitôt l’accès au document. Vous pourrez ensuite partager la nouvelle version avec eux.";
     save: "Save and continue", "Enregistrer et continuer";
@@ -106,6 +107,19 @@ pub(crate) fn created<T: Draft>(visit: &Visit, record: &Record, step: Option<&St
     Done::new(address_of(record, step), message).marked(&record.banner)
 }
 
+/// What saving a change of a record does, for the sentence above the button.
+pub(crate) fn effect(language: Language, record: &Record) -> &'static str {
+    let words = Words::of(language);
+    if record.all_shares.is_empty() { words.sentence } else { words.sentence_shared }
+}
+
+/// The message after a change, which names the partners that had the version `before`.
+pub(crate) fn saved(language: Language, before: &Record, what: &str) -> String {
+    let (words, parties) = (Words::of(language), language.the_states(before.shared_with.iter().map(|it| it.as_str())));
+    let saved = fill(words.saved, &[what]);
+    if before.shared_with.is_empty() { saved } else { format!("{saved} {}", fill(words.withdrawn, &[&parties])) }
+}
+
 /// One page of a stored draft.
 pub(crate) struct StepPage<'a, T: Draft> {
     pub(crate) context: Context<'a>,
@@ -125,7 +139,7 @@ pub(crate) struct Edited<T> {
 impl<'a, T: Draft> StepPage<'a, T> {
     /// `None` if the task list is to be shown instead. A form that was sent is shown again even if it can no longer be saved.
     pub(crate) async fn open(visit: &'a Visit, record: &'a Record, stored: &'a T) -> Result<Option<Self>, Problem> {
-        let name = if visit.typed.is_empty() { visit.asked(PAGE) } else { visit.typed(PAGE) };
+        let name = visit.carried(PAGE);
         if name.is_empty() || (visit.typed.is_empty() && !is_editable(record)) {
             return Ok(None);
         }
@@ -142,7 +156,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
 
     /// Where the button that was pressed leads.
     fn next_address(&self) -> String {
+        let back = self.context.visit.typed(marking::BACK);
         match self.context.visit.typed(THEN) {
+            "" if is_own(back) && back.bytes().all(|byte| byte.is_ascii_graphic()) => back.to_owned(),
             "" => address_of(self.record, T::STEPS.get(self.number())),
             "sections" => address_of::<T>(self.record, None),
             // The news that a share has ended is at the top of the page.
@@ -160,9 +176,10 @@ impl<'a, T: Draft> StepPage<'a, T> {
     pub(crate) fn show(&self) -> Result<PageContent, Problem> {
         let (visit, record) = (self.context.visit, self.record);
         let (language, words) = (visit.language, Words::of(visit.language));
-        let sentence = if record.all_shares.is_empty() { words.sentence } else { words.sentence_shared };
+        let sentence = effect(language, record);
         let mut form = StepForm::new(visit, (self.step.readers)(language).to_owned(), self.merged(), sentence);
         form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
+        form.hidden.push((marking::BACK, visit.carried(marking::BACK).to_owned()));
         form.is_stored = true;
         let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
         let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
@@ -208,11 +225,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
         }
         let saved = Record::update(visit.node(), record.id, record.etag, &edited.draft.into_document()).await;
         let saved = saved.map_err(|error| edited.reader.on_page(error.into()))?;
-        let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
         let sentences = [
-            Some(fill(words.saved, &[(self.step.title)(language)])),
+            Some(self::saved(language, record, (self.step.title)(language))),
             edited.has_other_changes.then(|| words.combined.to_owned()),
-            (!record.shared_with.is_empty()).then(|| fill(words.withdrawn, &[&parties])),
         ];
         Ok(Done::new(to, sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")).marked(&saved.banner))
     }

@@ -35,7 +35,7 @@ struct TaskList {
     next: Vec<Cell>,
 }
 
-pub(super) fn is_editable(record: &Record) -> bool {
+pub(crate) fn is_editable(record: &Record) -> bool {
     match record.state {
         RecordState::Draft | RecordState::Shared => true,
         state => state == RecordState::Tabled && record.ballot.is_none(),

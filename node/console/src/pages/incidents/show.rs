@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Record, RecordState};
-use comity_core::document::{Attribution, IncidentRead, ReadBody, SourcesBody};
+use comity_core::document::{Attribution, IncidentRead, LinkTarget, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
 use super::form;
@@ -10,11 +10,11 @@ use crate::case::source_cell;
 use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::editor::{occurrence, sources};
+use crate::pages::editor::{marking, occurrence, sources};
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
-use crate::pages::record_actions;
-use crate::parts::{Cell, CompleteForm, Fact, Item, Tone};
+use crate::pages::{record_actions, related};
+use crate::parts::{Cell, CompleteForm, Fact, Item, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -32,7 +32,6 @@ texts! { struct Words {
     shared_with: "Shared with", "Partagé avec";
     share: "Share this incident with partners", "Partager cet incident avec des partenaires";
     for_nobody: "Its marking does not allow release to any partner.", "Son marquage n’autorise la communication à aucun partenaire.";
-    change_marking: "Change the marking", "Modifier le marquage";
     draft: "draft", "projet";
     shared: "shared", "partagé";
     received: "received", "reçu";
@@ -53,6 +52,8 @@ struct One {
     edit: Option<String>,
     /// `None` if the marking names no partner.
     offer: Option<CompleteForm>,
+    change_marking: Cell,
+    evidence: Table,
 }
 
 pub(super) fn title(language: Language, record: &Record) -> String {
@@ -81,6 +82,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
     let own = record.own_document().ok();
     let editable = own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled());
+    let target = LinkTarget::Record(record.id);
+    let evidence = Box::pin(related::about(visit, Some(target.clone()), RecordKind::Evidence)).await?;
     let offer = match editable {
         Some(own) => share::offer(visit, &record, own.marking()).await?,
         None => None,
@@ -108,6 +111,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .chain(Fact::several(words.shared_with, shares(language, &record)))
         .chain(terms(language, &record));
     let is_withheld = details.is_empty() && record.state == RecordState::Received;
+    let takes_evidence = visit.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();
+    let add_evidence = takes_evidence.then(|| related::add_evidence(language, &target));
     let page = One {
         words,
         note: if is_withheld {
@@ -115,13 +120,16 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         } else {
             String::new()
         },
-        actions: record_actions::links(visit, &record),
+        actions: add_evidence.into_iter().chain(record_actions::links(visit, &record)).collect(),
         details,
         about: about.collect(),
         edit: editable.map(|_| format!("/incidents/{}/edit", record.id)),
         offer,
+        change_marking: marking::link(language, &record, &visit.path),
+        evidence: related::table(visit, related::Words::of(language).evidence, &evidence),
     };
-    let content = PageContent::new(title(language, &record), HighestMarking::of([record.banner.as_str()]), &page)?;
+    let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
+    let content = PageContent::new(title(language, &record), marking, &page)?;
     content.caption(words.caption).status(status(language, &record)).with_undecided(visit, &record.id).await
 }
 

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::Entry;
+use comity_core::document::LinkTarget;
 use comity_core::{MemberId, Role};
 
 use super::entry::{is_annulled, name, status};
@@ -11,6 +12,7 @@ use crate::case::Case;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::related::add_evidence;
 use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
 use crate::texts::texts;
@@ -100,7 +102,10 @@ fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         (is_listed, words.delist, format!("/list/{id}/delist")),
         (is_listed, words.request, format!("/requests/register/{id}")),
     ];
-    actions.into_iter().filter(|(is_offered, ..)| *is_offered).map(|(_, text, to)| Cell::button(text, to)).collect()
+    let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
+    let evidence = takes_evidence.then(|| add_evidence(visit.language, &LinkTarget::Entry(id.clone())));
+    let offered = actions.into_iter().filter(|(is_offered, ..)| *is_offered);
+    offered.map(|(_, text, to)| Cell::button(text, to)).chain(evidence).collect()
 }
 
 fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {

@@ -50,7 +50,7 @@ struct Beginning {
 /// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
 async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     let words = Words::of(visit.language);
-    let copy = began_with(visit, "copy");
+    let copy = visit.carried("copy");
     if !copy.is_empty() {
         let record = Record::get(visit.node(), copy.parse().map_err(|_| Problem::Missing)?).await?;
         let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
@@ -61,7 +61,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
             original: Some(record),
         });
     }
-    let record = began_with(visit, "record");
+    let record = visit.carried("record");
     let marking = Marking::originator_only(Tier::Restricted);
     if !record.is_empty() {
         let designations = official::designations(visit, record).await?;
@@ -96,12 +96,8 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
 }
 
 fn amended_entry(visit: &Visit) -> Result<Option<EntryId>, Problem> {
-    let entry = Some(began_with(visit, "entry")).filter(|entry| !entry.is_empty());
+    let entry = Some(visit.carried("entry")).filter(|entry| !entry.is_empty());
     entry.map(str::parse).transpose().map_err(|_| Problem::Missing)
-}
-
-fn began_with<'a>(visit: &'a Visit, name: &str) -> &'a str {
-    if visit.typed(name).is_empty() { visit.asked(name) } else { visit.typed(name) }
 }
 
 pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
@@ -112,7 +108,7 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     let mut inputs = names::primary_inputs(visit.language, &proposal.subject);
     inputs.extend(original.is_none().then(|| marking::tier_input(visit.language, proposal.marking.tier)));
     let mut form = StepForm::first(visit, intro, vec![Group::plain(inputs)]);
-    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, began_with(visit, name).to_owned())));
+    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, visit.carried(name).to_owned())));
     let marking = original.map_or_else(|| marking::chosen(visit), |it| HighestMarking::of([it.banner.as_str()]));
     PageContent::new(title, marking, &form)
 }

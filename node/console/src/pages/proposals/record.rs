@@ -12,7 +12,7 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 /// The record in the address.
-pub(super) async fn record_of(visit: &Visit) -> Result<Record, Problem> {
+pub(in crate::pages) async fn record_of(visit: &Visit) -> Result<Record, Problem> {
     Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
 }
 

@@ -132,8 +132,12 @@ pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
 /// Links to what this person can do with it.
 fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
     let words = Words::of(visit.language);
-    if visit.person.role != Role::Operator || record.originator != visit.person.member {
+    if visit.person.role != Role::Operator {
         return Vec::new();
+    }
+    if record.originator != visit.person.member {
+        let evidence = Cell::link(words.evidence, format!("/proposals/{}/evidence", record.id));
+        return Vec::from_iter(record.read_body().map(|_| evidence));
     }
     let mut copy = None;
     let (can_edit, table) = match status {

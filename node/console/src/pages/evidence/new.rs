@@ -2,13 +2,13 @@
 
 use askama::Template;
 use comity_client::answer::Record;
-use comity_core::RecordId;
 use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{Document, Evidence, LinkTarget};
 use comity_core::proposal::Proposal;
+use comity_core::{Marking, Role, Tier};
 
-use super::record::own_proposal;
-use crate::marking::HighestMarking;
+use super::form;
+use super::targets::{self, ABOUT, Target};
 use crate::page::{Done, PageContent};
 use crate::pages::editor::marking;
 use crate::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
@@ -17,8 +17,6 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Add evidence to the proposal on {}", "Ajouter un élément de preuve à la proposition concernant {}";
-    proposals: "Proposals", "Propositions";
     intro: "The file is never uploaded. You register a description and the file’s fingerprint, which lets anyone check later that it has not been altered.", "Le fichier n’est jamais transmis. Vous enregistrez une description et l’empreinte du fichier, qui permettra de vérifier plus tard qu’il n’a pas été altéré.";
     file: "The file", "Le fichier";
     choose_file: "Choose the file", "Choisissez le fichier";
@@ -30,33 +28,31 @@ texts! { struct Words {
     sha256_hint: "64 characters. Whoever holds the file can give it to you. On Windows, Get-FileHash shows it.", "64 caractères. Le détenteur du fichier peut vous la communiquer. Sous Windows, Get-FileHash l’affiche.";
     bytes: "Size in bytes (optional)", "Taille en octets (facultatif)";
     file_name: "File name (optional)", "Nom du fichier (facultatif)";
-    about: "Description", "Description";
-    name: "Title", "Intitulé";
     name_hint: "For example, “Intercepted call of 4 April 2017”. If you leave this blank, the file name is used.", "Par exemple « Appel intercepté du 4 avril 2017 ». À défaut, le nom du fichier est utilisé.";
-    material: "What type of material is it?", "De quel type de pièce s’agit-il ?";
-    description: "What does it show?", "Que montre-t-elle ?";
-    holder: "Who holds it?", "Qui la détient ?";
-    holder_hint: "Only partners who may see your sources can read this.", "Seuls les partenaires autorisés à voir vos sources peuvent lire cette mention.";
-    locator: "Where is it kept?", "Où est-elle conservée ?";
-    locator_hint: "This never leaves your ministry.", "Cette mention ne quitte jamais votre ministère.";
     marking: "Marking", "Marquage";
-    marking_hint: "It can be stricter than the marking of the proposal.", "Il peut être plus strict que celui de la proposition.";
     sentence: "this registers the reference in your ministry. No other state can see it until you share it.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne peut la voir tant que vous ne l’avez pas partagée.";
     send: "Register the evidence", "Enregistrer l’élément de preuve";
-    done: "Registered: {}. The file was not uploaded. You can share the reference with partners from this page.", "Enregistré : {}. Le fichier n’a pas été transmis. Vous pouvez partager la référence avec des partenaires depuis cette page.";
     no_sha256: "Choose the file, or enter its fingerprint: 64 characters, using only 0 to 9 and a to f.", "Choisissez le fichier ou saisissez son empreinte : 64 caractères, de 0 à 9 et de a à f.";
     no_bytes: "Enter a whole number, such as 1048576, or leave this blank.", "Saisissez un nombre entier, par exemple 1048576, ou laissez ce champ vide.";
     no_title: "Enter a title or a file name.", "Saisissez un intitulé ou un nom de fichier.";
     no_material: "Select the type of material.", "Sélectionnez le type de pièce.";
+    title: "Register evidence", "Enregistrer un élément de preuve";
+    registered: "Attach evidence that is already registered", "Rattacher une preuve déjà enregistrée";
+    marking_hint: "Tick the partners with which you may want to share it.",
+        "Cochez les partenaires avec lesquels vous pourriez vouloir le partager.";
+    done: "Registered: {}. The file was not uploaded.", "Enregistré : {}. Le fichier n’a pas été transmis.";
 } }
 
 /// The most frequent kinds of material.
 const MATERIALS: [&str; 6] = ["document", "image", "video", "recording", "sample", "testimony"];
 
 #[derive(Template)]
-#[template(path = "proposals/evidence.html")]
+#[template(path = "evidence/new.html")]
 struct Page {
     words: &'static Words,
+    labels: &'static form::Words,
+    /// The number of what it is added to. Empty if there is nothing.
+    target: String,
     form: Form,
     file: Vec<Field>,
     about: Vec<Field>,
@@ -65,12 +61,32 @@ struct Page {
     confirm: Confirm,
 }
 
+/// What the evidence is added to, and the marking with which it begins.
+async fn beginning(visit: &Visit) -> Result<(Option<Target>, Marking), Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let number = if visit.id("id").is_empty() { visit.carried(ABOUT) } else { visit.id("id") };
+    let target = Target::named(visit, number).await?;
+    let Some(Target { link: LinkTarget::Record(id), .. }) = target else {
+        return Ok((target, Marking::originator_only(Tier::Restricted)));
+    };
+    let mut marking = Record::get(visit.node(), id).await?.marking().ok_or(Problem::Missing)?;
+    // A partner's recipients and national wording do not apply to this ministry's record.
+    if id.originator() != visit.person.member {
+        (marking.releasable_to, marking.national) = Default::default();
+    }
+    Ok((target, marking))
+}
+
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (record, proposal) = own_proposal(visit).await?;
+    let (labels, (target, marking)) = (form::Words::of(language), beginning(visit).await?);
     let materials = MATERIALS.map(|code| Choice::new(code, language.term("material", code)));
     let page = Page {
         words,
+        labels,
+        target: target.iter().map(|it| it.link.to_string()).collect(),
         form: visit.form(),
         file: vec![
             visit.field("sha256", words.sha256).hint(words.sha256_hint),
@@ -78,34 +94,32 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             visit.field("file_name", words.file_name),
         ],
         about: vec![
-            visit.field("title", words.name).hint(words.name_hint),
-            visit.field("description", words.description).rows(4),
-            visit.field("holder", words.holder).hint(words.holder_hint),
-            visit.field("locator", words.locator).hint(words.locator_hint),
+            visit.field("title", labels.name).hint(words.name_hint),
+            visit.field("description", labels.description).rows(4),
+            visit.field("holder", labels.holder).hint(labels.holder_hint),
+            visit.field("locator", labels.locator).hint(labels.locator_hint),
         ],
-        material: visit.choices("material", words.material, materials.into()),
-        marking: Section::new(words.marking, words.marking_hint, marking::items(visit, &proposal.marking).await?),
+        material: visit.choices("material", labels.material, materials.into()),
+        marking: Section::new(words.marking, words.marking_hint, marking::items(visit, &marking).await?),
         confirm: Confirm::new(language, words.sentence, words.send),
     };
-    let title = fill(words.title, &[proposal.subject.primary_name()]);
-    let above = vec![
-        (words.proposals.to_owned(), "/proposals".to_owned()),
-        (proposal.subject.primary_name().to_owned(), format!("/cases/{}", record.id)),
-    ];
-    Ok(PageContent::new(title, HighestMarking::of([record.banner.as_str()]).and(&marking::chosen(visit)), &page)?
-        .breadcrumbs(above))
+    // The name stays out of the title, which browsers keep in their history.
+    let content =
+        PageContent::new(words.title, targets::marking(target.as_slice()).and(&marking::chosen(visit)), &page)?;
+    let Some(Target { cell, .. }) = target else { return Ok(content) };
+    Ok(content.caption(&cell.text).breadcrumbs(vec![(cell.text, cell.to)]))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let (record, proposal) = own_proposal(visit).await?;
-    let evidence = evidence(visit, record.id, &proposal)?;
+    let (target, marking) = beginning(visit).await?;
+    let evidence = evidence(visit, target, marking)?;
     let created = Record::create(visit.node(), &Document::Evidence(Box::new(evidence)), None).await?;
     let message = fill(words.done, &[&visit.language.record_title(&created)]);
     Ok(Done::new(format!("/evidence/{}", created.id), message).marked(&created.banner))
 }
 
-fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal) -> Result<Evidence, Problem> {
+fn evidence(visit: &Visit, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
     let words = Words::of(visit.language);
     let text = |name: &str| Some(visit.typed(name).to_owned()).filter(|text| !text.is_empty());
     let file_name = text("file_name").map(|name| name.chars().take(Proposal::TITLE_MAX_CHARS).collect());
@@ -125,7 +139,7 @@ fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal) -> Result<Evid
     };
     Ok(Evidence {
         title,
-        marking: marking::read(visit, proposal.marking.clone())?,
+        marking: marking::read(visit, marking)?,
         material,
         description: text("description"),
         holder: text("holder"),
@@ -136,7 +150,7 @@ fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal) -> Result<Evid
         reliability: None,
         credibility: None,
         custody: Vec::new(),
-        links: vec![LinkTarget::Record(record)],
+        links: Vec::from_iter(target.map(|it| it.link)),
     })
 }
 

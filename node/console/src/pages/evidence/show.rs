@@ -1,17 +1,20 @@
 //! One reference to evidence: its content, the partners that have it, and the form for sharing it.
 
 use askama::Template;
-use comity_client::answer::{Record, RecordState};
-use comity_core::document::{Document, LinkTarget, ReadBody, SourcesBody};
+use comity_client::answer::Record;
+use comity_core::document::{Document, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
-use super::record::{record_of, shares, terms};
-use super::share;
+use super::attach;
+use super::targets::{self, Target};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::{record_actions, record_page};
-use crate::parts::{Cell, CompleteForm, Fact, Item, Tone};
+use crate::pages::editor::{marking, sources};
+use crate::pages::proposals::record::{record_of, shares, terms};
+use crate::pages::proposals::share;
+use crate::pages::{record_actions, related};
+use crate::parts::{Cell, CompleteForm, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -35,12 +38,12 @@ texts! { struct Words {
     for_nobody: "Its marking does not allow it to be released to any partner.", "Son marquage n’en autorise la communication à aucun partenaire.";
     no_title: "Reference whose content was not released to you", "Référence dont le contenu ne vous a pas été communiqué";
     custody: "Chain of custody", "Chaîne de conservation";
-    withdrawn: "Withdrawn", "Retirée";
-    recalled: "Recalled", "Rappelée";
+    edit: "Edit the reference", "Modifier la référence";
+    number: "Number", "Numéro";
 } }
 
 #[derive(Template)]
-#[template(path = "proposals/reference.html")]
+#[template(path = "evidence/show.html")]
 struct One {
     words: &'static Words,
     intro: String,
@@ -50,6 +53,7 @@ struct One {
     can_share: bool,
     /// `None` if the marking names no partner.
     share: Option<CompleteForm>,
+    change_marking: Cell,
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -66,25 +70,27 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let has_custody = own.is_some() && visit.person.role == Role::Operator;
     let custody = has_custody.then(|| Cell::link(words.custody, format!("/evidence/{}/handover", record.id)));
+    let changes = [(words.edit, "edit"), (attach::Words::of(language).title, "attach")];
+    let changes = changes.map(|(text, page)| Cell::link(text, format!("/evidence/{}/{page}", record.id)));
+    let changes = changes.into_iter().filter(|_| share.is_some());
+    let targets = Target::of(visit, record.links()).await?;
+    let marking = targets::marking(&targets).and(&HighestMarking::of([record.banner.as_str()]));
     let page = One {
         words,
         intro: match own {
             Some(_) => words.own.to_owned(),
             None => fill(words.received, &[&language.the(record.originator.as_str())]),
         },
-        about: about(language, &record, own.as_ref()),
-        actions: custody.into_iter().chain(record_actions::links(visit, &record)).collect(),
+        about: about(language, &record, own.as_ref(), targets),
+        change_marking: marking::link(language, &record, &visit.path),
+        actions: changes.chain(custody).chain(record_actions::links(visit, &record)).collect(),
         can_share: share.is_some(),
         share: share.flatten(),
     };
     let title = language.record_title(&record);
     let title = if title.is_empty() { words.no_title } else { &title };
-    let content = PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)?.caption(words.caption);
-    let content = match record.state {
-        RecordState::Withdrawn => content.status(Cell::tag(words.withdrawn, Tone::Neutral)),
-        RecordState::Recalled => content.status(Cell::tag(words.recalled, Tone::Removed)),
-        _ => content,
-    };
+    let content =
+        PageContent::new(title, marking, &page)?.caption(words.caption).status(related::status(language, &record));
     Box::pin(content.with_undecided(visit, record.id)).await
 }
 
@@ -100,13 +106,15 @@ fn bodies(record: &Record, own: Option<&Document>) -> (Option<ReadBody>, Option<
     (record.read_body(), record.sources_body())
 }
 
-fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fact> {
+fn about(language: Language, record: &Record, own: Option<&Document>, targets: Vec<Target>) -> Vec<Fact> {
     let words = Words::of(language);
     let (read, sources) = bodies(record, own);
     let mut facts = Vec::new();
     if let Some(ReadBody::Evidence(read)) = &read {
         facts.push(Fact::new(words.material, language.term("material", read.material.as_str())));
         facts.extend(Fact::several(words.description, &read.description));
+        let grades = sources::grade_inputs(language, "", (read.reliability, read.credibility));
+        facts.extend(grades.iter().filter_map(|grade| Fact::several(&grade.label, grade.in_words())));
     }
     if let Some(SourcesBody::Evidence(sources)) = &sources {
         let size = sources.bytes.map(|bytes| fill(words.size, &[&bytes.get().to_string()])).unwrap_or_default();
@@ -116,8 +124,9 @@ fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fac
     if let Some(Document::Evidence(own)) = own {
         let locator = own.locator.as_ref().map(|locator| Cell::from(locator).note(words.never_leaves));
         facts.extend(Fact::several(words.locator, locator));
-        facts.extend(Fact::several(words.bears_on, own.links.iter().map(link)));
     }
+    facts.extend(Fact::several(words.bears_on, targets.into_iter().map(|target| target.cell)));
+    facts.push(Fact::new(words.number, record.id.to_string()));
     facts.push(Fact::new(words.marking, Cell::marking(&record.banner)));
     facts.extend(terms(language, record));
     if own.is_some() {
@@ -125,12 +134,4 @@ fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fac
         facts.push(Fact::several(words.shared, shared).unwrap_or_else(|| Fact::new(words.shared, words.nobody)));
     }
     facts
-}
-
-fn link(target: &LinkTarget) -> Cell {
-    let id = target.to_string();
-    match target {
-        LinkTarget::Entry(_) => Cell::link(&id, format!("/cases/{id}")),
-        LinkTarget::Record(record) => Cell::link(id, record_page::address_of(*record).unwrap_or_default()),
-    }
 }

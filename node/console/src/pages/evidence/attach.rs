@@ -1,0 +1,107 @@
+//! The form that attaches an own evidence reference to entries, proposals and incidents, and detaches it.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use comity_client::answer::Record;
+use comity_core::document::{Document, LinkTarget};
+use comity_core::proposal::Proposal;
+
+use super::targets::{self, ABOUT, Target};
+use crate::entry_search::CHOICES_MAX;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::editor::step_page;
+use crate::pages::editor::task_list::{self, is_editable, share_warning};
+use crate::pages::record_page::own_evidence;
+use crate::parts::{Choice, CompleteForm, Confirm, Item, Search};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    title: "Attach or detach", "Rattacher ou détacher";
+    search: "Find an entry, a proposal or an incident", "Rechercher une inscription, une proposition ou un incident";
+    search_hint: "Enter a name, a title or a number.", "Saisissez un nom, un titre ou un numéro.";
+    add: "Attach it to", "La rattacher à";
+    add_hint: "A search finds up to {} of each kind.", "Une recherche donne jusqu’à {} résultats de chaque type.";
+    remove: "It is attached to these. Tick one to detach it",
+        "Elle est rattachée aux éléments suivants. Cochez ceux dont il faut la détacher";
+    nothing: "Nothing further was found. Check the spelling, or use fewer words.",
+        "Aucun autre résultat. Vérifiez l’orthographe ou utilisez moins de mots.";
+    gone: "One of your choices is no longer available. Search for it again.",
+        "L’un de vos choix n’est plus disponible. Recherchez-le de nouveau.";
+    save: "Save", "Enregistrer";
+} }
+
+const ADD: &str = "links";
+const REMOVE: &str = "detach";
+
+#[derive(Template)]
+#[template(path = "evidence/attach.html")]
+struct Attach {
+    search: Search,
+    nothing: Option<&'static str>,
+    /// `None` if there is nothing to tick.
+    form: Option<CompleteForm>,
+}
+
+/// The ticked targets. With one more than a reference can have, the node refuses them.
+fn ticked(visit: &Visit, name: &str) -> BTreeSet<LinkTarget> {
+    visit.typed.all(name).filter_map(|link| link.parse().ok()).take(Proposal::MAX_ITEMS + 1).collect()
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let (record, evidence) = own_evidence(visit).await?;
+    if !is_editable(&record) {
+        return task_list::show(visit, &record, &*evidence, Vec::new(), Vec::new());
+    }
+    let (about, name) = (visit.asked(ABOUT).parse::<LinkTarget>().ok(), visit.asked(Search::NAME));
+    let mut links = ticked(visit, ADD);
+    links.extend(Box::pin(targets::search(visit, name)).await?);
+    links.extend(evidence.links.iter().chain(&about).cloned());
+    let all = Target::of(visit, Vec::from_iter(links)).await?;
+    let marking = targets::marking(&all).and(&HighestMarking::of([record.banner.as_str()]));
+    let (mut found, mut attached) = (Vec::new(), Vec::new());
+    for Target { link, cell, is_available, .. } in all {
+        let choice = Choice::new(link.to_string(), cell.text).note(cell.note);
+        if evidence.links.contains(&link) {
+            attached.push(choice);
+        } else if is_available {
+            found.push(Choice { is_chosen: Some(link) == about, ..choice });
+        }
+    }
+    let nothing = (found.is_empty() && !name.is_empty()).then_some(words.nothing);
+    let limit = (found.len() >= CHOICES_MAX).then(|| fill(words.add_hint, &[&CHOICES_MAX.to_string()]));
+    let lists = [
+        visit.choices(ADD, words.add, found).hint(limit.unwrap_or_default()),
+        visit.choices(REMOVE, words.remove, attached),
+    ];
+    let items = Vec::from_iter(lists.into_iter().filter(|it| !it.choices.is_empty()).map(|it| it.many().into()));
+    let confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
+    let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm));
+    let page = Attach { search: visit.search(words.search, words.search_hint), nothing, form };
+    let content = PageContent::new(words.title, marking, &page)?.caption(&evidence.title);
+    let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
+    content.cautions(share_warning(language, &record)).with_undecided(visit, record.id).await
+}
+
+/// Only what was ticked changes, so a colleague's changes since the page was opened stay.
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (language, (record, mut evidence)) = (visit.language, own_evidence(visit).await?);
+    let (before, removed) = (evidence.links.clone(), ticked(visit, REMOVE));
+    let added = Vec::from_iter(ticked(visit, ADD).into_iter().filter(|link| !before.contains(link)));
+    // The node would hide a link to an unknown record from everybody, and nobody could remove it.
+    if Target::of(visit, added.clone()).await?.iter().any(|target| !target.is_available) {
+        return Err(Problem::field(ADD, Words::of(language).gone));
+    }
+    evidence.links.retain(|link| !removed.contains(link));
+    evidence.links.extend(added);
+    let to = format!("/evidence/{}", record.id);
+    if evidence.links == before {
+        return Ok(Done::new(to, step_page::Words::of(language).unchanged));
+    }
+    let saved = Record::update(visit.node(), record.id, record.etag, &Document::Evidence(evidence)).await?;
+    Ok(Done::new(to, step_page::saved(language, &record, &language.record_title(&saved))).marked(&saved.banner))
+}

@@ -1,0 +1,23 @@
+//! Edits an own evidence reference by its task list.
+
+use crate::page::{Done, PageContent};
+use crate::pages::editor::step_page::StepPage;
+use crate::pages::editor::task_list;
+use crate::pages::record_page::own_evidence;
+use crate::problem::Problem;
+use crate::visit::Visit;
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (record, evidence) = own_evidence(visit).await?;
+    let content = match StepPage::open(visit, &record, &*evidence).await? {
+        Some(page) => page.show()?,
+        None => task_list::show(visit, &record, &*evidence, Vec::new(), Vec::new())?,
+    };
+    content.with_undecided(visit, &record.id).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (record, evidence) = own_evidence(visit).await?;
+    let page = StepPage::open(visit, &record, &*evidence).await?.ok_or(Problem::Missing)?;
+    Box::pin(page.save(page.read()?)).await
+}

@@ -1,0 +1,92 @@
+//! The records that belong to a case or an incident, and the table that says who has each.
+
+use comity_client::CallError;
+use comity_client::answer::{Record, RecordFilter, RecordState};
+use comity_core::RecordKind;
+use comity_core::document::LinkTarget;
+
+use super::record_page::page_of;
+use crate::language::Language;
+use crate::parts::{Cell, Table, Tone};
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    evidence: "Evidence", "Preuves";
+    add: "Add evidence", "Ajouter une preuve";
+    item: "Item", "Pièce";
+    status: "Status", "Statut";
+    originator: "Originator", "État d’origine";
+    marking: "Marking", "Marquage";
+    shared_with: "Shared with", "Destinataires";
+    nobody: "No partner", "Aucun partenaire";
+    ours: "Your ministry", "Votre ministère";
+    answers: "See who still has a copy", "Voir qui en détient encore une copie";
+    draft: "not shared", "non partagée";
+    shared: "shared", "partagée";
+    received: "received", "reçue";
+    withdrawn: "withdrawn", "retirée";
+    recalled: "recalled", "rappelée";
+    unknown: "unknown", "inconnu";
+} }
+
+/// How many records of each kind a page shows.
+const RECORDS_MAX: usize = 1_000;
+
+/// The records of a kind that answer or concern a record or an entry. Only their titles are read.
+pub(super) async fn about(
+    visit: &Visit,
+    about: Option<LinkTarget>,
+    kind: RecordKind,
+) -> Result<Vec<Record>, CallError> {
+    if about.is_none() {
+        return Ok(Vec::new());
+    }
+    let filter = RecordFilter { about, ..RecordFilter::of_kind(kind) };
+    let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
+    // The recall of evidence is followed from its own page.
+    records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
+    Ok(records)
+}
+
+/// The link to the form that adds evidence to a record or an entry.
+pub(super) fn add_evidence(language: Language, about: &LinkTarget) -> Cell {
+    Cell::button(Words::of(language).add, format!("/evidence/new?about={about}"))
+}
+
+pub(super) fn status(language: Language, record: &Record) -> Cell {
+    let words = Words::of(language);
+    match record.state {
+        RecordState::Draft => Cell::tag(words.draft, Tone::Neutral),
+        RecordState::Shared => Cell::tag(words.shared, Tone::Active),
+        RecordState::Received => Cell::tag(words.received, Tone::Active),
+        RecordState::Withdrawn => Cell::tag(words.withdrawn, Tone::Neutral),
+        RecordState::Recalled => Cell::tag(words.recalled, Tone::Removed),
+        RecordState::Tabled | RecordState::Unknown => Cell::tag(words.unknown, Tone::Neutral),
+    }
+}
+
+/// One row for each record. One that was withdrawn or recalled has its number instead of its title.
+pub(super) fn table(visit: &Visit, caption: &str, records: &[Record]) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let row = |record: &Record| {
+        let title =
+            Some(language.record_title(record)).filter(|it| !it.is_empty() && !record.is_withdrawn_or_recalled());
+        let parties: Vec<&str> = record.shared_with.iter().map(|party| language.member(party.as_str())).collect();
+        let shared = match parties.as_slice() {
+            _ if record.state == RecordState::Recalled => Cell::link(words.answers, format!("/recalls/{}", record.id)),
+            _ if record.state == RecordState::Received => Cell::from(words.ours),
+            [] => Cell::from(words.nobody),
+            parties => Cell::from(parties.join(", ")),
+        };
+        vec![
+            Cell::link(title.unwrap_or_else(|| record.id.to_string()), page_of(record)),
+            status(language, record),
+            Cell::from(language.member(record.originator.as_str())),
+            Cell::marking(&record.banner),
+            shared,
+        ]
+    };
+    let columns = [words.item, words.status, words.originator, words.marking, words.shared_with];
+    Table::new(language, caption, &columns, records.iter().map(row).collect())
+}
