@@ -43,7 +43,6 @@ texts! { struct Words {
     accreditation: "Your ministry’s node is not accredited above this tier: {}.", "Le nœud de votre ministère n’est pas homologué au-delà de ce niveau : {}.";
     tier: "This national marking requires a higher tier: {}.", "Ce marquage national exige un niveau supérieur : {}.";
     weak_marking: "The marking must be at least as restrictive as that of the record to which you are replying.", "Le marquage doit être au moins aussi restrictif que celui du document auquel vous répondez.";
-    not_releasable: "The record is not marked as releasable to this partner: {}. Edit the marking first.", "Le marquage du document n’autorise pas sa communication à ce partenaire : {}. Modifiez d’abord le marquage.";
     no_partner: "This is not a partner in the coalition: {}.", "Ce n’est pas un partenaire de la coalition : {}.";
     own_member: "This is your own state. Select another.", "Il s’agit de votre propre État. Sélectionnez-en un autre.";
     own_record: "This is one of your own state’s records. Select a partner’s record.", "Ce document émane de votre propre État. Sélectionnez celui d’un partenaire.";
@@ -51,6 +50,9 @@ texts! { struct Words {
     link_to_annulled: "A link names entry {}, which was annulled. Remove the link.", "Un lien désigne l’inscription {}, qui a été annulée. Supprimez le lien.";
     link_to_itself: "A link leads to the subject itself. Remove the link.", "Un lien renvoie à la personne ou à l’entité elle-même. Supprimez le lien.";
     not_listed: "Entry {} is not on the list.", "L’inscription {} n’est pas sur la liste.";
+    not_releasable: "A chosen record is not marked as releasable to this partner: {}. Change its marking first.",
+        "Le marquage d’un document choisi n’autorise pas sa communication à ce partenaire : {}. Modifiez d’abord ce \
+        marquage.";
 } }
 
 impl Language {

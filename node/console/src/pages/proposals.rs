@@ -10,9 +10,11 @@ mod official;
 mod preview;
 pub(super) mod record;
 pub(super) mod share;
+mod shared_evidence;
 pub(super) mod show;
 mod status;
 mod table;
+mod would_see;
 
 use comity_core::rpc::Rpc;
 

@@ -2,8 +2,10 @@
 
 use comity_client::CallError;
 use comity_client::answer::{Record, RecordFilter, RecordState};
-use comity_core::RecordKind;
 use comity_core::document::LinkTarget;
+use comity_core::list::EntryId;
+use comity_core::reason::Reason;
+use comity_core::{RecordId, RecordKind};
 
 use super::record_page::page_of;
 use crate::language::Language;
@@ -46,6 +48,27 @@ pub(super) async fn about(
     let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
     // The recall of evidence is followed from its own page.
     records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
+    Ok(records)
+}
+
+/// The records on an entry, and on a proposal. The entry's include those on a proposal that was tabled for it.
+pub(super) async fn of_case(
+    visit: &Visit,
+    entry: Option<EntryId>,
+    proposal: Option<RecordId>,
+    is_tabled: bool,
+    kind: RecordKind,
+) -> Result<Vec<Record>, CallError> {
+    let is_included = entry.is_some() && is_tabled;
+    let mut records = match about(visit, entry.map(LinkTarget::Entry), kind).await {
+        // A released node knows only records here.
+        Err(error) if error.reason() == Some(Reason::FieldInvalid) => Vec::new(),
+        records if is_included => return records,
+        records => records?,
+    };
+    let mut more = about(visit, proposal.map(LinkTarget::Record), kind).await?;
+    more.retain(|record| records.iter().all(|known| known.id != record.id));
+    records.extend(more);
     Ok(records)
 }
 

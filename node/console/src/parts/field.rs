@@ -1,5 +1,6 @@
 //! Fields of forms, with their labels, hints and errors.
 
+use super::table::Cell;
 use super::words::PartWords;
 use crate::language::Language;
 
@@ -83,11 +84,13 @@ pub(crate) struct Choice {
     pub(crate) label: String,
     pub(crate) note: String,
     pub(crate) is_chosen: bool,
+    /// A link to the page on which the obstacle in its note can be removed.
+    pub(crate) remedy: Option<Cell>,
 }
 
 impl Choice {
     pub(crate) fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
-        Self { value: value.into(), label: label.into(), note: String::new(), is_chosen: false }
+        Self { value: value.into(), label: label.into(), note: String::new(), is_chosen: false, remedy: None }
     }
 
     /// Explains the choice.

@@ -1,9 +1,12 @@
 //! The register of evidence: editing and attaching references, and sharing them with their case.
 
 use comity_core::Role::Operator;
+use comity_testkit::wait_until_blocking;
+use comity_tests::browser::Browser;
 use serde_json::json;
 
-use crate::console::states::assert_shows;
+use crate::console::browser::{act_as, answer, axe, look, path, send, text};
+use crate::console::states::{allow_reading, assert_shows, shown};
 use crate::console::visitor::Visitor;
 use crate::support::Setup;
 
@@ -58,4 +61,70 @@ async fn evidence_is_edited_and_attached_to_what_a_search_finds() {
     setup.ok("FR", Operator, &["evidence", "withdraw", &id, "--yes"]).await;
     assert!(!visitor.get("/evidence").text.contains("The crater"));
     assert_shows(&visitor, &attach, "can no longer be edited");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
+async fn a_file_reaches_the_partners_register_with_its_case_under_one_approval() {
+    let (axe, setup) = (axe(), Setup::start(&["FR", "DE"], "quorum(2/2)").await);
+    let (visitor, proposal) = (Visitor::at(&setup).await, setup.draft("FR", &["DE"]).await);
+    allow_reading(&setup, "FR", "DE").await;
+    visitor.act_as("fr-operator-desk-1");
+    let kept = register(&visitor, &proposal, "Stays+at+home");
+    visitor.send(&format!("/evidence/{kept}/edit?page=marking"), "marking.releasable_to=DE");
+    let (browser, address) = (&mut Browser::start().unwrap(), visitor.address.as_str());
+    browser.open(&visitor.link).unwrap();
+    browser.arrive_at("/people").unwrap();
+    act_as(browser, &visitor, "fr-operator-desk-1");
+    let follow = |browser: &mut Browser, end: &str| browser.click(&format!("a[href$='{end}']")).unwrap();
+
+    follow(browser, "/evidence");
+    follow(browser, "/evidence/new");
+    browser.choose_file("input[type='file']", setup.file("tape.wav", "a recording").as_ref()).unwrap();
+    wait_until_blocking("the hash", || browser.find("document.querySelector('[name=sha256]').value").unwrap() != "");
+    browser.fill("input[value='recording']", "").unwrap();
+    assert!(send(browser).contains("Registered: tape.wav"));
+    browser.set_scripts(false).unwrap();
+    let reference = path(browser);
+    follow(browser, "/attach");
+    browser.fill("#search", "quiet").unwrap();
+    browser.click("main [role=search] button").unwrap();
+    look(browser, &axe, address, &format!("{reference}/attach?name=quiet"), "evidence-attach");
+    browser.fill("input[name='links']", "").unwrap();
+    assert!(send(browser).contains("Saved: "));
+    look(browser, &axe, address, &reference, "evidence-for-nobody");
+
+    // Its marking names no partner yet.
+    follow(browser, &proposal);
+    follow(browser, "/share");
+    let share = |browser: &mut Browser| {
+        browser.fill("input[name='parties']", "").unwrap();
+        browser.fill(&format!("input[value^='{}']", reference.trim_start_matches("/evidence/")), "").unwrap();
+        send(browser)
+    };
+    look(browser, &axe, address, &format!("/proposals/{proposal}/share"), "share-with-evidence");
+    assert!(share(browser).contains("Change its marking first"));
+    browser.click(".choice a").unwrap();
+    browser.fill("input[name='marking.releasable_to']", "").unwrap();
+    assert!(send(browser).contains("Saved: "));
+    assert!(share(browser).contains("It now awaits a colleague’s approval"));
+    browser.click("main .warning a[href^='/approvals/']").unwrap();
+    let approval = path(browser);
+    look(browser, &axe, address, &approval, "approval-with-evidence");
+    act_as(browser, &visitor, "fr-approver-desk-2");
+    assert!(answer(browser, "approvals", "yes").contains("Approved and carried out"));
+    look(browser, &axe, address, "/evidence", "evidence-register");
+    let filtered = visitor.get("/evidence?filter=germany").text;
+    assert!(filtered.contains("tape.wav") && !filtered.contains("Stays at home"), "{filtered}");
+
+    visitor.act_as("de-operator-desk-1");
+    shown(&visitor, &reference, "The quiet title").await;
+    act_as(browser, &visitor, "de-operator-desk-1");
+    browser.click("header a[href='/evidence']").unwrap();
+    assert!(text(browser).contains("tape.wav") && !text(browser).contains("Stays at home"), "{}", text(browser));
+    assert_eq!(visitor.get(&format!("{reference}/edit")).status, 404);
+    browser.open(&format!("http://{address}/evidence/new?about={proposal}")).unwrap();
+    assert_eq!(browser.find("document.title").unwrap(), "Register evidence – Germany – comity");
+    let own = register(&visitor, &proposal, "A+German+film");
+    assert_shows(&visitor, &format!("/proposals/{proposal}"), &own);
 }

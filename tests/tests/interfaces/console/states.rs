@@ -29,6 +29,12 @@ pub(super) async fn approve(setup: &Setup, member: &str) {
     assert_eq!(setup.ok(member, Approver, &["approve", "yes", id]).await["state"], "done");
 }
 
+/// Lets a partner read all of a member's records, without their sources.
+pub(super) async fn allow_reading(setup: &Setup, member: &str, party: &str) {
+    let text = r#"@id("all") permit (principal, action in [Action::"discover", Action::"read"], resource);"#;
+    setup.approved(member, Policy, &["policy", "apply", "--party", party, &setup.file("all.cedar", text)]).await;
+}
+
 async fn reject(setup: &Setup, ballot: &str, voters: [&str; 2]) {
     for member in voters {
         setup.ballot(member, ballot, |_| true).await;

@@ -1,10 +1,12 @@
 //! What an approver reads of one action: `approvals/warnings.html` and `approvals/content.html`.
 
+use std::collections::BTreeMap;
+
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
 use comity_core::action::{ActKind, Action, CommandAction, PinsAction};
-use comity_core::approval::Details;
+use comity_core::approval::{Details, RecordDetails};
 use comity_core::code::Code as _;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::document::Document;
@@ -207,6 +209,8 @@ fn why_nothing(language: Language, reached: &Reached) -> String {
 /// What each partner will see, according to the policies.
 fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Proposal)]) -> Option<Table> {
     let (words, records) = (Words::of(language), details.records.len());
+    let title = |it: &RecordDetails| Some((it.id, it.document.get("title")?.as_str()?.to_owned()));
+    let titles = BTreeMap::from_iter(details.records.iter().filter_map(title));
     let rows = details.reaches.iter().map(|reached| {
         let has_assessment =
             proposals.iter().any(|(id, proposal)| *id == reached.record && proposal.assessment.is_some());
@@ -224,7 +228,11 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
             Some(release::Action::ReadSources) => Cell::from(words.read_sources),
         };
         // A single record is on the page already.
-        let record = if records == 1 { String::new() } else { reached.record.to_string() };
+        let record = match titles.get(&reached.record) {
+            _ if records == 1 => String::new(),
+            Some(title) => format!("{title} ({})", reached.record),
+            None => reached.record.to_string(),
+        };
         vec![Cell::from(language.member(reached.party.as_str())).note(record), sees]
     });
     (!details.reaches.is_empty())

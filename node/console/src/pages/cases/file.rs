@@ -9,7 +9,7 @@ use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
 use crate::marking::HighestMarking;
-use crate::pages::related::about;
+use crate::pages::related::{about, of_case};
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -75,37 +75,19 @@ impl CaseFile {
             let status = ProposalStatus::among(&record, &file.ballots);
             (record, status)
         });
+        let number = file.entry.as_ref().map(|entry| entry.id.clone());
+        let is_tabled = file.ballots.iter().any(|ballot| ballot.proposal == held);
+        let related = |kind| Box::pin(of_case(visit, number.clone(), held, is_tabled, kind));
         (file.evidence, file.opinions, file.requests) = try_join!(
-            Box::pin(file.related(visit, held, RecordKind::Evidence)),
+            related(RecordKind::Evidence),
             Box::pin(about(visit, held.map(LinkTarget::Record), RecordKind::Opinion)),
             Box::pin(requests(visit, file.entry.as_ref()))
         )?;
         if !file.evidence.is_empty() {
-            file.incidents = Box::pin(file.related(visit, held, RecordKind::Incident)).await?;
+            file.incidents = related(RecordKind::Incident).await?;
         }
         file.opinions.sort_by_key(Record::write_time);
         Ok(file)
-    }
-
-    /// The records on the entry, and on the proposal. The entry's include those on its tabled proposals.
-    async fn related(
-        &self,
-        visit: &Visit,
-        proposal: Option<RecordId>,
-        kind: RecordKind,
-    ) -> Result<Vec<Record>, CallError> {
-        let entry = self.entry.as_ref().map(|entry| LinkTarget::Entry(entry.id.clone()));
-        let is_included = entry.is_some() && self.ballots.iter().any(|ballot| ballot.proposal == proposal);
-        let mut records = match about(visit, entry, kind).await {
-            // A released node knows only records here.
-            Err(error) if error.reason() == Some(Reason::FieldInvalid) => Vec::new(),
-            records if is_included => return records,
-            records => records?,
-        };
-        let mut more = about(visit, proposal.map(LinkTarget::Record), kind).await?;
-        more.retain(|record| records.iter().all(|known| known.id != record.id));
-        records.extend(more);
-        Ok(records)
     }
 
     pub(super) fn open_ballot(&self) -> Option<&Ballot> {

@@ -65,7 +65,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let own = record.own_document().ok();
     let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled())
     {
-        Some(own) => Some(share::offer(visit, &record, own.marking()).await?),
+        Some(own) => Some(share::offer(visit, &record, own.marking(), &[]).await?),
         None => None,
     };
     let has_custody = own.is_some() && visit.person.role == Role::Operator;

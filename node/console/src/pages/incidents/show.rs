@@ -85,7 +85,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let target = LinkTarget::Record(record.id);
     let evidence = Box::pin(related::about(visit, Some(target.clone()), RecordKind::Evidence)).await?;
     let offer = match editable {
-        Some(own) => share::offer(visit, &record, own.marking()).await?,
+        Some(own) => share::offer(visit, &record, own.marking(), &evidence).await?,
         None => None,
     };
     let mut details = match record.body() {

@@ -1,10 +1,11 @@
 //! The forms for answering a request for assistance, and for declining it.
 
-use comity_client::answer::{AccessLevel, InquiryStatus, Record, ShareRequest};
+use comity_client::answer::{AccessLevel, InquiryStatus, Record, RecordFilter, ShareRequest};
 use comity_core::{MemberId, RecordId};
 
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::editor::marking;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
@@ -14,6 +15,8 @@ use crate::visit::Visit;
 
 /// The most records that can be ticked.
 const CHOICES_MAX: usize = 200;
+/// The most typed records that are added to them.
+const TYPED_MAX: usize = 20;
 
 texts! { struct Words {
     answer: "Answer the request", "Répondre à la demande";
@@ -21,7 +24,6 @@ texts! { struct Words {
     records: "Your ministry’s records that may fit", "Documents de votre ministère susceptibles de correspondre";
     only_first: "Only the first {} are shown. Enter the numbers of others below.", "Seuls les {} premiers sont affichés. Saisissez ci-dessous les numéros des autres.";
     shared: "The requester has it already.", "Le demandeur en dispose déjà.";
-    not_named: "Its marking does not name the requester. Change the marking first.", "Son marquage ne désigne pas le demandeur. Modifiez d’abord le marquage.";
     nothing: "Would see nothing. {}", "Ne verrait rien. {}";
     discover: "Would see that it exists, and its marking.", "Verrait son existence et son marquage.";
     read: "Would see the text with any assessment, without its sources.", "Verrait le texte et son éventuelle évaluation, sans ses sources.";
@@ -33,6 +35,7 @@ texts! { struct Words {
     decline: "Decline the request", "Décliner la demande";
     decline_lead: "No reason is given. The requester sees the same reply whether or not you hold a record that fits. You can still answer later.", "Aucun motif n’est donné. Le demandeur reçoit la même réponse, que vous déteniez ou non un document pertinent. Vous pourrez encore répondre par la suite.";
     sentence: "your reply is sent {} once a second person in your ministry has approved it.", "votre réponse est transmise {} après l’approbation d’une seconde personne de votre ministère.";
+    not_named: "Its marking does not name the requester.", "Son marquage ne désigne pas le demandeur.";
 } }
 
 async fn received(visit: &Visit) -> Result<Record, Problem> {
@@ -47,6 +50,14 @@ pub(super) async fn answer_form(visit: &Visit) -> Result<PageContent, Problem> {
     let hint =
         if own.len() > CHOICES_MAX { fill(words.only_first, &[&CHOICES_MAX.to_string()]) } else { String::new() };
     own.truncate(CHOICES_MAX);
+    // After a refusal, the typed records are listed too, each with its obstacle.
+    for id in Vec::from_iter(typed_numbers(visit).filter_map(|text| own_id(visit, text)).take(TYPED_MAX)) {
+        if own.iter().all(|known| known.id != id) {
+            let filter = RecordFilter { id_prefix: id.to_string(), ..RecordFilter::of_kind(id.kind()) };
+            let (found, _) = Record::list(visit.node(), &filter, 1).await?;
+            own.extend(found.into_iter().filter(|it| !it.is_withdrawn_or_recalled() && it.about.is_none()));
+        }
+    }
     let choices = visit.choices("records", words.records, choices(visit, &own, inquiry.originator).await?);
     let mut items = Vec::from_iter((!own.is_empty()).then(|| choices.hint(hint).many().into()));
     items.push(visit.field("others", words.others).hint(words.others_hint).rows(2).into());
@@ -63,7 +74,8 @@ async fn choices(visit: &Visit, own: &[Record], asker: MemberId) -> Result<Vec<C
         ShareRequest { records: named.map(|record| (record.id, None)).collect(), parties: vec![asker], until: None };
     let reached = if share.records.is_empty() { Vec::new() } else { share.preview(visit.node()).await? };
     let choice = |record: &Record| {
-        let sees = match reached.iter().find(|it| it.record == record.id).map(|it| (it.sees, &it.obstacle)) {
+        let reached = reached.iter().find(|it| it.record == record.id);
+        let sees = match reached.map(|it| (it.sees, &it.obstacle)) {
             _ if record.shared_with.contains(&asker) => words.shared,
             None => words.not_named,
             Some((AccessLevel::Nothing, why)) => {
@@ -75,7 +87,8 @@ async fn choices(visit: &Visit, own: &[Record], asker: MemberId) -> Result<Vec<C
             Some((AccessLevel::Unknown, _)) => record_page::Words::of(language).unknown,
         };
         let note = format!("{}, {}. {sees}", language.term("record", record.kind.as_str()), record.banner);
-        Choice::new(record.id.to_string(), language.record_title(record)).note(note)
+        let remedy = reached.is_none().then(|| marking::link(language, record, &visit.path));
+        Choice { remedy, ..Choice::new(record.id.to_string(), language.record_title(record)).note(note) }
     };
     Ok(own.iter().map(choice).collect())
 }
@@ -93,15 +106,19 @@ fn form(visit: &Visit, inquiry: &Record, lead: &str, items: Vec<Item>) -> Record
     RecordPage { lead: lead.to_owned(), form: Some(form), ..RecordPage::default() }
 }
 
+fn typed_numbers(visit: &Visit) -> impl Iterator<Item = &str> {
+    visit.typed("others").split(|c: char| c.is_whitespace() || c == ',' || c == ';').filter(|text| !text.is_empty())
+}
+
+fn own_id(visit: &Visit, text: &str) -> Option<RecordId> {
+    text.to_uppercase().parse().ok().filter(|id: &RecordId| id.originator() == visit.person.member)
+}
+
 pub(super) async fn answer(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let others = visit.typed("others").split(|c: char| c.is_whitespace() || c == ',' || c == ';');
-    let own = |text: &str| {
-        let id = text.to_uppercase().parse().ok().filter(|id: &RecordId| id.originator() == visit.person.member);
-        id.ok_or_else(|| Problem::field("others", fill(words.not_own, &[text])))
-    };
+    let own = |text: &str| own_id(visit, text).ok_or_else(|| Problem::field("others", fill(words.not_own, &[text])));
     let records: Vec<RecordId> =
-        visit.typed.all("records").chain(others).filter(|text| !text.is_empty()).map(own).collect::<Result<_, _>>()?;
+        visit.typed.all("records").chain(typed_numbers(visit)).map(own).collect::<Result<_, _>>()?;
     if records.is_empty() {
         return Err(Problem::field("others", words.choose));
     }

@@ -149,7 +149,7 @@ async fn step_page<'a>(
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let content = match step_page(visit, &record, &proposal).await? {
-        Some(page) => page.show()?,
+        Some(page) => page.show()?.cautions(incidents::remedy(visit, &record)),
         None => {
             let common = in_public(&proposal, &common_words(&proposal));
             task_list::show(visit, &record, &proposal, common, next(visit, &record, &proposal))?

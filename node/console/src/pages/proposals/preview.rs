@@ -12,6 +12,7 @@ use crate::case::Case;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::editor::marking;
 use crate::pages::editor::step::Draft as _;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
@@ -52,6 +53,7 @@ const PUBLIC: &str = "public";
 struct Preview {
     words: &'static Words,
     readers: Table,
+    change_marking: Cell,
     /// The chosen reader, and what they see.
     exactly: String,
     has_common: bool,
@@ -104,6 +106,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = Preview {
         words,
         readers: Table::new(language, words.readers, &[words.who, words.sees, words.when], rows),
+        change_marking: marking::link(language, &record, &visit.path),
         exactly: if sees_something { fill(words.exactly, &[&name]) } else { String::new() },
         has_common: case.is_some() && !in_public(&proposal, &common).is_empty(),
         case: case.map(|case| case.mark(&common)),

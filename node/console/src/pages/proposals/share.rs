@@ -3,13 +3,16 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use comity_client::answer::{AccessLevel, PartyGroups, Record, ShareRequest};
+use comity_client::answer::{PartyGroups, Record, ShareRequest};
 use comity_core::common_words::{common_words, in_public};
-use comity_core::{Marking, MemberId, RecordKind};
+use comity_core::{Marking, MemberId};
 
 use super::record::{form_etag, own_proposal};
+use super::shared_evidence;
+use super::would_see::would_see;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::editor::marking;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -20,24 +23,15 @@ texts! { struct Words {
     title: "Share the proposal on {} with partners", "Partager la proposition concernant {} avec des partenaires";
     parties: "Which partners should receive it?", "Quels partenaires doivent recevoir ce document ?";
     hint: "Below each name is what that partner would see under your ministry’s sharing policy.", "Sous chaque nom figure ce que ce partenaire verrait selon la politique de partage de votre ministère.";
-    discover: "Would see that it exists, and its marking.", "Verrait son existence et son marquage.";
-    read: "Would see the text, without its sources.", "Verrait le texte, sans ses sources.";
-    read_sources: "Would see the text with its sources.", "Verrait le texte avec ses sources.";
-    read_assessment: "Would see the text with your assessment, without your sources.", "Verrait le texte avec votre évaluation, sans vos sources.";
-    read_all: "Would see the text with your assessment and your sources.", "Verrait le texte avec votre évaluation et vos sources.";
-    read_evidence: "Would see the description, but not who holds the material.", "Verrait la description, mais pas le détenteur de la pièce.";
-    read_evidence_sources: "Would see the description, who holds the material, and its fingerprint.", "Verrait la description, le détenteur de la pièce et son empreinte.";
-    nothing: "Would see nothing. {}", "Ne verrait rien. {}";
-    unknown: "Would see a part that this version of the console cannot describe.", "Verrait une partie que cette version de la console ne sait pas décrire.";
     preview: "See exactly what each partner would read", "Voir exactement ce que lirait chaque partenaire";
     common: "Some words for publication also appear in your assessment or your sources. The preview marks them:", "Certains mots destinés à la publication figurent aussi dans votre évaluation ou vos sources. L’aperçu les surligne :";
     sentence: "nothing is sent until a second person in your ministry has approved it. It can be recalled afterwards, but may already have been read.", "rien n’est envoyé avant l’approbation d’une seconde personne de votre ministère. Le document peut ensuite être rappelé, mais il aura pu être lu.";
     send: "Request approval", "Demander l’approbation";
-    nobody: "The marking of this proposal names no partner. Add the partners to the marking before you share it.", "Le marquage de cette proposition ne désigne aucun partenaire. Ajoutez-y les partenaires avant de la partager.";
-    edit: "Change the marking", "Modifier le marquage";
     choose: "Select at least one partner.", "Sélectionnez au moins un partenaire.";
     group: "Group {}", "Groupe {}";
     group_note: "Its members that the marking names: {}.", "Ceux de ses membres que le marquage désigne : {}.";
+    nobody: "The marking of this proposal names no partner, so it cannot be shared.",
+        "Le marquage de cette proposition ne désigne aucun partenaire : elle ne peut donc pas être partagée.";
 } }
 
 /// Between the codes in the value of a group's choice.
@@ -58,10 +52,11 @@ struct Share {
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
-    let (title, marking) =
-        (fill(words.title, &[proposal.subject.primary_name()]), HighestMarking::of([record.banner.as_str()]));
-    let edit = Cell::button(words.edit, format!("/proposals/{}/edit?page=marking", record.id));
-    let offer = offer(visit, &record, &proposal.marking).await?;
+    let evidence = Box::pin(shared_evidence::of_proposal(visit, &record)).await?;
+    let title = fill(words.title, &[proposal.subject.primary_name()]);
+    let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
+    let edit = marking::link(visit.language, &record, &visit.path);
+    let offer = offer(visit, &record, &proposal.marking, &evidence).await?;
     let preview = Cell::link(words.preview, format!("/proposals/{}/preview", record.id));
     let has_common = !in_public(&proposal, &common_words(&proposal)).is_empty();
     PageContent::new(title, marking, &Share { words, edit, preview, has_common, offer })?
@@ -70,11 +65,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .await
 }
 
-/// The form for choosing partners for an own record. `None` if its marking names no other state.
+/// The form for choosing partners for an own record and its evidence. `None` if its marking names no other state.
 pub(in crate::pages) async fn offer(
     visit: &Visit,
     record: &Record,
     marking: &Marking,
+    evidence: &[Record],
 ) -> Result<Option<CompleteForm>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     // The node gives no preview for partners that are not in the marking.
@@ -84,29 +80,18 @@ pub(in crate::pages) async fn offer(
         return Ok(None);
     }
     let groups = group_choices(visit, &parties).await;
+    let evidence = Box::pin(shared_evidence::choices(visit, evidence, &parties)).await?;
     let reached = ShareRequest::one(record.id, Some(record.etag), parties).preview(visit.node()).await?;
-    let is_evidence = record.kind == RecordKind::Evidence;
     let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
         let choice = Choice::new(reached.party.as_str(), language.member(reached.party.as_str()));
-        choice.note(match reached.sees {
-            AccessLevel::Nothing => {
-                let why = reached.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle));
-                fill(words.nothing, &[&why.unwrap_or_default()])
-            }
-            AccessLevel::Discover => words.discover.to_owned(),
-            AccessLevel::Read if is_evidence => words.read_evidence.to_owned(),
-            AccessLevel::Read if has_assessment => words.read_assessment.to_owned(),
-            AccessLevel::Read => words.read.to_owned(),
-            AccessLevel::ReadSources if is_evidence => words.read_evidence_sources.to_owned(),
-            AccessLevel::ReadSources if has_assessment => words.read_all.to_owned(),
-            AccessLevel::ReadSources => words.read_sources.to_owned(),
-            AccessLevel::Unknown => words.unknown.to_owned(),
-        })
+        let is_chosen = visit.query.all("parties").any(|code| code == reached.party.as_str());
+        Choice { is_chosen, ..choice.note(would_see(language, reached, has_assessment)) }
     });
     let parties = visit.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    Ok(Some(CompleteForm::new(visit.form(), vec![parties.into()], confirm).hidden("etag", record.etag.to_string())))
+    let items = [parties.into()].into_iter().chain(evidence).collect();
+    Ok(Some(CompleteForm::new(visit.form(), items, confirm).hidden("etag", record.etag.to_string())))
 }
 
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.
@@ -126,11 +111,12 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     ask(visit, format!("/proposals/{}", visit.id("id"))).await
 }
 
-/// Requests that the record in the address be shared with the chosen partners, then opens another page.
+/// Requests that the record in the address and the ticked evidence be shared, then opens another page.
 pub(in crate::pages) async fn ask(visit: &Visit, to: String) -> Result<Done, Problem> {
     let parties = chosen_parties(visit, Words::of(visit.language).choose)?;
-    let approval =
-        ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties).send(visit.node()).await?;
+    let mut request = ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties);
+    request.records.extend(shared_evidence::chosen(visit)?);
+    let approval = request.send(visit.node()).await?;
     // There is no signed command for sharing.
     signatures::deferred(visit, to, approval, |_| false).await
 }

@@ -6,10 +6,10 @@ use comity_core::document::Document;
 use comity_core::proposal::Proposal;
 
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::occurrence;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::parts::Choice;
+use crate::pages::editor::{marking, occurrence};
+use crate::parts::{Cell, Choice};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -61,6 +61,12 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
     proposal.incidents = reader.items("incidents", |reader, at| occurrence::read(reader, &format!("{at}.")));
+}
+
+/// The link to the proposal's marking, if the selected incident could not be cited.
+pub(crate) fn remedy(visit: &Visit, proposal: &Record) -> Option<Cell> {
+    let is_refused = visit.problem.as_ref()?.fields(visit.language).iter().any(|(field, _)| *field == RECORDED);
+    is_refused.then(|| marking::link(visit.language, proposal, &format!("{}?page={PAGE}", visit.path)))
 }
 
 /// Adds the recorded incident that was selected, if one was.

@@ -1,0 +1,87 @@
+//! The evidence that can be shared with a proposal or an incident, under the same approval.
+
+use std::collections::BTreeMap;
+
+use comity_client::answer::{ProposalStatus, Record, ShareRequest};
+use comity_core::{MemberId, RecordId, RecordKind, VersionId};
+
+use super::record::names;
+use super::would_see::would_see;
+use crate::case;
+use crate::pages::editor::marking;
+use crate::pages::editor::task_list::is_editable;
+use crate::pages::related;
+use crate::parts::{Choice, Item};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    which: "Which evidence should they receive with it? (optional)",
+        "Quelles preuves doivent-ils recevoir en même temps ? (facultatif)";
+    hint: "One approval covers all that you tick. The marking of each reference must name every partner that you \
+        chose.",
+        "Une seule approbation couvre tout ce que vous cochez. Le marquage de chaque référence doit désigner tous les \
+        partenaires choisis.";
+    not_named: "Its marking does not name {}.", "Son marquage ne désigne pas {}.";
+} }
+
+const FIELD: &str = "evidence";
+/// How many records one call previews, each for up to 40 partners.
+const PREVIEWED_MAX: usize = 200;
+
+/// The evidence on an own proposal, and on the entry that it created or amends.
+pub(super) async fn of_proposal(visit: &Visit, record: &Record) -> Result<Vec<Record>, Problem> {
+    let entry = match ProposalStatus::of(visit.node(), record).await? {
+        ProposalStatus::Adopted { entry, .. } | ProposalStatus::Tabled { amends: Some(entry), .. } => Some(entry),
+        _ => record.amends.clone(),
+    };
+    let mut all = related::of_case(visit, entry, Some(record.id), false, RecordKind::Evidence).await?;
+    all.retain(is_editable);
+    Ok(all)
+}
+
+/// A tick box for each own reference, with what each of these parties would see of it. None is ticked in advance.
+pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[MemberId]) -> Result<Option<Item>, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let own = Vec::from_iter(evidence.iter().filter(|record| is_editable(record)));
+    let named_and_others = |record: &Record| -> (Vec<MemberId>, Vec<MemberId>) {
+        let named = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
+        parties.iter().partition(|party| named.contains(party))
+    };
+    // The node previews a share only if every marking names every party.
+    let mut alike = BTreeMap::<_, Vec<_>>::new();
+    own.iter().for_each(|record| alike.entry(named_and_others(record).0).or_default().push((record.id, None)));
+    let mut views = BTreeMap::<RecordId, BTreeMap<String, Vec<MemberId>>>::new();
+    for (parties, records) in alike.into_iter().filter(|(parties, _)| !parties.is_empty()) {
+        for records in records.chunks(PREVIEWED_MAX) {
+            let request = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: None };
+            for it in request.preview(visit.node()).await? {
+                views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
+            }
+        }
+    }
+    let choice = |record: &Record| {
+        let (labelled, others) = (case::Words::of(language).labelled, named_and_others(record).1);
+        let seen = views.get(&record.id).into_iter().flatten();
+        let mut note = vec![format!("{}.", record.banner)];
+        note.extend(seen.map(|(view, parties)| fill(labelled, &[&names(language, parties), view])));
+        let mut choice = Choice::new(format!("{}.{}", record.id, record.etag), language.record_title(record));
+        if !others.is_empty() {
+            note.push(fill(words.not_named, &[&language.the_states(others.iter().map(MemberId::as_str))]));
+            choice.remedy = Some(marking::link(language, record, &visit.path));
+        }
+        choice.note(note.join(" "))
+    };
+    let choices = Vec::from_iter(own.into_iter().map(choice));
+    Ok((!choices.is_empty()).then(|| visit.choices(FIELD, words.which, choices).hint(words.hint).many().into()))
+}
+
+/// The ticked references, each in the version that the form showed.
+pub(super) fn chosen(visit: &Visit) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
+    let read = |value: &str| {
+        let (id, version) = value.split_once('.')?;
+        Some((id.parse().ok()?, Some(version.parse().ok()?)))
+    };
+    visit.typed.all(FIELD).map(|value| read(value).ok_or(Problem::Missing)).collect()
+}

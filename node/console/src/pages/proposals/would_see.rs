@@ -1,0 +1,42 @@
+//! What a partner would see of a record if it were shared, in one sentence.
+
+use comity_client::answer::{AccessLevel, Reached};
+use comity_core::RecordKind;
+
+use crate::language::Language;
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    discover: "Would see that it exists, and its marking.", "Verrait son existence et son marquage.";
+    read: "Would see the text, without its sources.", "Verrait le texte, sans ses sources.";
+    read_sources: "Would see the text with its sources.", "Verrait le texte avec ses sources.";
+    read_assessment: "Would see the text with your assessment, without your sources.",
+        "Verrait le texte avec votre évaluation, sans vos sources.";
+    read_all: "Would see the text with your assessment and your sources.",
+        "Verrait le texte avec votre évaluation et vos sources.";
+    read_evidence: "Would see the description, but not who holds the material.",
+        "Verrait la description, mais pas le détenteur de la pièce.";
+    read_evidence_sources: "Would see the description, who holds the material, and its fingerprint.",
+        "Verrait la description, le détenteur de la pièce et son empreinte.";
+    nothing: "Would see nothing. {}", "Ne verrait rien. {}";
+    unknown: "Would see a part that this version of the console cannot describe.",
+        "Verrait une partie que cette version de la console ne sait pas décrire.";
+} }
+
+pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: bool) -> String {
+    let (words, is_evidence) = (Words::of(language), reached.record.kind() == RecordKind::Evidence);
+    match reached.sees {
+        AccessLevel::Nothing => {
+            let why = reached.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle));
+            fill(words.nothing, &[&why.unwrap_or_default()])
+        }
+        AccessLevel::Discover => words.discover.to_owned(),
+        AccessLevel::Read if is_evidence => words.read_evidence.to_owned(),
+        AccessLevel::Read if has_assessment => words.read_assessment.to_owned(),
+        AccessLevel::Read => words.read.to_owned(),
+        AccessLevel::ReadSources if is_evidence => words.read_evidence_sources.to_owned(),
+        AccessLevel::ReadSources if has_assessment => words.read_all.to_owned(),
+        AccessLevel::ReadSources => words.read_sources.to_owned(),
+        AccessLevel::Unknown => words.unknown.to_owned(),
+    }
+}
