@@ -98,7 +98,7 @@ async fn of_any(visit: &Visit) -> Result<PageContent, Problem> {
 async fn of_proposal(visit: &Visit) -> Result<PageContent, Problem> {
     let id @ CaseId::Proposal(_) = visit.parsed_id("id")? else { return Err(Problem::Missing) };
     let file = Box::pin(CaseFile::read(visit, id)).await?;
-    if file.opened.is_none() {
+    if file.opened.is_none() && file.discussed.is_none() {
         return Err(Problem::Missing);
     }
     Box::pin(show(visit, file)).await
@@ -130,6 +130,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let (above, to) = match (&proposal, &entry) {
         (Some(_), _) => (words.proposals, "/proposals"),
         (None, Some(_)) => (words.list, "/list"),
+        (None, None) if file.ballots.is_empty() => (words.proposals, "/proposals"),
         (None, None) => (words.ballots, "/ballots"),
     };
     let is_not_held = proposal.is_none() && entry.is_none() && file.proposal.is_some();
@@ -148,6 +149,14 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     if let (true, Some(ballot)) = (page.title.is_empty(), file.ballots.last()) {
         page.title =
             if ballot.subject.is_empty() { kind_name(language, ballot.kind) } else { &ballot.subject }.to_owned();
+    }
+    if let Some(id) = file.discussed {
+        let conversation = Box::pin(proposals::conversation::without_proposal(visit, id)).await?;
+        page.content.push_str(&conversation.content);
+        page.marking = page.marking.and(&conversation.marking);
+        if page.title.is_empty() {
+            page.title = conversation.title;
+        }
     }
     let summary = Summary {
         words,

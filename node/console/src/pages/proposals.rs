@@ -1,6 +1,6 @@
 //! Proposals: writing, showing, sharing, and tabling them.
 
-mod conversation;
+pub(super) mod conversation;
 mod delivery;
 mod edit;
 mod form;

@@ -4,6 +4,7 @@ mod acknowledge;
 mod browser;
 mod cases;
 mod consequences;
+mod conversation;
 mod demonstration;
 mod design;
 mod drafts;

@@ -17,6 +17,8 @@ use crate::visit::Visit;
 #[derive(Default)]
 pub(super) struct CaseFile {
     pub(super) opened: Option<(Record, ProposalStatus)>,
+    /// The proposal in the address, if the reader has only the opinions on it.
+    pub(super) discussed: Option<RecordId>,
     /// It has its text if no proposal is opened.
     pub(super) entry: Option<Entry>,
     /// The oldest first.
@@ -58,7 +60,10 @@ impl CaseFile {
         let entry = outline.entry;
         let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
         let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
-        file.proposal = record.as_ref().map(|record| record.id).or(of_entry).or(latest);
+        if let (CaseId::Proposal(id), None) = (&id, &record) {
+            file.discussed = (!Box::pin(opinions(visit, Some(*id))).await?.is_empty()).then_some(*id);
+        }
+        file.proposal = record.as_ref().map(|record| record.id).or(file.discussed).or(of_entry).or(latest);
         let mut named = file.proposals();
         named.retain(|id| record.as_ref().is_none_or(|record| record.id != *id));
         file.titles = Titles::get(node, named).await?;
@@ -68,7 +73,7 @@ impl CaseFile {
             (Some(_), entry, _) => file.entry = entry,
             (None, Some(entry), _) => file.entry = Some(Entry::get(node, &entry.id).await?),
             (None, None, Some(id)) => record = if_found(Record::get(node, id).await)?,
-            (None, None, None) if file.ballots.is_empty() => return Err(Problem::Missing),
+            (None, None, None) if file.ballots.is_empty() && file.discussed.is_none() => return Err(Problem::Missing),
             (None, None, None) => {}
         }
         file.opened = record.map(|record| {
@@ -80,7 +85,7 @@ impl CaseFile {
         let related = |kind| Box::pin(of_case(visit, number.clone(), held, is_tabled, kind));
         (file.evidence, file.opinions, file.requests) = try_join!(
             related(RecordKind::Evidence),
-            Box::pin(about(visit, held.map(LinkTarget::Record), RecordKind::Opinion)),
+            Box::pin(opinions(visit, file.proposal)),
             Box::pin(requests(visit, file.entry.as_ref()))
         )?;
         if !file.evidence.is_empty() {
@@ -146,6 +151,13 @@ async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<
         None => None,
     };
     Ok(CaseOutline { entry, ballots: vec![ballot] })
+}
+
+/// The questions, opinions and replies on a proposal. They are records of their own, and outlive the copy of it.
+async fn opinions(visit: &Visit, proposal: Option<RecordId>) -> Result<Vec<Record>, CallError> {
+    let mut found = about(visit, proposal.map(LinkTarget::Record), RecordKind::Opinion).await?;
+    found.retain(|record| record.kind == RecordKind::Opinion);
+    Ok(found)
 }
 
 async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {

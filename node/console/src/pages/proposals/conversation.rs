@@ -12,6 +12,7 @@ use futures::future::try_join_all;
 use super::delivery;
 use super::record::record_of;
 use super::share::chosen_parties;
+use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
@@ -48,6 +49,9 @@ texts! { pub(super) struct Words {
     unseen: "{} As things stand, {} would see nothing of it. {}", "{} En l’état, ce message ne serait pas accessible pour {}. {}";
     earlier: "Show earlier messages", "Afficher les messages antérieurs";
     page: "Questions and opinions on “{}”", "Questions et avis sur « {} »";
+    unshared: "The current version of the proposal is not shared with {}. Your replies arrive without it.",
+        "La version actuelle de la proposition n’est pas partagée avec {}. Vos réponses sont transmises sans elle.";
+    share_again: "Share the proposal again", "Partager de nouveau la proposition";
 } }
 
 /// How many of the newest are shown with a proposal, and how many are fetched at once.
@@ -61,6 +65,8 @@ pub(super) struct Conversation {
     pub(super) messages: Vec<Message>,
     /// The link to the messages that are left out.
     pub(super) earlier: Option<Cell>,
+    /// The sentence and the link for partners that have written, and no longer have the proposal.
+    pub(super) share_again: Option<(String, Cell)>,
     pub(super) form: Option<AnswerForm>,
     /// The marking lines of these opinions.
     pub(super) banners: Vec<String>,
@@ -88,14 +94,24 @@ struct Page {
     conversation: Conversation,
 }
 
-pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Conversation, Problem> {
-    let filter =
-        RecordFilter { about: Some(LinkTarget::Record(proposal.id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
+/// The conversation on a proposal that the reader does not have, for example because its originator has edited it.
+pub(in crate::pages) async fn without_proposal(visit: &Visit, id: RecordId) -> Result<PageContent, Problem> {
+    let conversation = conversation(visit, id, None).await?;
+    let marking = HighestMarking::of(conversation.banners.iter().map(String::as_str));
+    PageContent::new(conversation.words.title, marking, &Page { conversation })
+}
+
+pub(super) async fn conversation(
+    visit: &Visit,
+    id: RecordId,
+    proposal: Option<&Record>,
+) -> Result<Conversation, Problem> {
+    let filter = RecordFilter { about: Some(LinkTarget::Record(id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
     let (words, is_all) = (Words::of(visit.language), visit.asked("messages") == "all");
     let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
     let (mut found, has_more) = Record::list(visit.node(), &filter, limit).await?;
     let earlier = (has_more && !is_all && found.len() == limit)
-        .then(|| Cell::link(words.earlier, format!("/proposals/{}?messages=all#questions", proposal.id)));
+        .then(|| Cell::link(words.earlier, format!("/proposals/{id}?messages=all#questions")));
     found.retain(|record| !record.is_withdrawn_or_recalled());
     // In the order in which they were written.
     found.sort_by_key(Record::write_time);
@@ -106,9 +122,22 @@ pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Con
     let banners = found.iter().map(|record| record.banner.clone()).collect();
     let mut messages = Vec::new();
     for part in found.chunks(NEWEST_MAX) {
-        messages.extend(try_join_all(part.iter().map(|record| message(visit, record.id, proposal.originator))).await?);
+        messages.extend(try_join_all(part.iter().map(|record| message(visit, record.id, id.originator()))).await?);
     }
-    Ok(Conversation { words, messages, earlier, form: offer(visit, proposal, &askers), banners })
+    let form = proposal.and_then(|proposal| offer(visit, proposal, &askers));
+    let own = proposal.filter(|proposal| form.is_some() && proposal.originator == visit.person.member);
+    let share_again = own.and_then(|own| share_again(visit, own, &askers));
+    Ok(Conversation { words, messages, earlier, share_again, form, banners })
+}
+
+/// Names those of these parties with which the proposal is not shared, and links to the form for sharing it with them.
+fn share_again(visit: &Visit, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let lacking = parties.iter().filter(|party| proposal.all_shares.iter().all(|share| share.party != **party));
+    let codes = Vec::from_iter(lacking.map(MemberId::as_str));
+    let to = address(&format!("/proposals/{}/share", proposal.id), codes.iter().map(|code| ("parties", *code)));
+    (!codes.is_empty())
+        .then(|| (fill(words.unshared, &[&language.the_states(&codes)]), Cell::button(words.share_again, to)))
 }
 
 /// An opinion with its text.
@@ -181,7 +210,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let proposal = record_of(visit).await?;
-    let conversation = conversation(visit, &proposal).await?;
+    let conversation = conversation(visit, proposal.id, Some(&proposal)).await?;
     let banners = conversation.banners.iter().map(String::as_str).chain([proposal.banner.as_str()]);
     let marking = HighestMarking::of(banners);
     let title = visit.language.record_title(&proposal);
@@ -224,7 +253,8 @@ async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
     let reached = request.preview(visit.node()).await?;
     // The form makes two changes, and each needs a request id of its own.
     let approval = request.send(&visit.node().with_request_id(format!("{}-share", visit.request_id()))).await?;
-    let done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    let mut done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    done.message.extend(share_again(visit, proposal, &request.parties).map(|(sentence, _)| format!(" {sentence}")));
     Ok(with_warnings(visit, done, &reached))
 }
 

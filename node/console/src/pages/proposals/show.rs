@@ -70,7 +70,8 @@ pub(in crate::pages) async fn section(
 ) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let proposal = record.own_proposal().ok();
-    let conversation = conversation(visit, record).await?;
+    let mut conversation = conversation(visit, record.id, Some(record)).await?;
+    conversation.share_again.take_if(|_| is_annulled(status));
     let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(conversation.banners.iter().map(String::as_str));
     let marking = HighestMarking::of(banners);
@@ -139,29 +140,36 @@ fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
         let evidence = Cell::link(words.evidence, format!("/proposals/{}/evidence", record.id));
         return Vec::from_iter(record.read_body().map(|_| evidence));
     }
-    let mut copy = None;
+    let (copy, mut can_copy) = (Cell::link(words.copy, format!("/proposals/new?copy={}", record.id)), false);
     let (can_edit, table) = match status {
         ProposalStatus::Draft | ProposalStatus::Shared => (true, Some(words.table)),
         ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
-            copy = Some(Cell::link(words.copy, format!("/proposals/new?copy={}", record.id)));
+            can_copy = true;
             (true, Some(words.table_again))
         }
         ProposalStatus::Tabled { .. } | ProposalStatus::Adopted { .. } | ProposalStatus::Annulled { .. } => {
             (false, None)
         }
-        ProposalStatus::Received | ProposalStatus::Withdrawn | ProposalStatus::Recalled | ProposalStatus::Unknown => {
+        // Withdrawing a ballot withdraws its proposal, too.
+        ProposalStatus::Withdrawn => return vec![copy],
+        ProposalStatus::Received | ProposalStatus::Recalled | ProposalStatus::Unknown => {
             return Vec::new();
         }
     };
     let pages = [
         (words.edit, "edit", can_edit),
         (words.evidence, "evidence", true),
-        (words.preview, "preview", table.is_some()),
-        (words.share, "share", table.is_some()),
+        (words.preview, "preview", !is_annulled(status)),
+        (words.share, "share", !is_annulled(status)),
         (table.unwrap_or_default(), "lay", table.is_some() && visit.node().row().voting),
     ];
     let pages = pages.into_iter().filter(|(.., can)| *can);
-    pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).chain(copy).collect()
+    let links = pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id)));
+    links.chain(can_copy.then_some(copy)).collect()
+}
+
+const fn is_annulled(status: &ProposalStatus) -> bool {
+    matches!(status, ProposalStatus::Annulled { .. })
 }
 
 fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
