@@ -10,15 +10,18 @@ mod documents;
 mod dossier;
 mod endings;
 mod items;
+mod measures;
 mod names;
 pub(super) mod outcome;
 mod policies;
+mod questions;
 mod recall;
 mod set;
 mod set_decision;
 mod show;
 mod stated;
 pub(super) mod status;
+mod widening;
 mod words;
 
 use askama::Template;

@@ -21,6 +21,12 @@ texts! { struct Words {
     sources: "including their sources", "avec leurs sources";
     no_sources: "without their sources", "sans leurs sources";
     until: ", until {}", ", jusqu’au {}";
+    new_sources: "Sources are released: of all records that this policy covers, now and in future.",
+        "Les sources sont communiquées : celles de tous les documents couverts par cette politique, présents et \
+        futurs.";
+    new_tier: "Records marked up to “{}” can be read.", "Les documents sont consultables jusqu’au niveau « {} ».";
+    new_records: "Access is given to {}.", "L’accès est ouvert à {}.";
+    longer: "Access continues after {}.", "L’accès se poursuit après le {}.";
 } }
 
 impl Access {
@@ -37,18 +43,46 @@ impl Access {
         if self.until.is_some_and(|until| until.to_jiff() <= jiff::Timestamp::now()) {
             return fill(words.expired, &[&who, may, &until]);
         }
-        let name = |records: &Records| match records {
-            Records::Proposals => words.proposals,
-            Records::Incidents => words.incidents,
-            Records::Evidence => words.evidence,
-            Records::Answers => words.answers,
-            Records::Inquiries => words.inquiries,
-        };
-        let records = language.and_list(self.records.iter().map(name).map(str::to_owned).collect());
+        let records = kinds(language, &self.records);
         let sources = if self.has_sources { words.sources } else { words.no_sources };
         let until = if self.until.is_some() { fill(words.until, &[&until]) } else { String::new() };
         fill(words.reads, &[&who, may, &records, &language.term("tier", self.up_to.as_str()), sources, &until])
     }
+
+    /// One sentence for each way in which this allows more than `before` does at that time, the gravest first.
+    pub(crate) fn beyond(&self, language: Language, before: &Self, at: jiff::Timestamp) -> Vec<String> {
+        let words = Words::of(language);
+        let allows = |it: &&Self| !it.records.is_empty() && it.until.is_none_or(|until| at < until.to_jiff());
+        if !allows(&self) {
+            return Vec::new();
+        }
+        let before = Some(before).filter(allows);
+        let mut added = self.records.clone();
+        added.retain(|kind| before.is_none_or(|it| !it.records.contains(kind)));
+        let is_higher = before.is_none_or(|it| it.up_to < self.up_to);
+        let end = before.and_then(|it| it.until).filter(|end| self.until.is_none_or(|until| *end < until));
+        // Further records come with their sources.
+        let has_more_sources = before.is_none_or(|it| !it.has_sources) || is_higher || !added.is_empty();
+        let sentences = [
+            (self.has_sources && has_more_sources).then(|| words.new_sources.to_owned()),
+            is_higher.then(|| fill(words.new_tier, &[&language.term("tier", self.up_to.as_str())])),
+            (!added.is_empty()).then(|| fill(words.new_records, &[&kinds(language, &added)])),
+            end.map(|end| fill(words.longer, &[&language.end(Some(end.to_jiff()))])),
+        ];
+        sentences.into_iter().flatten().collect()
+    }
+}
+
+fn kinds(language: Language, records: &[Records]) -> String {
+    let words = Words::of(language);
+    let name = |records: &Records| match records {
+        Records::Proposals => words.proposals,
+        Records::Incidents => words.incidents,
+        Records::Evidence => words.evidence,
+        Records::Answers => words.answers,
+        Records::Inquiries => words.inquiries,
+    };
+    language.and_list(records.iter().map(name).map(str::to_owned).collect())
 }
 
 #[cfg(test)]
@@ -56,6 +90,28 @@ mod tests {
     use comity_core::Tier;
 
     use super::*;
+
+    #[test]
+    fn each_widening_has_a_sentence_and_no_narrowing_has_one() {
+        let [at, later] = ["2030-01-01T00:00:00Z", "2032-01-01T00:00:00Z"].map(|it| it.parse().unwrap());
+        let until = "2031-01-01T00:00:00Z".parse().ok();
+        let narrow = || Access { records: vec![Records::Proposals], until, ..Access::nothing() };
+        for (wide, beginning) in [
+            (Access { has_sources: true, ..narrow() }, "Sources are released"),
+            (Access { up_to: Tier::Secret, ..narrow() }, "Records marked up to “Secret”"),
+            (
+                Access { records: vec![Records::Proposals, Records::Evidence], ..narrow() },
+                "Access is given to our evid",
+            ),
+            (Access { until: None, ..narrow() }, "Access continues after"),
+        ] {
+            let sentences = wide.beyond(Language::English, &narrow(), at);
+            assert!(matches!(&sentences[..], [only] if only.starts_with(beginning)), "{sentences:?}");
+            assert!(narrow().beyond(Language::English, &wide, at).is_empty(), "{beginning}");
+        }
+        let expired = Access { has_sources: true, ..narrow() };
+        assert_eq!(Access { until: None, ..expired.clone() }.beyond(Language::English, &expired, later).len(), 3);
+    }
 
     #[test]
     fn choices_are_described_in_words() {

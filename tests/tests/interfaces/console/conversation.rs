@@ -28,6 +28,8 @@ async fn a_conversation_survives_an_edit_and_the_new_text_can_be_shared_after_ta
     french.send(&format!("{page}/edit?page=assessment"), "assessment=A+later+view.");
     let replied = french.send(&format!("{page}/say"), "parties=DE&text=In+1972.").text;
     assert!(replied.contains(&again), "{replied}");
+    let approval = replied.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
+    assert_shows(&french, &format!("/approvals/{approval}"), "When was he born");
     approve(&setup, "FR").await;
     let read = shown(&german, &case, "In 1972.").await;
     assert!(read.contains("When was he born") && !read.contains("The quiet title"), "{read}");
@@ -41,6 +43,10 @@ async fn a_conversation_survives_an_edit_and_the_new_text_can_be_shared_after_ta
     french.send(&again, "parties=DE");
     approve(&setup, "FR").await;
     shown(&german, &page, "A later view.").await;
+    german.send(&format!("{page}/say"), "stance=question&text=And+where");
+    approve(&setup, "DE").await;
+    shown(&french, &page, "And where").await;
+    assert!(!french.get(&format!("/approvals/{approval}")).text.contains("And where"));
 
     setup.approved("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
     let copy = format!("/proposals/new?copy={proposal}");

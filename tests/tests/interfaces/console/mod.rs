@@ -1,6 +1,7 @@
 //! Tests what users see in the console, and that the node's rules apply there.
 
 mod acknowledge;
+mod approvers;
 mod browser;
 mod cases;
 mod consequences;

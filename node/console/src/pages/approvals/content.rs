@@ -17,7 +17,7 @@ use comity_core::{RecordId, release};
 use serde_json::Value;
 
 use super::stated::stated;
-use super::{documents, dossier, policies, recall};
+use super::{documents, dossier, policies, recall, widening};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::{partners, staff};
@@ -95,7 +95,8 @@ impl Content {
     pub(super) fn new(visit: &Visit, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
         let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
         let text = text_to_show(language, source.to_sign, details)?;
-        let change = details.and_then(|details| change(language, details));
+        let not_of_policy = details.filter(|details| !widening::is_policy(details));
+        let change = not_of_policy.and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text == details.and_then(Details::new_text);
         let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
         let cases = if is_text_in_change { Vec::new() } else { cases(language, text, &proposals) };
@@ -114,10 +115,9 @@ impl Content {
                 .flat_map(|it| &it.records)
                 .filter_map(|record| documents::section(language, visit.node().member(), record))
                 .collect(),
-            reaches: details
+            reaches: not_of_policy
                 .and_then(|details| reaches(language, details, &proposals))
-                .or_else(|| dossier::records(language, details?))
-                .or_else(|| policies::gained(language, pending?)),
+                .or_else(|| dossier::records(language, details?)),
             details: source.details_json.map(facts_of).unwrap_or_default(),
             has_unknown_details: details.is_none() && source.details_json.is_some(),
             is_erased: !source.is_pending && details.is_some_and(Details::lacks_text),
@@ -220,7 +220,7 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
                 Cell::tag(words.nothing, tone).note(why_nothing(language, reached))
             }
             Some(release::Action::Discover) => Cell::from(words.discover),
-            // The approval of a policy has the ids of records, without their texts.
+            // The texts of a decided approval may be gone.
             level if records == 0 => Cell::from(partners::sees(language, reached.record, level.into())),
             Some(release::Action::Read) if has_assessment => Cell::from(words.read_assessment),
             Some(release::Action::Read) => Cell::from(words.read),

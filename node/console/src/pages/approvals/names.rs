@@ -3,6 +3,7 @@
 use comity_client::answer::SetItem;
 use comity_core::approval::ApprovalId;
 
+use super::measures::MeasureColumns;
 use super::{attention, items};
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::texts;
@@ -17,7 +18,13 @@ texts! { struct Words {
 } }
 
 /// Each name leads to its text. `order` is that of the pages of texts.
-pub(super) fn table(visit: &Visit, id: &ApprovalId, all: &[SetItem], order: &[usize]) -> Table {
+pub(super) fn table(
+    visit: &Visit,
+    id: &ApprovalId,
+    all: &[SetItem],
+    order: &[usize],
+    measures: &MeasureColumns,
+) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let has_drafts = all.iter().any(|item| !item.banner.is_empty());
     let row = |item: &SetItem| {
@@ -28,6 +35,7 @@ pub(super) fn table(visit: &Visit, id: &ApprovalId, all: &[SetItem], order: &[us
         if has_drafts {
             row.extend([Cell::marking(&item.banner), visit.colleague(&item.author).into()]);
         }
+        row.extend(measures.cells(item.number));
         let mut kinds: Vec<&str> = item.attention.iter().map(|it| attention::kind(language, it)).collect();
         kinds.dedup();
         row.push(
@@ -38,10 +46,7 @@ pub(super) fn table(visit: &Visit, id: &ApprovalId, all: &[SetItem], order: &[us
         );
         row
     };
-    let columns: &[&'static str] = if has_drafts {
-        &[words.item, words.marking, words.author, words.attention]
-    } else {
-        &[words.item, words.attention]
-    };
-    Table::new(language, words.caption, columns, all.iter().map(row).collect())
+    let of_drafts: &[_] = if has_drafts { &[words.marking, words.author] } else { &[] };
+    let columns = [&[words.item], of_drafts, &measures.headings, &[words.attention]].concat();
+    Table::new(language, words.caption, &columns, all.iter().map(row).collect())
 }

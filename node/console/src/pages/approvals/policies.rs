@@ -2,8 +2,7 @@
 
 use comity_core::action::{Action, PolicyAction};
 use comity_core::approval::Details;
-use comity_core::policy_preview::{GainedRecord, PolicyPreview};
-use comity_core::release;
+use comity_core::policy_preview::PolicyPreview;
 
 use crate::act::party_names;
 use crate::language::Language;
@@ -24,14 +23,6 @@ texts! { struct Words {
     version: "version {} of its policy", "la version {} de sa politique";
     suspended: "Suspended members", "Membres suspendus";
     keep: "This policy does not apply to them. Any earlier policy applies again on readmission, unless the policy officer replaces it in a separate request.", "Cette politique ne leur est pas applicable. Toute politique antérieure s’applique de nouveau à leur réadmission, sauf si elle est remplacée par une demande distincte.";
-    newly: "Access that partners will gain", "Accès accordés aux partenaires";
-    partly: "Access that partners will gain. Not all of the records are listed here", "Accès accordés aux partenaires. Les documents concernés ne sont pas tous affichés ici";
-    record: "Record", "Document";
-    sees: "What they will see", "Ce qu’ils verront";
-    parties: "Partners", "Partenaires";
-    discover: "that it exists, and its marking", "son existence et son marquage";
-    read: "the text, without its sources", "le texte, sans ses sources";
-    read_sources: "the text with its sources", "le texte avec ses sources";
 } }
 
 /// The groups that the author named, with their partners at the time of the request.
@@ -44,22 +35,6 @@ pub(super) fn groups(language: Language, details: &Details) -> Vec<Fact> {
     });
     let suspended = Fact::new(words.suspended, Cell::from(party_names(language, &details.suspended)).note(words.keep));
     facts.chain((!details.suspended.is_empty()).then_some(suspended)).collect()
-}
-
-/// The records of which partners will see more.
-pub(super) fn gained(language: Language, details: &Details) -> Option<Table> {
-    let (words, gained) = (Words::of(language), details.gained.as_ref()?);
-    let row = |it: &GainedRecord| {
-        let sees = match it.sees {
-            release::Action::Discover => words.discover,
-            release::Action::Read => words.read,
-            release::Action::ReadSources => words.read_sources,
-        };
-        vec![Cell::from(it.record.to_string()), Cell::from(sees), Cell::from(party_names(language, &it.parties))]
-    };
-    let title = if gained.has_more { words.partly } else { words.newly };
-    let rows: Vec<_> = gained.records.iter().map(row).collect();
-    Some(Table::new(language, title, &[words.record, words.sees, words.parties], rows))
 }
 
 /// `None` for any other action. The node compares with the policies that are in force now, so this is only true before the decision.
@@ -90,14 +65,12 @@ mod tests {
         let preview = |party, replaces| json!({ "party": party, "replaces": replaces, "is_unchanged": false, "gained": 3, "lost": 0 });
         let action =
             json!({ "policies": { "text": "", "replaces": { "CA": 0, "DE": 2 }, "groups": { "@all": ["CA", "DE"] } } });
-        let record = json!({ "record": "FR-P-0000000000000000", "sees": "read", "parties": ["CA"] });
-        let gained = json!({ "records": [record], "has_more": false });
-        let details = json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)], "suspended": ["AU"], "gained": gained });
+        let details =
+            json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)], "suspended": ["AU"] });
         let details: Details = serde_json::from_value(details).unwrap();
         let group = &groups(Language::English, &details)[0];
         assert_eq!((group.label.as_str(), group.values[0].text.as_str()), ("Group @all", "Canada, Germany"));
         assert_eq!(groups(Language::English, &details)[1].values[0].text, "Australia");
-        assert_eq!(super::gained(Language::English, &details).unwrap().rows[0][2].text, "Canada");
         let rows = replaced(Language::English, &details).unwrap().rows;
         assert_eq!([&rows[0][1].text, &rows[1][1].text], ["nothing: it has no policy", "version 2 of its policy"]);
     }

@@ -9,6 +9,7 @@ use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
+use super::measures::MeasureColumns;
 use super::{attention, names};
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -61,7 +62,8 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let (items, title) = (SetItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
     let can_strike = can_strike(visit, approval);
     let is_pending = approval.state == ApprovalState::Pending;
-    let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items)));
+    let measures = Box::pin(MeasureColumns::of(visit, approval)).await?;
+    let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items), &measures));
     let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
     let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
     let to_do = open.iter().filter(|item| !item.is_prevented()).count().to_string();
@@ -105,7 +107,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         unknown: approval.has_unknown_details().then(|| Content::new(visit, &source, 2)).transpose()?,
         names,
         struck: struck_table(language, &items, &review),
-        results: results(visit, approval, &items),
+        results: results(visit, approval, &items, &measures),
         not_opened: if unopened.is_empty() {
             String::new()
         } else {
@@ -148,7 +150,7 @@ fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Optio
 }
 
 /// `None` as long as no item was approved.
-fn results(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Option<Listing> {
+fn results(visit: &Visit, approval: &Approval, items: &[SetItem], measures: &MeasureColumns) -> Option<Listing> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if items.iter().all(|item| item.state == ItemState::Waiting) {
         return None;
@@ -156,7 +158,11 @@ fn results(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Option<List
     let mut items: Vec<&SetItem> = items.iter().collect();
     items.sort_by_key(|item| (item.state != ItemState::NotDone, item.state == ItemState::Done, item.number));
 
-    let row = |item| vec![attention::link(language, item), attention::result(language, item, has_ended(approval))];
+    let row = |item: &SetItem| {
+        let cells = [attention::link(language, item), attention::result(language, item, has_ended(approval))];
+        cells.into_iter().chain(measures.cells(item.number)).collect()
+    };
+    let columns = [&[words.item, words.result], measures.headings.as_slice()].concat();
     let rows = items.into_iter().map(row).collect();
-    Some(visit.listing(Table::new(language, words.results, &[words.item, words.result], rows)))
+    Some(visit.listing(Table::new(language, words.results, &columns, rows)))
 }

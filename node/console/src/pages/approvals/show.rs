@@ -7,7 +7,8 @@ use comity_core::approval::ApprovalKind;
 use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
-use super::{dossier, policies, set};
+use super::widening::Widening;
+use super::{dossier, policies, questions, set};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -32,6 +33,7 @@ const OMISSIONS_PER_PAGE: usize = 100;
 #[template(path = "approvals/show.html")]
 struct One {
     words: &'static Words,
+    widening: Option<Widening>,
     about: Vec<Fact>,
     /// What the rules of its ballot would do with it. Empty if it is about none.
     effect: String,
@@ -85,8 +87,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })
     };
     let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
+    let widening = Box::pin(Widening::of(visit, &approval)).await?;
+    let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
     let mut page = One {
         words,
+        widening,
         next_page: visit.next_page(&next),
         about: about(visit, &approval)
             .into_iter()
@@ -104,6 +109,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         content: Content::new(visit, &source, 2)?,
         decision: Decision::new(visit, &approval, &title, offer),
     };
+    if let Some((title, facts, of_questions)) = Box::pin(questions::answered(visit, &approval)).await? {
+        page.content.documents.insert(0, (title, facts));
+        marking = marking.and(&of_questions);
+    }
     name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
     Ok(PageContent::new(title, marking, &page)?.cautions(super::attention::cautions(language, &approval.cautions)))
 }

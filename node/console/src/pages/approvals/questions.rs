@@ -1,0 +1,54 @@
+//! The questions that a reply to partners answers.
+
+use comity_client::answer::{Approval, Record};
+use comity_core::RecordKind;
+use comity_core::action::{Action, RecordAction};
+use comity_core::document::LinkTarget;
+
+use crate::marking::HighestMarking;
+use crate::pages::related;
+use crate::parts::{Cell, Fact};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "What partners had written", "Ce que les partenaires avaient écrit";
+    earlier: "Earlier messages", "Messages antérieurs";
+    more: "{} more, on the proposal’s page", "{} de plus, sur la page de la proposition";
+} }
+
+/// How many of the newest messages are shown.
+const SHOWN_MAX: usize = 10;
+
+/// The messages that the recipients of a reply had sent before it was requested: their heading, their texts and their
+/// marking. `None` for any other approval, and if the reader has none of them.
+pub(super) async fn answered(
+    visit: &Visit,
+    approval: &Approval,
+) -> Result<Option<(String, Vec<Fact>, HighestMarking)>, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let Some(details) = &approval.details else { return Ok(None) };
+    let proposal = details.records.iter().find(|it| it.is_answer()).and_then(|it| it.own_document()?.about());
+    let (Action::Record(RecordAction::Share { parties, .. }), Some(proposal)) = (&details.action, proposal) else {
+        return Ok(None);
+    };
+    // INVARIANT: a question that came or was edited after the request is not shown as the one that was answered.
+    let is_answered = |it: &Record| {
+        it.kind == RecordKind::Opinion && parties.contains(&it.originator) && it.update_time <= approval.create_time
+    };
+    let mut found = related::about(visit, Some(LinkTarget::Record(proposal)), RecordKind::Opinion).await?;
+    found.retain(is_answered);
+    found.sort_by_key(Record::write_time);
+    let earlier = found.len().saturating_sub(SHOWN_MAX);
+    let link = Cell::link(fill(words.more, &[&earlier.to_string()]), format!("/proposals/{proposal}#questions"));
+    let mut facts = Vec::from_iter((earlier > 0).then(|| Fact::new(words.earlier, link)));
+    for listed in found.iter().skip(earlier) {
+        let record = Record::get(visit.node(), listed.id).await?;
+        let text = record.body().filter(|_| is_answered(&record)).and_then(|body| language.document_text(&body));
+        let cell = text.map(|text| Cell::from(text).note(language.time(record.write_time())));
+        facts.extend(Fact::several(language.member(record.originator.as_str()), cell));
+    }
+    let marking = HighestMarking::of(found.iter().map(|it| it.banner.as_str()));
+    Ok((!facts.is_empty()).then(|| (words.title.to_owned(), facts, marking)))
+}
