@@ -7,7 +7,7 @@ use comity_core::subject::{
 };
 use comity_core::word_runs::WordRuns;
 
-use crate::language::Language;
+use crate::language::{Language, plain};
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
 
@@ -142,6 +142,7 @@ impl Case {
     /// Each fact, with its values as lines.
     fn lines(self) -> Vec<(String, Vec<String>)> {
         let line = |cell: &Cell| match cell.note.as_str() {
+            "" if !cell.saved.is_empty() => cell.saved.clone(),
             "" => cell.text.clone(),
             note => format!("{} ({note})", cell.text),
         };
@@ -198,14 +199,13 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
     let address = |address: &comity_core::subject::Address| {
         Cell::from(language.address(address)).note(address.remark.clone().unwrap_or_default())
     };
-    let gender = |written: &String| gender_code(written).map_or(written.clone(), |code| language.term("gender", code));
     let facts = [
         Fact::several(words.kind, [language.term("kind", subject.kind.as_str())]),
         Fact::several(words.names, subject.names.iter().map(|name| name_cell(language, name))),
         Fact::several(born, subject.birth_dates.iter().map(|date| language.dates(*date))),
         Fact::several(words.birth_place, &subject.birth_places),
         Fact::several(words.nationality, subject.nationalities.iter().map(|code| language.member(code.as_str()))),
-        Fact::several(words.gender, subject.gender.iter().map(gender)),
+        Fact::several(words.gender, subject.gender.iter().map(|written| gender(language, written))),
         Fact::several(words.position, &subject.positions),
         Fact::several(words.identifiers, subject.identifiers.iter().map(|number| identifier(language, number))),
         Fact::several(words.address, subject.addresses.iter().map(address)),
@@ -230,6 +230,17 @@ pub(crate) fn source_record(language: Language, record: &SourceRecord) -> String
         (Some(entry), _) => entry.to_string(),
         (None, Some(list)) => fill(Words::of(language).record, &[list, &record.id]),
         (None, None) => record.to_string(),
+    }
+}
+
+/// A French word is translated too. It is published as it was written, so a comparison shows it that way.
+fn gender(language: Language, written: &str) -> Cell {
+    let translated = |code| Cell::from(language.term("gender", code));
+    match (gender_code(written), plain(written).as_str()) {
+        (Some(code), _) => translated(code),
+        (None, "homme" | "masculin") => translated("male").saved(written),
+        (None, "femme" | "feminin") => translated("female").saved(written),
+        (None, _) => Cell::from(written),
     }
 }
 
@@ -275,6 +286,17 @@ mod tests {
         subject.birth_dates = vec!["1961".parse::<DateRange>().unwrap()];
         let statement_of_case = statement.to_owned();
         PublicPart { subject, statement_of_case, measures: vec![], incidents: vec![], involvement: [].into() }
+    }
+
+    #[test]
+    fn a_french_gender_is_translated_and_its_correction_is_a_change() {
+        let [old, new] = ["Homme", "male"].map(|written| {
+            assert_eq!(gender(Language::English, written).text, "Male");
+            let mut part = part(&["A"], "He signed.");
+            part.subject.gender = Some(written.to_owned());
+            part
+        });
+        assert_eq!(Case::change(Language::English, "x", &old, &new).rows.len(), 1);
     }
 
     #[test]

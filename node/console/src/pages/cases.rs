@@ -67,7 +67,8 @@ texts! { struct Words {
 #[template(path = "cases/summary.html")]
 struct Summary {
     words: &'static Words,
-    stages: Stages,
+    /// `None` if the reader cannot know what has become of the proposal.
+    stages: Option<Stages>,
     next: NextStep,
     events: Vec<Event>,
     /// Whether there is a proposal, and neither it nor an entry can be shown.
@@ -160,7 +161,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     }
     let summary = Summary {
         words,
-        stages: stages::of(visit, &file),
+        stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
         next: NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await,
         events: timeline::of(visit, &file),
         is_not_held,

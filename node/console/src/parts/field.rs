@@ -84,13 +84,13 @@ pub(crate) struct Choice {
     pub(crate) label: String,
     pub(crate) note: String,
     pub(crate) is_chosen: bool,
-    /// A link to the page on which the obstacle in its note can be removed.
-    pub(crate) remedy: Option<Cell>,
+    /// A link below the note.
+    pub(crate) link: Option<Cell>,
 }
 
 impl Choice {
     pub(crate) fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
-        Self { value: value.into(), label: label.into(), note: String::new(), is_chosen: false, remedy: None }
+        Self { value: value.into(), label: label.into(), note: String::new(), is_chosen: false, link: None }
     }
 
     /// Explains the choice.

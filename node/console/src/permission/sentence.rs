@@ -61,8 +61,9 @@ impl Access {
         added.retain(|kind| before.is_none_or(|it| !it.records.contains(kind)));
         let is_higher = before.is_none_or(|it| it.up_to < self.up_to);
         let end = before.and_then(|it| it.until).filter(|end| self.until.is_none_or(|until| *end < until));
-        // Further records come with their sources.
-        let has_more_sources = before.is_none_or(|it| !it.has_sources) || is_higher || !added.is_empty();
+        // Whatever else widens, widens the access to sources too.
+        let has_more_sources =
+            before.is_none_or(|it| !it.has_sources) || is_higher || !added.is_empty() || end.is_some();
         let sentences = [
             (self.has_sources && has_more_sources).then(|| words.new_sources.to_owned()),
             is_higher.then(|| fill(words.new_tier, &[&language.term("tier", self.up_to.as_str())])),
@@ -110,7 +111,8 @@ mod tests {
             assert!(narrow().beyond(Language::English, &wide, at).is_empty(), "{beginning}");
         }
         let expired = Access { has_sources: true, ..narrow() };
-        assert_eq!(Access { until: None, ..expired.clone() }.beyond(Language::English, &expired, later).len(), 3);
+        let endless = Access { until: None, ..expired.clone() };
+        assert_eq!([at, later].map(|at| endless.beyond(Language::English, &expired, at).len()), [2, 3]);
     }
 
     #[test]

@@ -35,6 +35,11 @@ async fn a_conversation_survives_an_edit_and_the_new_text_can_be_shared_after_ta
     assert!(read.contains("When was he born") && !read.contains("The quiet title"), "{read}");
     assert_shows(&german, "/news", &format!("{case}#questions"));
 
+    french.send(&format!("{page}/edit?page=marking"), "marking.handling=never");
+    let excluded = french.get(&page).text;
+    assert!(!excluded.contains(&again) && !excluded.contains(r#"value="DE" checked"#), "{excluded}");
+    french.send(&format!("{page}/edit?page=marking"), "marking.releasable_to=DE");
+
     let ballot = setup.table("FR", &proposal).await;
     shown(&german, &format!("/cases/{ballot}"), &format!("{page}#questions")).await;
     assert_shows(&german, &page, "In 1972.");

@@ -55,6 +55,7 @@ async fn the_end_of_a_link_is_chosen_by_its_name() {
         assert!(answer.status == status && answer.text.contains(text), "{name} {more}: {}", answer.text);
     }
     assert_shows(&visitor, &page, "ORLANTE, Mira</label>");
+    assert_eq!(visitor.send(&page, &format!("subject.links[1].name={entry}")).status, 422);
     visitor.send(&page, "subject.links[0].relation=front_for");
     let links = json!([
         { "relation": "front_for", "name": entry, "record": { "list": "agreed", "id": entry } },

@@ -124,8 +124,16 @@ async fn sets_are_tabled_voted_on_and_given_a_measure() {
         2
     );
     let sent = confirm(&visitor, MEASURES, &wrong.text, &chosen[..2], &format!("{measure}&measure.legal_act=Decree+7"));
-    approve(&visitor, "de", &sent.goes_on.expect(&sent.text), 2).await;
+    let assert_rows = |page: &str, date: &str| {
+        let shown = visitor.get(page).text;
+        assert_eq!([">Decree 7<", ">asset freeze<", date].map(|it| shown.matches(it).count()), [2; 3], "{shown}");
+    };
+    let page = sent.goes_on.expect(&sent.text);
+    assert_rows(&page, "Start: 3 May 2026");
+    approve(&visitor, "de", &page, 2).await;
     assert_eq!(visitor.get(MEASURES).text.matches("Decree 7").count(), 2);
+    let asked = setup.ok("DE", Operator, &["measure", "end", "--legal-act", "Decree 7", "--ended", "2026-06-04"]).await;
+    assert_rows(&format!("/approvals/{}", asked["id"].as_str().unwrap()), "End: 4 June 2026");
 
     visitor.act_as("fr-operator-desk-1");
     shown(&visitor, TABLE, "Tabled before, not adopted").await;

@@ -16,13 +16,16 @@ texts! { struct Words {
     title: "What partners had written", "Ce que les partenaires avaient écrit";
     earlier: "Earlier messages", "Messages antérieurs";
     more: "{} more, on the proposal’s page", "{} de plus, sur la page de la proposition";
+    not_shown: "Not shown", "Non affichés";
+    left_out: "Any message that was edited or recalled since, or that you may not see.",
+        "Les messages éventuellement modifiés ou rappelés depuis, ou auxquels vous n’avez pas accès.";
 } }
 
 /// How many of the newest messages are shown.
 const SHOWN_MAX: usize = 10;
 
 /// The messages that the recipients of a reply had sent before it was requested: their heading, their texts and their
-/// marking. `None` for any other approval, and if the reader has none of them.
+/// marking. `None` for any other approval.
 pub(super) async fn answered(
     visit: &Visit,
     approval: &Approval,
@@ -50,5 +53,6 @@ pub(super) async fn answered(
         facts.extend(Fact::several(language.member(record.originator.as_str()), cell));
     }
     let marking = HighestMarking::of(found.iter().map(|it| it.banner.as_str()));
-    Ok((!facts.is_empty()).then(|| (words.title.to_owned(), facts, marking)))
+    facts.push(Fact::new(words.not_shown, words.left_out));
+    Ok(Some((words.title.to_owned(), facts, marking)))
 }

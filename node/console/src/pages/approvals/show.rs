@@ -114,5 +114,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         marking = marking.and(&of_questions);
     }
     name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
-    Ok(PageContent::new(title, marking, &page)?.cautions(super::attention::cautions(language, &approval.cautions)))
+    let mut content = PageContent::new(title, marking, &page)?;
+    // The page of a policy has its status far below what it widens.
+    content.heading.status = page.widening.map(|_| super::status::state(language, &approval));
+    Ok(content.cautions(super::attention::cautions(language, &approval.cautions)))
 }

@@ -17,7 +17,7 @@ use crate::visit::Visit;
 #[derive(Default)]
 pub(super) struct CaseFile {
     pub(super) opened: Option<(Record, ProposalStatus)>,
-    /// The proposal in the address, if the reader has only the opinions on it.
+    /// A partner's proposal in the address, if the reader has only the opinions on it.
     pub(super) discussed: Option<RecordId>,
     /// It has its text if no proposal is opened.
     pub(super) entry: Option<Entry>,
@@ -60,7 +60,11 @@ impl CaseFile {
         let entry = outline.entry;
         let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
         let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
-        if let (CaseId::Proposal(id), None) = (&id, &record) {
+        // An own proposal is missing only for a reader who is not cleared for it.
+        let is_partners = |id: &RecordId| id.originator() != visit.person.member;
+        if let (CaseId::Proposal(id), None) = (&id, &record)
+            && is_partners(id)
+        {
             file.discussed = (!Box::pin(opinions(visit, Some(*id))).await?.is_empty()).then_some(*id);
         }
         file.proposal = record.as_ref().map(|record| record.id).or(file.discussed).or(of_entry).or(latest);
@@ -85,7 +89,7 @@ impl CaseFile {
         let related = |kind| Box::pin(of_case(visit, number.clone(), held, is_tabled, kind));
         (file.evidence, file.opinions, file.requests) = try_join!(
             related(RecordKind::Evidence),
-            Box::pin(opinions(visit, file.proposal)),
+            Box::pin(opinions(visit, held.or(file.proposal.filter(is_partners)))),
             Box::pin(requests(visit, file.entry.as_ref()))
         )?;
         if !file.evidence.is_empty() {

@@ -80,8 +80,8 @@ pub(crate) struct Context<'a> {
     pub(crate) incidents: Vec<Record>,
     /// The entries that the draft links to.
     pub(crate) linked: BTreeMap<EntryId, End>,
-    /// The entries that the name of a new link may mean.
-    pub(crate) found: Vec<End>,
+    /// The entries that the name of a new link may mean, each with what tells it from a namesake.
+    pub(crate) found: Vec<(End, Vec<String>)>,
 }
 
 impl Context<'_> {

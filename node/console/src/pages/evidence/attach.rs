@@ -14,7 +14,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::editor::step_page;
 use crate::pages::editor::task_list::{self, is_editable, share_warning};
 use crate::pages::record_page::own_evidence;
-use crate::parts::{Choice, CompleteForm, Confirm, Item, Search};
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -32,6 +32,11 @@ texts! { pub(super) struct Words {
     gone: "One of your choices is no longer available. Search for it again.",
         "L’un de vos choix n’est plus disponible. Recherchez-le de nouveau.";
     save: "Save", "Enregistrer";
+    view: "View {}", "Consulter {}";
+    readers: "Partners that receive the reference see every entry that it is attached to, and the proposals and \
+        incidents that they know of.",
+        "Les partenaires qui reçoivent la référence voient toutes les inscriptions auxquelles elle est rattachée, \
+        ainsi que les propositions et les incidents dont ils ont connaissance.";
 } }
 
 const ADD: &str = "links";
@@ -40,6 +45,7 @@ const REMOVE: &str = "detach";
 #[derive(Template)]
 #[template(path = "evidence/attach.html")]
 struct Attach {
+    words: &'static Words,
     search: Search,
     nothing: Option<&'static str>,
     /// `None` if there is nothing to tick.
@@ -65,7 +71,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let marking = targets::marking(&all).and(&HighestMarking::of([record.banner.as_str()]));
     let (mut found, mut attached) = (Vec::new(), Vec::new());
     for Target { link, cell, is_available, .. } in all {
-        let choice = Choice::new(link.to_string(), cell.text).note(cell.note);
+        let view = (!cell.to.is_empty()).then(|| Cell::link(fill(words.view, &[&cell.text]), cell.to));
+        let choice = Choice { link: view, ..Choice::new(link.to_string(), cell.text).note(cell.note) };
         if evidence.links.contains(&link) {
             attached.push(choice);
         } else if is_available {
@@ -81,7 +88,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let items = Vec::from_iter(lists.into_iter().filter(|it| !it.choices.is_empty()).map(|it| it.many().into()));
     let confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
     let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm));
-    let page = Attach { search: visit.search(words.search, words.search_hint), nothing, form };
+    let page = Attach { words, search: visit.search(words.search, words.search_hint), nothing, form };
     let content = PageContent::new(words.title, marking, &page)?.caption(&evidence.title);
     let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
     content.cautions(share_warning(language, &record)).with_undecided(visit, record.id).await

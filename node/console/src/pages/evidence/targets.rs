@@ -29,7 +29,7 @@ pub(super) struct Target {
     pub(super) cell: Cell,
     /// The marking of its title. Empty for an entry.
     pub(super) banner: String,
-    /// Whether more evidence can be attached to it: the reader has it, and it was neither taken back nor annulled.
+    /// Whether more evidence can be attached to it: a record that the reader has, or an entry that was not annulled.
     pub(super) is_available: bool,
 }
 

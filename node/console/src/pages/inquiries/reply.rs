@@ -87,8 +87,8 @@ async fn choices(visit: &Visit, own: &[Record], asker: MemberId) -> Result<Vec<C
             Some((AccessLevel::Unknown, _)) => record_page::Words::of(language).unknown,
         };
         let note = format!("{}, {}. {sees}", language.term("record", record.kind.as_str()), record.banner);
-        let remedy = reached.is_none().then(|| marking::link(language, record, &visit.path));
-        Choice { remedy, ..Choice::new(record.id.to_string(), language.record_title(record)).note(note) }
+        let link = reached.is_none().then(|| marking::link(language, record, &visit.path));
+        Choice { link, ..Choice::new(record.id.to_string(), language.record_title(record)).note(note) }
     };
     Ok(own.iter().map(choice).collect())
 }

@@ -3,7 +3,7 @@
 //! Delisting requests and their refusals are shown among them.
 
 use askama::Template;
-use comity_client::answer::{AccessLevel, Reached, Record, RecordFilter, ShareRequest};
+use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordFilter, ShareRequest};
 use comity_core::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
 use comity_core::marking::Marking;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
@@ -52,6 +52,8 @@ texts! { pub(super) struct Words {
     unshared: "The current version of the proposal is not shared with {}. Your replies arrive without it.",
         "La version actuelle de la proposition n’est pas partagée avec {}. Vos réponses sont transmises sans elle.";
     share_again: "Share the proposal again", "Partager de nouveau la proposition";
+    not_named: "The marking of the proposal does not name this partner.",
+        "Le marquage de la proposition ne désigne pas ce partenaire.";
 } }
 
 /// How many of the newest are shown with a proposal, and how many are fetched at once.
@@ -126,7 +128,12 @@ pub(super) async fn conversation(
     }
     let form = proposal.and_then(|proposal| offer(visit, proposal, &askers));
     let own = proposal.filter(|proposal| form.is_some() && proposal.originator == visit.person.member);
-    let share_again = own.and_then(|own| share_again(visit, own, &askers));
+    let mut share_again = own.and_then(|own| share_again(visit, own, &askers));
+    if let Some(own) = own.filter(|_| share_again.is_some())
+        && let ProposalStatus::Annulled { .. } = ProposalStatus::of(visit.node(), own).await?
+    {
+        share_again = None;
+    }
     Ok(Conversation { words, messages, earlier, share_again, form, banners })
 }
 
@@ -134,10 +141,14 @@ pub(super) async fn conversation(
 fn share_again(visit: &Visit, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let lacking = parties.iter().filter(|party| proposal.all_shares.iter().all(|share| share.party != **party));
-    let codes = Vec::from_iter(lacking.map(MemberId::as_str));
+    let codes = Vec::from_iter(lacking.filter(|party| is_named(proposal, party)).map(MemberId::as_str));
     let to = address(&format!("/proposals/{}/share", proposal.id), codes.iter().map(|code| ("parties", *code)));
     (!codes.is_empty())
         .then(|| (fill(words.unshared, &[&language.the_states(&codes)]), Cell::button(words.share_again, to)))
+}
+
+fn is_named(proposal: &Record, party: &MemberId) -> bool {
+    proposal.marking().is_some_and(|marking| marking.releasable_to.contains(party))
 }
 
 /// An opinion with its text.
@@ -186,7 +197,10 @@ fn offer(visit: &Visit, proposal: &Record, askers: &[MemberId]) -> Option<Answer
     }
     let form = visit.form_to(&format!("/proposals/{}/say", proposal.id));
     let (choices, label) = if is_own {
-        let choices = askers.iter().map(|asker| Choice::new(asker.as_str(), language.member(asker.as_str())).chosen());
+        let choices = askers.iter().map(|asker| {
+            let choice = Choice::new(asker.as_str(), language.member(asker.as_str()));
+            if is_named(proposal, asker) { choice.chosen() } else { choice.note(words.not_named) }
+        });
         (visit.choices("parties", words.to, choices.collect()).many(), words.text)
     } else {
         let stances = [

@@ -69,7 +69,7 @@ pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[Membe
         let mut choice = Choice::new(format!("{}.{}", record.id, record.etag), language.record_title(record));
         if !others.is_empty() {
             note.push(fill(words.not_named, &[&language.the_states(others.iter().map(MemberId::as_str))]));
-            choice.remedy = Some(marking::link(language, record, &visit.path));
+            choice.link = Some(marking::link(language, record, &visit.path));
         }
         choice.note(note.join(" "))
     };

@@ -70,8 +70,7 @@ pub(in crate::pages) async fn section(
 ) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let proposal = record.own_proposal().ok();
-    let mut conversation = conversation(visit, record.id, Some(record)).await?;
-    conversation.share_again.take_if(|_| is_annulled(status));
+    let conversation = conversation(visit, record.id, Some(record)).await?;
     let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(conversation.banners.iter().map(String::as_str));
     let marking = HighestMarking::of(banners);

@@ -14,13 +14,16 @@ texts! { struct Words {
         "Verrait le texte avec votre évaluation, sans vos sources.";
     read_all: "Would see the text with your assessment and your sources.",
         "Verrait le texte avec votre évaluation et vos sources.";
-    read_evidence: "Would see the description, but not who holds the material.",
-        "Verrait la description, mais pas le détenteur de la pièce.";
-    read_evidence_sources: "Would see the description, who holds the material, and its fingerprint.",
-        "Verrait la description, le détenteur de la pièce et son empreinte.";
     nothing: "Would see nothing. {}", "Ne verrait rien. {}";
     unknown: "Would see a part that this version of the console cannot describe.",
         "Verrait une partie que cette version de la console ne sait pas décrire.";
+    read_evidence: "Would see the description, the grades and the entries that it concerns, but not who holds the \
+        material.",
+        "Verrait la description, la cotation et les inscriptions concernées, mais pas le détenteur de la pièce.";
+    read_evidence_sources: "Would see the description, the grades, the entries that it concerns, who collected and \
+        holds the material, and its fingerprint.",
+        "Verrait la description, la cotation, les inscriptions concernées, qui a recueilli et détient la pièce, et son \
+        empreinte.";
 } }
 
 pub(super) fn would_see(language: Language, reached: &Reached, has_assessment: bool) -> String {

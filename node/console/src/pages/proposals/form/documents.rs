@@ -35,8 +35,8 @@ texts! { struct Words {
 } }
 
 const LIST: &str = "subject.identifiers";
-/// A word of this length is a number or a date by itself.
-const WHOLE_MIN_CHARS: usize = 7;
+/// A word of this length is a number by itself.
+const WHOLE_MIN_CHARS: usize = 6;
 /// The longest code of a register or a series, such as `HRB`.
 const CODE_MAX_CHARS: usize = 3;
 
@@ -102,12 +102,22 @@ fn is_bare(text: &str) -> bool {
         part.chars().all(char::is_alphabetic) && (is_word || is_country)
     };
     let is_whole = |word: &&str| word.chars().count() >= WHOLE_MIN_CHARS;
+    let words = Vec::from_iter(text.split_whitespace());
+    let has_label = match words.as_slice() {
+        [first, second, ..] => {
+            let may_be_country = first.len() > 2 || second.starts_with(char::is_alphabetic);
+            matches!(first.trim_end_matches('.'), "NO" | "NR" | "ID")
+                || may_be_country && CountryCode::of_text(first).is_some()
+        }
+        _ => false,
+    };
     // A number of Hong Kong has its check digit in brackets.
     let has_remark = text.split('(').skip(1).any(|rest| rest.chars().take_while(|c| *c != ')').count() > 1);
     !(text.contains([',', '،', ';', ':', '°', 'º', '№', '#'])
         || has_remark
-        || text.split_whitespace().filter(is_whole).count() > 1
-        || text.split('/').filter(is_whole).count() > 1
+        || has_label
+        || words.iter().rev().skip(1).any(is_whole)
+        || text.contains('/') && parts.iter().copied().filter(is_whole).count() > 1
         || parts.len() > 1 && parts.iter().enumerate().any(is_prose))
 }
 
@@ -126,7 +136,8 @@ mod tests {
         }
         let more = "N0012345, Syria, expires 12 May 2029|N0012345 (Syria)|N0012345 SYRIA|N0012345/SYR|No. 12345|\
             N° 12345|Passport: N0012345|N0012345 exp 2029|N0012345 12.05.2029|N0012345 N0054321|N0012345/N0054321|\
-            N0012345 (2029)|N0012345 سوريا";
+            N0012345 (2029)|N0012345 سوريا|N0012345 EXP 2029|N0012345 12 MAY 2029|N0012345 05/29|\
+            SYR N0012345|SY N0012345|NO. 12345|123456 654321";
         for text in more.split('|') {
             assert!(!is_bare(text), "{text}");
         }

@@ -34,6 +34,8 @@ texts! { struct Words {
     choose: "Select who is meant.", "Sélectionnez la personne ou l’entité dont il s’agit.";
     no_entry: "No entry has this number, or it was annulled. Search for the name instead.",
         "Aucune inscription ne porte ce numéro, ou elle a été annulée. Recherchez plutôt le nom.";
+    not_here: "To link to an entry, remove this link and add a new one.",
+        "Pour créer un lien vers une inscription, supprimez ce lien et ajoutez-en un nouveau.";
 } }
 
 /// The name of the step that has the links.
@@ -48,8 +50,19 @@ const SEARCH: &str = "search";
 pub(crate) async fn look_up(context: &mut Context<'_>, links: &[Link]) -> Result<(), Problem> {
     let visit = context.visit;
     context.linked = Entry::ends(visit.node(), links.iter().filter_map(Link::number).collect()).await?;
-    context.found = entry_search::ends(visit, visit.typed(NEW_NAME)).await?;
+    let ends = entry_search::ends(visit, visit.typed(NEW_NAME)).await?;
+    let numbers = Vec::from_iter(ends.iter().filter_map(|end| end.entry.clone()));
+    let entries = Entry::with_texts(visit.node(), &numbers).await?;
+    context.found = ends.into_iter().zip(entries.iter().map(|entry| particulars(visit.language, entry))).collect();
     Ok(())
+}
+
+/// What tells namesakes apart: dates of birth, nationalities and a position.
+fn particulars(language: Language, entry: &Entry) -> Vec<String> {
+    let Ok(subject) = entry.text().map(|text| text.subject) else { return Vec::new() };
+    let dates = subject.birth_dates.iter().map(|date| language.dates(*date));
+    let countries = subject.nationalities.iter().map(|country| language.member(country.as_str()).to_owned());
+    dates.chain(countries).chain(subject.positions.first().cloned()).collect()
 }
 
 /// The link to the results, if the form was sent to search and not to be saved.
@@ -65,7 +78,7 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
         let field = format!("{at}.name");
         let end = link.filter(|it| !it.has_name()).and_then(|it| context.linked.get(&it.number()?));
         let name = match end {
-            Some(end) => Input::one(&field, words.name, vec![choice(language, name.to_owned(), end)], name),
+            Some(end) => Input::one(&field, words.name, vec![choice(language, name.to_owned(), end, &[])], name),
             None => Input::line(&field, words.name, name),
         };
         vec![Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation), name]
@@ -82,15 +95,18 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
     groups
 }
 
-fn choice(language: Language, value: String, end: &End) -> Choice {
+fn choice(language: Language, value: String, end: &End, particulars: &[String]) -> Choice {
     let Cell { text, note, .. } = end_cell(language, end);
-    Choice::new(value, text).note(note)
+    Choice::new(value, text).note([&[note], particulars].concat().join(", "))
 }
 
 /// The entries that were found, and the typed name by itself.
 fn candidates(context: &Context<'_>) -> Vec<Choice> {
     let (language, name) = (context.visit.language, context.visit.typed(NEW_NAME));
-    let found = context.found.iter().filter_map(|end| Some(choice(language, end.entry.as_ref()?.to_string(), end)));
+    let found = context
+        .found
+        .iter()
+        .filter_map(|(end, more)| Some(choice(language, end.entry.as_ref()?.to_string(), end, more)));
     let words = Words::of(language);
     let unlisted = Choice::new(name, fill(words.unlisted, &[name])).note(words.published);
     found.chain((!name.is_empty() && entry_number(name).is_none()).then_some(unlisted)).collect()
@@ -117,6 +133,10 @@ pub(super) fn read(reader: &mut Reader, stored: &[Link]) -> Vec<Link> {
         let position = at.split(['[', ']']).nth(1).and_then(|number| number.parse::<usize>().ok());
         let record = match position.and_then(|at| stored.get(at)).filter(|before| before.name == name) {
             Some(before) => before.record.clone(),
+            None if position.is_some() && entry_number(&name).is_some() => {
+                reader.wrong(&format!("{at}.name"), Words::of(reader.language).not_here);
+                None
+            }
             None => name.parse().ok().map(|entry| SourceRecord::of_entry(&entry)),
         };
         Some(Link { relation: relation?, name, record })
