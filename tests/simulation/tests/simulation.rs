@@ -106,12 +106,13 @@ fn deliberate_faults_are_found() {
         };
         // The search begins at the seed that found it last, which saves minutes.
         let first = match fault {
-            Fault::CountTheUnheard | Fault::HearTheExpelled | Fault::KeepVotesOfTheExpelled => 6,
-            Fault::ApplyTwice => 11,
-            Fault::OnePersonIsEnough => 12,
-            Fault::HoldsHoldNothing => 15,
-            Fault::ForgetVote => 38,
-            Fault::AnswerBeforeSync => 100,
+            Fault::SkipSignatureCheck | Fault::ReplaceSilently | Fault::CountTheAbsent | Fault::CountTheUnheard => 2,
+            Fault::HoldsHoldNothing => 6,
+            Fault::ApplyTwice => 12,
+            Fault::OnePersonIsEnough => 21,
+            Fault::HearTheExpelled | Fault::KeepVotesOfTheExpelled => 24,
+            Fault::AnswerBeforeSync => 50,
+            Fault::ForgetVote => 69,
             _ => 1,
         };
         let search = |seeds| run_seeds(seeds, |seed| plan(seed).with_fault(Some(*fault)), true, |_, _, _| {});
@@ -134,13 +135,13 @@ fn deliberate_faults_are_found() {
 #[test]
 #[ignore = "slow"]
 fn a_commit_without_a_quorum_is_found() {
-    let seeds = tries(10).to_string();
-    let simulate = |more: &[&str]| {
+    let simulate = |seeds: &str, more: &[&str]| {
         let mut simulate = std::process::Command::new(env!("CARGO_BIN_EXE_simulate"));
-        simulate.args(["--seeds", &seeds, "--voters", "3"]).args(more).output().unwrap()
+        simulate.args(["--seeds", seeds, "--voters", "3"]).args(more).output().unwrap()
     };
-    assert!(simulate(&[]).status.success());
-    let found = simulate(&["--fault", "commit-without-quorum"]);
+    assert!(simulate(&tries(24).to_string(), &[]).status.success());
+    // The search ends at the first seed that finds it.
+    let found = simulate("24", &["--fault", "commit-without-quorum"]);
     let said = String::from_utf8_lossy(&[found.stdout, found.stderr].concat()).into_owned();
     // The process either ends with a panic, or reports the failure and continues.
     assert!(said.contains("panicked") || said.contains("FAILED"), "{said}");
