@@ -357,8 +357,9 @@ async fn an_action_whose_answer_was_withheld_is_recorded_later() {
         let proposal = setup.draft("DE", &[]).await;
         let ballot = setup.table("DE", &proposal).await;
         setup.ballot("FR", &ballot, |_| true).await;
-        // Make only this call. The command would read the ballot first.
+        // Only one call may meet the fault. The connection's own leaf is written before, with its first call.
         let mut ballots = BallotServiceClient::new(channel(&setup, Role::Operator, "desk-1").await);
+        ballots.list_ballots(v1::ListBallotsRequest::default()).await.unwrap();
         let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
         let request = v1::AcknowledgeBallotRequest { ballot: ballot.clone(), ..Default::default() };
         let told = ballots.acknowledge_ballot(request).await.unwrap_err();
