@@ -5,8 +5,10 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use comity_core::same_subject::{Decision, Group, Groups, Profile};
+use comity_core::designation::Designation;
+use comity_core::same_subject::{Candidate, Decision, Group, Groups, Profile};
 use comity_import::{Format, Progress, read};
+use comity_names::{IndexedList, KeptPairs, NameIndex};
 use comity_testkit::{Need, need};
 
 /// The complete lists that states published.
@@ -19,17 +21,21 @@ const LISTS: &[(&str, &str)] = &[
 ];
 
 fn profiles() -> Vec<Profile> {
+    designations().iter().map(Profile::of).collect()
+}
+
+fn designations() -> Vec<Designation> {
     let folder = PathBuf::from(need(Need::Data("data/lists")));
-    let mut profiles = Vec::new();
+    let mut all = Vec::new();
     for (format, file) in LISTS {
         let (format, files) = (format.parse::<Format>().unwrap(), [folder.join(file)]);
         let mut take = |designation| {
-            profiles.push(Profile::of(&designation));
+            all.push(designation);
             Ok(())
         };
         read(format, format.list_in(&files).parse().unwrap(), &files, &Progress::default(), &mut take).unwrap();
     }
-    profiles
+    all
 }
 
 fn lists(group: &Group) -> BTreeSet<&str> {
@@ -87,4 +93,25 @@ fn cross_references_group_records_of_different_lists() {
         assert_eq!(lists(group).len(), group.records().count(), "no list has one subject twice");
         assert!(!group.joins().is_empty());
     }
+}
+
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn an_index_for_each_list_finds_the_pairs_of_one_index_for_all() {
+    let designations = designations();
+    let profiles = Vec::from_iter(designations.iter().map(Profile::of));
+    let indexes = Vec::from_iter(designations.chunk_by(|a, b| a.record.list == b.record.list).map(|list| {
+        let mut index = NameIndex::default();
+        list.iter().for_each(|designation| index.add(&designation.subject));
+        index
+    }));
+    let lists = indexes.iter().zip(profiles.chunk_by(|a, b| a.record().list == b.record().list));
+    let lists = Vec::from_iter(lists.map(|(index, it)| IndexedList { index, profiles: it.iter().map(Some).collect() }));
+    let groups = Groups::new(profiles.clone(), &[]);
+    let subjects = |it: &Candidate| BTreeSet::from([&it.a, &it.b].map(|record| groups.position(record)));
+    let found = KeptPairs::default().candidates(&groups, &lists, |_| true, usize::MAX);
+    let found = BTreeSet::from_iter(found.iter().map(subjects));
+    let mut missed = comity_names::candidates(&groups, |_| true, usize::MAX);
+    missed.retain(|candidate| !found.contains(&subjects(candidate)));
+    assert_eq!(missed, [], "{} were found", found.len());
 }

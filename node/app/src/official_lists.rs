@@ -8,6 +8,7 @@ mod entry_gaps;
 pub(crate) mod gap_drafts;
 pub(crate) mod gap_report;
 pub(crate) mod gaps;
+mod indexing;
 mod judgements;
 mod kept;
 pub(crate) mod matches;
@@ -37,10 +38,12 @@ use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::subject::{Slug, SourceRecord, Subject};
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
+use comity_names::KeptPairs;
 use comity_store::NationalStore;
 use comity_store::official::{Change, Import, ImportError, Imported, NewSnapshot, Snapshot, Version};
 use futures::Stream;
 use futures::stream::try_unfold;
+use tokio::sync::Notify;
 
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
@@ -77,6 +80,9 @@ pub struct Fields {
     ballots: Ballots,
     approvals: Approvals,
     kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
+    pairs: Arc<tokio::sync::Mutex<KeptPairs>>,
+    /// Notified when an import has ended.
+    imported: Arc<Notify>,
     /// A cache for `is_id_reused`: for a record and the time of a decision, the snapshot that was checked and the
     /// result.
     reused_ids: tokio::sync::Mutex<BTreeMap<(SourceRecord, Timestamp), (u64, bool)>>,
@@ -139,6 +145,7 @@ pub struct ListImport {
     what: ImportOptions,
     author: SpiffeId,
     taken: u64,
+    ended: Arc<Notify>,
 }
 
 impl ListImport {
@@ -190,7 +197,9 @@ impl ListImport {
             author: self.author,
             at: comity_system::now(),
         };
-        Ok(self.import.finish(new, anyway).await?)
+        let imported = self.import.finish(new, anyway).await?;
+        self.ended.notify_one();
+        Ok(imported)
     }
 }
 
@@ -213,6 +222,8 @@ impl OfficialLists {
             ballots,
             approvals,
             kept: tokio::sync::Mutex::default(),
+            pairs: Arc::default(),
+            imported: Arc::default(),
             reused_ids: tokio::sync::Mutex::default(),
             deciding: tokio::sync::Mutex::default(),
             drafting: tokio::sync::Mutex::default(),
@@ -252,7 +263,7 @@ impl OfficialLists {
         }
         violations.into_result()?;
         let import = self.store.official_lists().begin(what.list.clone()).await?;
-        Ok(ListImport { import, what, author: author.clone(), taken: 0 })
+        Ok(ListImport { import, what, author: author.clone(), taken: 0, ended: Arc::clone(&self.imported) })
     }
 
     /// The newest snapshot of each list or, of one list, the snapshots below a number, newest first.

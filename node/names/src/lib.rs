@@ -17,6 +17,7 @@ mod garbled;
 mod holders;
 mod index;
 mod inside;
+mod kept_pairs;
 mod letters;
 pub mod list_age;
 mod listed;
@@ -36,6 +37,7 @@ mod word;
 mod word_counts;
 
 pub use self::customer::Customer;
+pub use self::kept_pairs::{IndexedList, KeptPairs};
 pub use self::listed::NameIndex;
 pub use self::pairs::candidates;
 pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, add_merged};

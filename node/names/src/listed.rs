@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::hash::BuildHasher as _;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use comity_core::designation::Designation;
 use comity_core::subject::{Subject, SubjectKind};
@@ -24,6 +24,8 @@ pub(crate) type Place = (usize, usize);
 pub struct NameIndex {
     /// Keeps every name ready for comparisons: faster, in several times the memory.
     pub(crate) keeps_names: bool,
+    /// Tells this index from every other, and from itself before a subject was added.
+    pub(crate) identity: Arc<()>,
     subjects: u32,
     /// The subjects whose list does not say whether they are people.
     without_kind: BTreeSet<usize>,
@@ -85,6 +87,12 @@ impl NameIndex {
     pub(crate) fn add_names<'a>(&mut self, kind: SubjectKind, names: impl Iterator<Item = &'a String>) {
         names.zip(0..).for_each(|(name, position)| self.add_text(Class::of(kind), name, position, false));
         self.subjects += 1;
+        self.identity = Arc::default();
+    }
+
+    /// Indexes the words now, so that the first use does not wait. It blocks.
+    pub fn prepare(&self) {
+        self.classes().for_each(drop);
     }
 
     fn add_text(&mut self, class: Class, name: &str, position: u32, is_derived: bool) {

@@ -1,5 +1,7 @@
 //! Finds records of different subjects with similar names.
 
+use std::borrow::Cow;
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use comity_core::same_subject::{Candidate, Candidates, Group, Groups, Profile, SimilarNames};
@@ -13,8 +15,8 @@ use crate::name::{Class, Name};
 
 /// The lowest score of two names. Below [`SCORE_AT_ALLOWANCE`] they need a date, a country or a programme in common.
 const MIN_SCORE: u8 = 70;
-/// So many names are kept while pairs are sought, because reading a name takes longer than comparing it.
-const KEPT_NAMES_MAX: usize = 8_000;
+/// So many names of a list and class are kept while pairs are sought: reading one takes longer than comparing it.
+const KEPT_NAMES_MAX: usize = 2_000;
 /// What a point of a score takes from the likeness of two names: 0.85 is left at [`SCORE_AT_ALLOWANCE`].
 const LIKENESS_PER_POINT: f64 = 0.0075;
 /// Common words of this rarity hardly occur twice by chance.
@@ -25,35 +27,57 @@ pub fn candidates(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize)
     let profiles: Vec<&Profile> = groups.all().iter().flat_map(Group::profiles).collect();
     let (mut index, mut found) = (NameIndex::default(), Candidates::new(groups, matters));
     profiles.iter().for_each(|profile| index.add_profile(profile));
-    index.add_pairs(&|at| profiles.get(at).copied(), &mut found);
+    let mut read = ReadNames::default();
+    for own in found.mattering() {
+        let other_at = |at: usize| profiles.get(at).copied().filter(|other| found.compares_names(own, other));
+        for (other, candidate) in index.pairs(&Sought::new(own), &other_at, &mut read) {
+            found.add([own, other], Cow::Owned(candidate));
+        }
+    }
     found.best(max)
 }
 
+/// A record whose pairs are sought. Its names are read once for each class, however many lists are searched.
+pub(crate) struct Sought<'a> {
+    profile: &'a Profile,
+    forms: [OnceCell<Vec<Form<'a>>>; 3],
+}
+
+/// For each class, the names of one index that were read last.
+pub(crate) type ReadNames<'a> = [FxHashMap<usize, Vec<Form<'a>>>; 3];
+
+impl<'a> Sought<'a> {
+    pub(crate) fn new(profile: &'a Profile) -> Self {
+        Self { profile, forms: Default::default() }
+    }
+}
+
 impl NameIndex {
-    fn add_profile(&mut self, profile: &Profile) {
+    pub(crate) fn add_profile(&mut self, profile: &Profile) {
         self.add_names(profile.kind(), profile.names().iter());
     }
 
-    /// Adds the pairs of a record that matters and one of this index. `profile_at` gives the record of an indexed subject.
-    pub fn add_pairs<'a>(&self, profile_at: &dyn Fn(usize) -> Option<&'a Profile>, found: &mut Candidates<'a>) {
-        let mattering = found.mattering();
-        if mattering.is_empty() {
-            return;
-        }
-        for names in self.classes().filter(|names| !names.index.is_empty()) {
-            let (class, mut kept) = (names.index.class, FxHashMap::default());
+    /// The records of this index that may be the same subject. `other_at` gives those that are to be compared.
+    pub(crate) fn pairs<'a, 'b>(
+        &'a self,
+        sought: &Sought<'_>,
+        other_at: &dyn Fn(usize) -> Option<&'b Profile>,
+        read: &mut ReadNames<'a>,
+    ) -> Vec<(&'b Profile, Candidate)> {
+        let (own, mut found) = (sought.profile, Vec::new());
+        for ((names, asked), read) in self.classes().zip(&sought.forms).zip(read) {
+            let class = names.index.class;
             // Some lists call a ship a company.
-            for own in mattering.iter().filter(|own| (own.kind() == SubjectKind::Person) == (class == Class::Person)) {
-                let asked: Vec<Form<'_>> = own.names().iter().flat_map(|written| forms(written, class)).collect();
-                for (subject, pairs) in near(names, &asked) {
-                    if let Some(other) = profile_at(subject).filter(|other| found.compares_names(own, other))
-                        && let Some(best) = best_pair(names, &pairs, &mut kept)
-                    {
-                        found.add_names([own, other], &best);
-                    }
-                }
+            if names.index.is_empty() || (own.kind() == SubjectKind::Person) != (class == Class::Person) {
+                continue;
             }
+            let asked = asked.get_or_init(|| own.names().iter().flat_map(|written| forms(written, class)).collect());
+            found.extend(near(names, asked).into_iter().filter_map(|(subject, pairs)| {
+                let other = other_at(subject)?;
+                Some((other, Candidate::by_names([own, other], &best_pair(names, &pairs, read)?)?))
+            }));
         }
+        found
     }
 }
 

@@ -54,8 +54,7 @@ impl Screener {
         let mut index = NameIndex::default();
         index.keeps_names = true;
         subjects.iter().for_each(|(subject, _)| index.add(subject));
-        // So that the first customer does not wait.
-        index.classes().for_each(drop);
+        index.prepare();
         Self { subjects, index }
     }
 

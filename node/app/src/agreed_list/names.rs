@@ -115,11 +115,6 @@ impl AgreedNames {
         self.all.len() - self.indexed.len()
     }
 
-    /// The profile of a subject of the index, if that is on the list.
-    pub(crate) fn profile(&self, at: usize) -> Option<&Profile> {
-        self.indexed.get(at)?.1.as_ref()
-    }
-
     /// The profiles of the entries that are on the list.
     pub(crate) fn profiles(&self) -> impl Iterator<Item = &Profile> {
         self.indexed.iter().filter_map(|(_, profile)| profile.as_ref())

@@ -3,18 +3,21 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use comity_core::Timestamp;
+use comity_core::edtf::PartialDate;
 use comity_core::same_subject::{Decision, Groups, Profile};
 use comity_core::scope::Scope;
-use comity_names::NameIndex;
+use comity_names::{IndexedList, NameIndex};
 use comity_store::official::Snapshot;
 
 use crate::agreed_list::names::AgreedNames;
 
-/// All records that an official list has or had.
-#[derive(Default)]
-pub(super) struct ImportedRecords {
-    /// The newest snapshot of each list.
-    pub(super) snapshots: Vec<Snapshot>,
+/// All records that one official list has or had.
+pub(super) struct ImportedList {
+    /// Its newest snapshot.
+    pub(super) snapshot: Snapshot,
+    /// The days still to come on which it removes records.
+    pub(super) later_delistings: Vec<PartialDate>,
     pub(super) index: NameIndex,
     /// In the order of the index.
     pub(super) profiles: Vec<Profile>,
@@ -24,7 +27,7 @@ pub(super) struct ImportedRecords {
 
 /// The subjects of all lists.
 pub(super) struct Joined {
-    pub(super) imported: Arc<ImportedRecords>,
+    pub(super) imported: Vec<Arc<ImportedList>>,
     pub(super) agreed: Arc<AgreedNames>,
     /// The position of the last judgement.
     pub(super) judged: u64,
@@ -36,4 +39,27 @@ pub(super) struct Joined {
     pub(super) lapsed_rules: Vec<String>,
     /// For the position of each subject that a rule is about: whether it is in the scope, and why.
     pub(super) standing: HashMap<usize, (bool, Arc<str>)>,
+}
+
+impl ImportedList {
+    /// Whether reading it again would give the same.
+    pub(super) fn is_current(&self, newest: &[Snapshot], now: Timestamp) -> bool {
+        newest.contains(&self.snapshot) && self.later_delistings.iter().all(|day| day.is_after(now))
+    }
+}
+
+impl Joined {
+    pub(super) fn snapshots(&self) -> Vec<Snapshot> {
+        self.imported.iter().map(|list| list.snapshot.clone()).collect()
+    }
+
+    /// The imported lists and the agreed one.
+    pub(super) fn lists(&self) -> Vec<IndexedList<'_>> {
+        let imported = self
+            .imported
+            .iter()
+            .map(|it| IndexedList { index: &it.index, profiles: it.profiles.iter().map(Some).collect() });
+        let profiles = self.agreed.indexed.iter().map(|(_, profile)| profile.as_ref()).collect();
+        imported.chain([IndexedList { index: &self.agreed.index, profiles }]).collect()
+    }
 }

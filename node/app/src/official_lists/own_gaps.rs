@@ -61,7 +61,7 @@ impl OfficialLists {
         let has_index = self
             .kept
             .try_lock()
-            .is_ok_and(|kept| kept.as_ref().is_some_and(|joined| joined.imported.snapshots == versions.snapshots));
+            .is_ok_and(|kept| kept.as_ref().is_some_and(|joined| joined.snapshots() == versions.snapshots));
         let (lists, person) = (self.clone(), person.clone());
         let comparison = tokio::spawn(async move { lists.compare(&person).await });
         match tokio::time::timeout(if has_index { patience.max(SHORT_WAIT) } else { patience }, comparison).await {

@@ -12,7 +12,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::ImportedRecords;
+use crate::official_lists::kept::ImportedList;
 
 /// The result of a screening.
 #[derive(Debug, Default)]
@@ -49,16 +49,19 @@ impl OfficialLists {
     pub async fn screen(&self, customer: Customer) -> Result<Screened, AppError> {
         loop {
             let (joined, asked) = (self.joined().await?, customer.clone());
-            let (agreed, imported) = (Arc::clone(&joined.agreed), Arc::clone(&joined.imported));
+            let indexed = Arc::clone(&joined);
             let leads = tokio::task::spawn_blocking(move || {
-                [&joined.agreed.index, &joined.imported.index].map(|index| index.leads(&asked, DEFAULT_MIN_SCORE))
+                let imported = indexed.imported.iter().map(|list| list.index.leads(&asked, DEFAULT_MIN_SCORE));
+                (indexed.agreed.index.leads(&asked, DEFAULT_MIN_SCORE), Vec::from_iter(imported))
             });
-            let [in_agreed, in_imported] = leads.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
-            let mut screened = Screened { left_out: agreed.left_out(), ..Screened::default() };
-            screened.add(&customer, &self.entries_at(&agreed, in_agreed.subjects()).await?, in_agreed);
-            screened.add(&customer, &self.records_at(&imported, in_imported.subjects()).await?, in_imported);
+            let (in_agreed, in_imported) = leads.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
+            let mut screened = Screened { left_out: joined.agreed.left_out(), ..Screened::default() };
+            screened.add(&customer, &self.entries_at(&joined.agreed, in_agreed.subjects()).await?, in_agreed);
+            for (list, leads) in joined.imported.iter().zip(in_imported) {
+                screened.add(&customer, &self.records_at(list, leads.subjects()).await?, leads);
+            }
             // INVARIANT: the records that were read are those of the index. Otherwise an import could hide a hit.
-            if self.snapshots(None, None).await? == imported.snapshots {
+            if self.snapshots(None, None).await? == joined.snapshots() {
                 return Ok(screened);
             }
         }
@@ -77,7 +80,7 @@ impl OfficialLists {
         Ok(listed)
     }
 
-    async fn records_at(&self, imported: &ImportedRecords, positions: Vec<usize>) -> Result<Listed, AppError> {
+    async fn records_at(&self, imported: &ImportedList, positions: Vec<usize>) -> Result<Listed, AppError> {
         let (mut listed, lists, now) = (Listed::new(), self.store.official_lists(), comity_system::now());
         let retired = self.retired().await?;
         for at in positions {

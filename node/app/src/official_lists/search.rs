@@ -1,8 +1,9 @@
 //! Finds subjects by name or by record, and pairs of subjects that may be the same.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use comity_core::same_subject::{Candidate, Candidates, Group, Profile};
+use comity_core::same_subject::{Candidate, Group, Profile};
 use comity_core::subject::SourceRecord;
 use comity_names::{Found, NameSearch};
 
@@ -48,17 +49,16 @@ impl OfficialLists {
     /// The lists cannot be read.
     #[boxed]
     pub async fn match_candidates(&self, all: bool, limit: usize) -> Result<Vec<NamedCandidate>, AppError> {
+        // The lock comes first, so that a call that has waited for it does not bring older lists.
+        let mut pairs = Arc::clone(&self.pairs).lock_owned().await;
         let subjects = self.joined().await?;
         let look = tokio::task::spawn_blocking(move || {
             let matters = |group: &Group| {
-                let first = group.records().next().and_then(|record| subjects.groups.position(record));
-                let in_scope = first.and_then(|at| subjects.standing.get(&at)).is_some_and(|(is_in, _)| *is_in);
-                all || in_scope || group.entry().is_some()
+                let first = || group.records().next().and_then(|record| subjects.groups.position(record));
+                let is_in_scope = || first().and_then(|at| subjects.standing.get(&at)).is_some_and(|(is_in, _)| *is_in);
+                all || is_in_scope() || group.entry().is_some()
             };
-            let mut found = Candidates::new(&subjects.groups, matters);
-            subjects.imported.index.add_pairs(&|at| subjects.imported.profiles.get(at), &mut found);
-            subjects.agreed.index.add_pairs(&|at| subjects.agreed.profile(at), &mut found);
-            let found = found.best(limit.min(CANDIDATES_MAX));
+            let found = pairs.candidates(&subjects.groups, &subjects.lists(), matters, limit.min(CANDIDATES_MAX));
             let name = |record: &SourceRecord| {
                 let group = subjects.groups.of(record);
                 group.map(|group| group.name().to_owned()).unwrap_or_default()
@@ -88,12 +88,12 @@ impl OfficialLists {
     pub async fn search_subjects(&self, sought: NameSearch) -> Result<Vec<MatchedSubject>, AppError> {
         let subjects = self.joined().await?;
         let look = tokio::task::spawn_blocking(move || {
-            let Joined { imported, agreed, groups, .. } = &*subjects;
-            let (in_imported, in_agreed) = (imported.index.search(&sought), agreed.index.search(&sought));
+            let searched =
+                Vec::from_iter(subjects.lists().into_iter().map(|it| (it.index.search(&sought), it.profiles)));
             let positions = |of: fn(&Found) -> &BTreeSet<usize>| -> BTreeSet<usize> {
-                let records = of(&in_imported).iter().filter_map(|at| imported.profiles.get(*at));
-                let entries = of(&in_agreed).iter().filter_map(|at| agreed.profile(*at));
-                records.chain(entries).filter_map(|profile| groups.position(profile.record())).collect()
+                let records =
+                    searched.iter().flat_map(|(found, all)| of(found).iter().filter_map(|at| *all.get(*at)?));
+                records.filter_map(|profile| subjects.groups.position(profile.record())).collect()
             };
             let mut found = positions(|found| &found.fitting);
             if found.is_empty() {

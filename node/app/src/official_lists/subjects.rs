@@ -15,7 +15,7 @@ use crate::agreed_list::EntryView;
 use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::official_lists::kept::{ImportedRecords, Joined};
+use crate::official_lists::kept::{ImportedList, Joined};
 use crate::official_lists::{OfficialLists, matches, scopes};
 
 /// Records that are read at a time.
@@ -80,7 +80,7 @@ impl OfficialLists {
             entries,
             names,
             decisions,
-            snapshots: joined.imported.snapshots.clone(),
+            snapshots: joined.snapshots(),
             retired: self.retired().await?,
         })
     }
@@ -109,16 +109,24 @@ impl OfficialLists {
         let judged = self.store.judgements().last_position(&[matches::KIND, scopes::KIND]).await;
         let judged = judged.map_err(InternalError::Store)?;
         let (snapshots, agreed) = (self.snapshots(None, None).await?, self.agreed_list.names().await?);
-        let imported = kept.as_ref().map(|old| Arc::clone(&old.imported)).filter(|old| old.snapshots == snapshots);
-        // What is out of date is freed first.
-        kept.take_if(|old| old.judged != judged || imported.is_none() || !Arc::ptr_eq(&old.agreed, &agreed));
+        let (mut current, now) =
+            (kept.as_ref().map(|old| old.imported.clone()).unwrap_or_default(), comity_system::now());
+        current.retain(|list| list.is_current(&snapshots, now));
+        let has_lists = |old: &Joined| current.len() == snapshots.len() && current.len() == old.imported.len();
+        let outdated =
+            kept.take_if(|old| old.judged != judged || !has_lists(old) || !Arc::ptr_eq(&old.agreed, &agreed));
         if let Some(current) = &*kept {
             return Ok(Arc::clone(current));
         }
-        let imported = match imported {
-            Some(current) => current,
-            None => Arc::new(self.read_imported(snapshots).await?),
-        };
+        // Freeing a large list would block the runtime.
+        tokio::task::spawn_blocking(move || drop(outdated));
+        let mut imported = Vec::new();
+        for snapshot in snapshots {
+            imported.push(match current.iter().find(|list| list.snapshot == snapshot) {
+                Some(list) => Arc::clone(list),
+                None => Arc::new(self.read_list(snapshot).await?),
+            });
+        }
         let decisions: Vec<Decision> = self.match_decisions().await?.into_iter().map(|it| it.decision).collect();
         let (scope, lapsed_rules) = match self.scope().await? {
             Some(version) => self.without_reused_ids(version).await?,
@@ -139,32 +147,26 @@ impl OfficialLists {
         Ok(Arc::clone(kept.insert(Arc::new(joined))))
     }
 
-    async fn read_imported(&self, snapshots: Vec<Snapshot>) -> Result<ImportedRecords, AppError> {
-        let mut records = ImportedRecords::default();
-        for snapshot in &snapshots {
-            self.read_records(snapshot, &mut records).await?;
-        }
-        Ok(ImportedRecords { snapshots, ..records })
-    }
-
-    async fn read_records(&self, snapshot: &Snapshot, records: &mut ImportedRecords) -> Result<(), AppError> {
-        let lists = self.store.official_lists();
+    async fn read_list(&self, snapshot: Snapshot) -> Result<ImportedList, AppError> {
         let (days, now) = (self.days_of(&snapshot.list).await?, comity_system::now());
-        let mut after = String::new();
+        let (index, profiles, gone, later_delistings) = Default::default();
+        let (mut list, mut after) = (ImportedList { snapshot, later_delistings, index, profiles, gone }, String::new());
         loop {
-            let found = lists.designations(&snapshot.list, snapshot.number, &after, STEP_ROWS).await;
-            let found = found.map_err(InternalError::Store)?;
-            let Some((last, _)) = found.last() else { return Ok(()) };
+            let (stored, Snapshot { list: name, number, .. }) = (self.store.official_lists(), &list.snapshot);
+            let found = stored.designations(name, *number, &after, STEP_ROWS).await.map_err(InternalError::Store)?;
+            let Some((last, _)) = found.last() else { return Ok(list) };
             after.clone_from(&last.record.id);
             for (designation, gone) in found {
                 let mut profile = Profile::of(&designation);
+                list.later_delistings.extend(profile.delisted_on().filter(|day| day.is_after(now)));
                 profile.ignore_later_delisting(now);
                 if let Some(day) = gone.and_then(|number| days.get(&number)) {
                     profile.delist(*day);
                 }
-                records.gone.extend(gone.map(|_| records.profiles.len()));
-                records.index.add(&designation.subject);
-                records.profiles.push(profile);
+                list.gone.extend(gone.map(|_| list.profiles.len()));
+                list.index.add(&designation.subject);
+                list.profiles.push(profile);
+                tokio::task::consume_budget().await;
             }
         }
     }
@@ -187,11 +189,11 @@ fn profiles_of(agreed: &AgreedNames) -> Vec<Profile> {
 
 /// This joins tens of thousands of records, so it must not block the runtime.
 async fn join(
-    imported: &ImportedRecords,
+    imported: &[Arc<ImportedList>],
     mut profiles: Vec<Profile>,
     decisions: Vec<Decision>,
 ) -> Result<Groups, AppError> {
-    profiles.extend_from_slice(&imported.profiles);
+    imported.iter().for_each(|list| profiles.extend_from_slice(&list.profiles));
     let groups = tokio::task::spawn_blocking(move || Groups::new(profiles, &decisions)).await;
     groups.map_err(|error| InternalError::Stopped(error.to_string()).into())
 }

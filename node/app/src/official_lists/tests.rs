@@ -1,9 +1,12 @@
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use comity_core::gaps::GapKind;
 use comity_core::same_subject::Decision;
 use comity_core::{Marking, Tier};
+use comity_testkit::wait_until;
 use serde_json::json;
+use tokio_util::sync::CancellationToken;
 
 use crate::official_lists::gap_drafts::Drafting;
 use crate::official_lists::gap_report::GapReport;
@@ -116,4 +119,32 @@ async fn a_decision_that_contradicts_others_is_refused_or_withdraws_them() {
     assert_eq!(withdrawn.into_iter().map(|it| it.decision).collect::<Vec<_>>(), [twins.decision]);
     assert_eq!((records().await, lists.match_decisions().await.unwrap().len()), (3, 2));
     decide("us:1", "us:2", false, false).await.unwrap_err();
+}
+
+#[tokio::test]
+async fn an_import_is_read_without_a_search_and_the_other_lists_are_not_read_again() {
+    let (node, shutdown) = (node_with_a_gap().await, CancellationToken::new());
+    let lists = &node.official_lists;
+    tokio::spawn(lists.clone().follow_imports(shutdown.clone()));
+    let kept = async |count: usize| {
+        let joined = async || lists.kept.lock().await.clone().filter(|it| it.imported.len() == count);
+        wait_until("the lists", async || joined().await.ok_or(String::new())).await
+    };
+    let before = kept(1).await;
+
+    let (record, names) = (json!({"list": "uk", "id": "1"}), json!([{"full": "Ada Doe", "kind": "primary"}]));
+    let subject = json!({"kind": "person", "names": names, "source_records": [record]});
+    let document = json!({"record": record, "subject": subject, "delisted_on": "2099-01-15"});
+    let options = ImportOptions { list: "uk".parse().unwrap(), member: None, programmes: Vec::new(), anyway: false };
+    let mut import = lists.begin_import(&operator(), options).await.unwrap();
+    import.put(&[document.to_string().into_bytes()]).await.unwrap();
+    import.finish(1, None, BTreeMap::new(), None).await.unwrap();
+    let after = kept(2).await;
+    assert!(Arc::ptr_eq(&before.imported[0], &after.imported[1]));
+    assert_eq!(lists.match_candidates(false, 10).await.unwrap()[0].names, ["Ada Doe", "DOE, Ada"]);
+
+    // Only the list that removes a record on that day is out of date then.
+    let later = "2099-02-01T00:00:00Z".parse().unwrap();
+    assert_eq!([0, 1].map(|at| after.imported[at].is_current(&after.snapshots(), later)), [false, true]);
+    shutdown.cancel();
 }

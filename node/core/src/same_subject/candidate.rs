@@ -1,5 +1,6 @@
 //! Finds subjects that may be the same, with reasons for and against it. A person must confirm them.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::edtf::DateRange;
@@ -22,6 +23,52 @@ pub struct Candidate {
     pub support: Support,
 }
 
+impl Candidate {
+    /// Whether similar names can make a candidate of two records, whichever subjects they belong to.
+    pub fn is_possible(x: &Profile, y: &Profile) -> bool {
+        let are_on_one_list = x.record().list == y.record().list && x.is_on_its_list() && y.is_on_its_list();
+        // No name makes up for different dates.
+        x.record() != y.record() && !x.dates_differ(y) && (!are_on_one_list || x.has_same_birthday(y))
+    }
+
+    /// Two records with similar names, unless too much is against it. It depends on nothing but the two records.
+    pub fn by_names([x, y]: [&Profile; 2], similar: &SimilarNames<'_>) -> Option<Self> {
+        let SimilarNames { names: [name, other], likeness, is_doubtful, .. } = *similar;
+        let (name, other) = if x.record() < y.record() { (name, other) } else { (other, name) };
+        let circumstances = Circumstances::of(x, y);
+        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
+        let mut because = vec![format!("`{name}` and `{other}` {alike}")];
+        if circumstances.because.is_empty() {
+            because.push("nothing but the name is known to agree".to_owned());
+        }
+        let mut candidate =
+            Self::scored([x, y], 70.0 * similar.weight() + circumstances.score, because, circumstances)?;
+        if is_doubtful && candidate.support == Support::Supported {
+            candidate.doubt("against it: their names differ by more than their spelling".to_owned());
+        }
+        Some(candidate)
+    }
+
+    fn scored(
+        [x, y]: [&Profile; 2],
+        score: f64,
+        mut because: Vec<String>,
+        circumstances: Circumstances,
+    ) -> Option<Self> {
+        (score >= MIN_SCORE).then(|| {
+            let support = Support::given(x, y, &circumstances);
+            because.extend(circumstances.because);
+            let (a, b) = (x.record().min(y.record()).clone(), x.record().max(y.record()).clone());
+            Self { a, b, score: score.min(100.0).round() as u8, because, support }
+        })
+    }
+
+    fn doubt(&mut self, reason: String) {
+        self.because.push(reason);
+        self.support = Support::Against;
+    }
+}
+
 /// What there is beside the names. Only a supported pair may be accepted in a set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Support {
@@ -35,7 +82,10 @@ pub enum Support {
 
 impl Support {
     pub(super) fn of(x: &Profile, y: &Profile) -> Self {
-        let circumstances = Circumstances::of(x, y);
+        Self::given(x, y, &Circumstances::of(x, y))
+    }
+
+    fn given(x: &Profile, y: &Profile, circumstances: &Circumstances) -> Self {
         let has_number = || x.numbers.iter().any(|number| y.numbers.iter().any(|other| number.may_be(other)));
         let is_no_person = x.kind != SubjectKind::Person && y.kind != SubjectKind::Person;
         if circumstances.is_against {
@@ -86,7 +136,7 @@ pub struct Candidates<'a> {
     groups: &'a Groups,
     matters: Vec<bool>,
     /// The most likely pair of records for each pair of subjects.
-    best: BTreeMap<(usize, usize), Candidate>,
+    best: BTreeMap<(usize, usize), Cow<'a, Candidate>>,
     /// The pairs of subjects whose evidence was not applied.
     contested: BTreeSet<(usize, usize)>,
 }
@@ -108,36 +158,28 @@ impl<'a> Candidates<'a> {
 
     /// Whether similar names would be a reason to ask a person about these records.
     pub fn compares_names(&self, x: &Profile, y: &Profile) -> bool {
-        // No name makes up for different dates.
-        if x.dates_differ(y) {
-            return false;
-        }
-        let groups = self.groups.position(x.record()).zip(self.groups.position(y.record()));
-        groups.is_some_and(|(a, b)| self.is_open(a, b) && (!self.are_on_one_list(a, b) || x.has_same_birthday(y)))
+        Candidate::is_possible(x, y) && self.open_by_name(x, y).is_some()
     }
 
-    /// Adds two records for which [`Self::compares_names`] is true, unless too much is against it.
-    pub fn add_names(&mut self, [x, y]: [&Profile; 2], similar: &SimilarNames<'_>) {
-        let SimilarNames { names: [name, other], likeness, is_doubtful, .. } = *similar;
-        let (name, other) = if x.record() < y.record() { (name, other) } else { (other, name) };
-        let Some((a, b)) = self.groups.position(x.record()).zip(self.groups.position(y.record())) else { return };
-        let circumstances = Circumstances::of(x, y);
-        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
-        let mut because = vec![format!("`{name}` and `{other}` {alike}")];
-        if circumstances.because.is_empty() {
-            because.push("nothing but the name is known to agree".to_owned());
+    /// Adds the result of [`Candidate::by_names`], if a person should be asked about the subjects of its records.
+    pub fn add(&mut self, [x, y]: [&Profile; 2], candidate: Cow<'a, Candidate>) {
+        if let Some((a, b)) = self.open_by_name(x, y) {
+            self.keep_best(a, b, candidate);
         }
-        because.extend(circumstances.because);
-        self.keep_best((a, x), (b, y), 70.0 * similar.weight() + circumstances.score, because, is_doubtful);
+    }
+
+    /// The subjects of two records, if similar names are a reason to ask about them.
+    fn open_by_name(&self, x: &Profile, y: &Profile) -> Option<(usize, usize)> {
+        let groups = self.groups.position(x.record()).zip(self.groups.position(y.record()));
+        groups.filter(|&(a, b)| self.is_open(a, b) && (!self.are_on_one_list(a, b) || x.has_same_birthday(y)))
     }
 
     /// The most likely first.
     pub fn best(mut self, max: usize) -> Vec<Candidate> {
         self.doubt_by_other_records();
-        let mut candidates: Vec<Candidate> = self.best.into_values().collect();
+        let mut candidates = Vec::from_iter(self.best.into_values());
         candidates.sort_by(|x, y| (y.score, &x.a, &x.b).cmp(&(x.score, &y.a, &y.b)));
-        candidates.truncate(max);
-        candidates
+        candidates.into_iter().take(max).map(Cow::into_owned).collect()
     }
 
     fn members(&self) -> impl Iterator<Item = GroupMember<'a>> + use<'a> {
@@ -150,27 +192,18 @@ impl<'a> Candidates<'a> {
         a != b && matters && !self.groups.different.contains(&pair(a, b))
     }
 
-    fn keep_best(
-        &mut self,
-        (a, x): GroupMember<'_>,
-        (b, y): GroupMember<'_>,
-        score: f64,
-        mut because: Vec<String>,
-        is_doubtful: bool,
-    ) {
-        let (rounded, first, second) =
-            (score.min(100.0).round() as u8, x.record().min(y.record()), x.record().max(y.record()));
-        let is_better = |old: &Candidate| (rounded, &old.a, &old.b) > (old.score, first, second);
-        if score < MIN_SCORE || !self.best.get(&pair(a, b)).is_none_or(is_better) {
-            return;
+    fn keep_best(&mut self, a: usize, b: usize, new: Cow<'a, Candidate>) {
+        if self.best.get(&pair(a, b)).is_none_or(|old| (new.score, &old.a, &old.b) > (old.score, &new.a, &new.b)) {
+            self.best.insert(pair(a, b), new);
         }
-        let mut support = Support::of(x, y);
-        if is_doubtful && support == Support::Supported {
-            because.push("against it: their names differ by more than their spelling".to_owned());
-            support = Support::Against;
+    }
+
+    /// Adds two records that have more than a name in common. `score` gets what their circumstances count.
+    fn add_for(&mut self, (a, x): GroupMember<'_>, (b, y): GroupMember<'_>, reason: String, score: fn(f64) -> f64) {
+        let circumstances = Circumstances::of(x, y);
+        if let Some(new) = Candidate::scored([x, y], score(circumstances.score), vec![reason], circumstances) {
+            self.keep_best(a, b, Cow::Owned(new));
         }
-        self.best
-            .insert(pair(a, b), Candidate { a: first.clone(), b: second.clone(), score: rounded, because, support });
     }
 
     /// Pairs with evidence that was not applied because it would have joined too much.
@@ -197,10 +230,7 @@ impl<'a> Candidates<'a> {
                     } else {
                         "their names agree only in part"
                     };
-                    let mut because = vec![format!("{}; but {but}", join.because)];
-                    let circumstances = Circumstances::of(x.1, y.1);
-                    because.extend(circumstances.because);
-                    self.keep_best(*x, *y, 85.0 + circumstances.score / 2.0, because, false);
+                    self.add_for(*x, *y, format!("{}; but {but}", join.because), |more| 85.0 + more / 2.0);
                     self.contested.insert(pair(x.0, y.0));
                 }
             }
@@ -220,10 +250,9 @@ impl<'a> Candidates<'a> {
             if candidate.support != Support::Against
                 && let Some(reason) = differing(a, b)
             {
-                candidate.because.push(reason);
-                candidate.support = Support::Against;
+                candidate.to_mut().doubt(reason);
             } else if self.contested.contains(&(a, b)) {
-                candidate.support = Support::Against;
+                candidate.to_mut().support = Support::Against;
             } else if candidate.support == Support::Supported {
                 partners.entry(a).or_default().push(b);
                 partners.entry(b).or_default().push(a);
@@ -233,8 +262,7 @@ impl<'a> Candidates<'a> {
             for partner in &partners {
                 let reason = partners.iter().filter(|other| *other != partner).find_map(|it| differing(*partner, *it));
                 if let Some((candidate, reason)) = self.best.get_mut(&pair(subject, *partner)).zip(reason) {
-                    candidate.because.push(format!("{reason}, and both fit"));
-                    candidate.support = Support::Against;
+                    candidate.to_mut().doubt(format!("{reason}, and both fit"));
                 }
             }
         }
@@ -256,11 +284,8 @@ impl<'a> Candidates<'a> {
             for (i, (x, number)) in holders.iter().enumerate() {
                 for (y, other) in holders.iter().skip(i + 1) {
                     if number.may_be(other) && self.is_open(x.0, y.0) {
-                        let circumstances = Circumstances::of(x.1, y.1);
-                        let mut because =
-                            vec![format!("they have the same {number}, as far as the lists say who issued it")];
-                        because.extend(circumstances.because);
-                        self.keep_best(*x, *y, 75.0 + circumstances.score, because, false);
+                        let reason = format!("they have the same {number}, as far as the lists say who issued it");
+                        self.add_for(*x, *y, reason, |more| 75.0 + more);
                     }
                 }
             }

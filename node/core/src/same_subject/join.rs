@@ -11,7 +11,8 @@ use crate::subject::{SourceRecord, SubjectKind};
 const HOLDERS_CONTESTED: usize = 20;
 
 pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Groups {
-    profiles.sort_unstable_by(|a, b| a.record().cmp(b.record()));
+    // The lists come sorted, which only the stable sort makes use of.
+    profiles.sort_by(|a, b| a.record().cmp(b.record()));
     profiles.dedup_by(|a, b| a.record() == b.record());
     let places: HashMap<&SourceRecord, usize> = profiles.iter().enumerate().map(|(i, p)| (p.record(), i)).collect();
     let decided = |is_same: bool| {
@@ -268,7 +269,7 @@ impl Joined<'_> {
         for (_, among) in &evidence {
             connected.join_all(among);
         }
-        let forbidden = self.forbidden(strength, &mut connected);
+        let forbidden = self.forbidden(strength, &evidence, &mut connected);
         for (because, among) in evidence {
             let records = among.iter().filter_map(|i| self.profiles.get(*i)).map(|p| p.record().clone()).collect();
             let join = Join { because, records };
@@ -282,13 +283,20 @@ impl Joined<'_> {
     }
 
     /// The new sets that would join records that must stay separate.
-    fn forbidden(&mut self, strength: Strength, connected: &mut Sets) -> HashSet<usize> {
+    fn forbidden(&mut self, strength: Strength, evidence: &Evidence, connected: &mut Sets) -> HashSet<usize> {
+        let mut is_touched = vec![false; self.profiles.len()];
+        for first in evidence.iter().filter_map(|(_, among)| among.first()) {
+            is_touched.get_mut(connected.root(*first)).into_iter().for_each(|it| *it = true);
+        }
         let mut forbidden = HashSet::new();
         // For each new set and list, the old set of the first record from that list.
         let mut lists: HashMap<(usize, &str), usize> = HashMap::new();
         let mut kinds: HashMap<usize, (bool, bool)> = HashMap::new();
         for (i, profile) in self.profiles.iter().enumerate() {
             let (new, old) = (connected.root(i), self.sets.root(i));
+            if is_touched.get(new) != Some(&true) {
+                continue;
+            }
             let counts = strength != Strength::Judged || profile.record().entry().is_some();
             // A record that was removed from a list may be on it again with another id.
             let is_there = profile.is_on_its_list();
