@@ -118,7 +118,7 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
 }
 
 async fn find(name: String, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let asked = Asked::about(format!("subjects called `{name}`"), "comity import lists");
     let mut found = MatchedSubject::find(&node, &name).await.map_err(|error| asked.refused(error))?;
     let left_out = limit.cut(&mut found, session.output.format());
@@ -144,7 +144,7 @@ pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool,
 }
 
 async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let found = candidates(&session.node().await?, options).await?;
+    let found = candidates(&session.node_for_lists().await?, options).await?;
     let view = CandidatesView { candidates: found };
     session.output.show(&view, |style| {
         let rows = view.candidates.iter().map(|c| {
@@ -168,7 +168,7 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
 async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let DecideOptions { a, b, reason, force } = options;
     let decision = NewMatchDecision { a, b, is_same, reason, force };
-    let node = session.node_for_long().await?;
+    let node = session.node_for_lists().await?;
     let view = MatchDecision::decide(&node, &decision).await.map_err(|error| refused(&decision, error))?;
     let mixed = if is_same { Ok(Vec::new()) } else { MixedText::list(&node, Some(&decision.a)).await };
     let mixed = mixed.unwrap_or_else(|error| {
@@ -229,7 +229,7 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
 }
 
 async fn show(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
     let view = MatchedSubject::get(&node, record).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| {

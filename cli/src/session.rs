@@ -171,6 +171,13 @@ impl<'a> Session<'a> {
         self.connect_within(&context, self.timeout().max(LONG_CALL)).await
     }
 
+    /// Connects for a call that may wait for the node's index of the official lists, and shows that it is running.
+    pub(crate) async fn node_for_lists(&mut self) -> Result<Node, Failure> {
+        let node = self.node_for_long().await?;
+        self.output.working("comparing the lists");
+        Ok(node)
+    }
+
     /// Connects to the node of a context.
     pub(crate) async fn connect(&self, context: &Context) -> Result<Node, Failure> {
         self.connect_within(context, self.timeout()).await

@@ -27,8 +27,7 @@ const RECORDS_SHOWN: usize = 4;
 const RULES_SHOWN: usize = 5;
 
 pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node_for_long().await?;
-    session.output.working("comparing the lists");
+    let node = session.node_for_lists().await?;
     let asked = Asked::about("gaps", "comity import lists");
     let Some(Gaps { gaps, dismissed, idle_rules, .. }) =
         Gaps::all(&node, &filter.to_filter()).await.map_err(|error| asked.refused(error))?
@@ -100,7 +99,7 @@ pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Ses
     let JudgeOptions { gap, reason } = options;
     let look = if reopen { "comity gaps dismissed" } else { "comity gaps" };
     let asked = Asked::about(gap.to_string(), look);
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let judged = if reopen {
         GapJudgement::reopen(&node, gap, &reason).await
     } else {

@@ -170,7 +170,7 @@ pub(super) async fn is_applied(node: &Node) -> Result<bool, Failure> {
 
 /// Adds a subject to the scope.
 pub(super) async fn include(record: SourceRecord, reason: String, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let (mut scope, version) = current(&node).await?;
     scope.exclude.retain(|rule| rule.record != record);
     if !matching::is_known(&node, &record).await? {
@@ -184,7 +184,7 @@ pub(super) async fn include(record: SourceRecord, reason: String, session: &mut 
 
 /// Excludes a subject from the scope.
 pub(super) async fn exclude(record: SourceRecord, reason: String, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let (mut scope, version) = current(&node).await?;
     scope.include.retain(|rule| rule.concern != Concern::Record(record.clone()));
     scope.exclude.retain(|rule| rule.record != record);

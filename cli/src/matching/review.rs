@@ -18,7 +18,7 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
         return Err(Failure::usage("nobody can be asked here: a terminal is needed")
             .next("comity match list, then  comity match same A B --reason TEXT"));
     }
-    let node = session.node().await?;
+    let node = session.node_for_lists().await?;
     let found = candidates(&node, options).await?;
     let (total, mut answered) = (found.len(), 0);
     for (i, candidate) in found.into_iter().enumerate() {

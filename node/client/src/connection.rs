@@ -372,7 +372,7 @@ mod tests {
             let calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok };
             calling.timeout_of(Some(&GrpcMethod::new(service, method))).as_secs()
         };
-        assert_eq!(seconds(true, "comity.v1.SetService", "CastVotes"), 120);
+        assert_eq!(seconds(true, "comity.v1.SetService", "CastVotes"), 600);
         assert_eq!(seconds(true, "comity.v1.ImportService", "ImportList"), 600);
         assert_eq!(seconds(true, "comity.v1.ListService", "ListEntries"), 30);
         assert_eq!(seconds(false, "comity.v1.SetService", "CastVotes"), 30);

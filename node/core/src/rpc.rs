@@ -7,8 +7,10 @@ use crate::Role;
 
 /// Long, because the client parses the list while it sends it.
 const IMPORT_DEADLINE_MS: u64 = 600_000;
-/// For calls with up to 1,000 items.
-const SET_DEADLINE_MS: u64 = 120_000;
+/// For calls with up to 1,000 items, also on a node that is overloaded.
+const SET_DEADLINE_MS: u64 = 600_000;
+/// For a call that may have to wait until all names are indexed or compared.
+const COMPARISON_DEADLINE_MS: u64 = 600_000;
 
 const READERS: &[Role] = &[Role::Operator, Role::Approver];
 const OPERATORS: &[Role] = &[Role::Operator];
@@ -71,26 +73,46 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ImportService/GetDesignation", READERS, ["opened it in an official list", "ouverture dans une liste officielle"]),
     Rpc::for_people("ImportService/DiffSnapshots", READERS, ["compared official lists", "comparaison de listes officielles"]).stream(),
 
-    Rpc::for_people("MatchService/ListCandidates", READERS, ["viewed possible duplicates", "consultation de possibles doublons"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"]).needs_list().reads_list(),
-    Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("MatchService/ScreenName", READERS, ["screened a name", "vérification d’un nom"]).needs_list().reads_list().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("MatchService/DecideMatch", OPERATORS, ["decided whether two records are one subject", "décision sur un possible doublon"]).needs_list().repeatable(),
-    Rpc::for_people("MatchService/DecideMatches", OPERATORS, ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"]).needs_list().repeatable(),
-    Rpc::for_people("MatchService/ListMixedTexts", READERS, ["listed texts that mix two subjects", "recherche de textes confondant deux personnes ou entités"]).needs_list().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("MatchService/ListCandidates", READERS,
+        ["viewed possible duplicates", "consultation de possibles doublons"])
+        .needs_list().reads_list().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"])
+        .needs_list().reads_list().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/ListSubjects", READERS,
+        ["viewed the subjects of official lists", "consultation des sujets des listes officielles"])
+        .needs_list().reads_list().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/ScreenName", READERS, ["screened a name", "vérification d’un nom"])
+        .needs_list().reads_list().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/DecideMatch", OPERATORS,
+        ["decided whether two records are one subject", "décision sur un possible doublon"])
+        .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/DecideMatches", OPERATORS,
+        ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"])
+        .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("MatchService/ListMixedTexts", READERS,
+        ["listed texts that mix two subjects", "recherche de textes confondant deux personnes ou entités"])
+        .needs_list().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("MatchService/ListMatchDecisions", READERS, ["viewed decisions on duplicates", "consultation des décisions sur les doublons"]).needs_list(),
 
-    Rpc::for_people("GapService/ListGaps", READERS, ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"]).needs_list().reads_list().stream(),
-    Rpc::for_people("GapService/DraftGaps", OPERATORS, ["generated drafts for gaps", "rédaction automatique de projets pour les lacunes"]).needs_list().reads_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("GapService/DismissGap", OPERATORS, ["dismissed or reopened a gap", "rejet ou réouverture d’une lacune"]).needs_list().reads_list().repeatable(),
+    Rpc::for_people("GapService/ListGaps", READERS,
+        ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"])
+        .needs_list().reads_list().stream().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("GapService/DraftGaps", OPERATORS,
+        ["generated drafts for gaps", "rédaction automatique de projets pour les lacunes"])
+        .needs_list().reads_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
+    Rpc::for_people("GapService/DismissGap", OPERATORS,
+        ["dismissed or reopened a gap", "rejet ou réouverture d’une lacune"])
+        .needs_list().reads_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("GapService/ListDismissedGaps", READERS, ["viewed dismissed gaps", "consultation des lacunes rejetées"]).needs_list(),
     Rpc::for_people("GapService/GetScope", READERS, ["viewed the scope", "consultation du périmètre"]).needs_list(),
-    Rpc::for_people("GapService/ApplyScope", OPERATORS, ["changed the scope", "modification du périmètre"]).needs_list().repeatable(),
+    Rpc::for_people("GapService/ApplyScope", OPERATORS, ["changed the scope", "modification du périmètre"])
+        .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("GapService/ListScopeVersions", READERS, ["viewed earlier versions of the scope", "consultation des versions antérieures du périmètre"]).needs_list(),
 
     Rpc::for_people("ApprovalService/ListApprovals", ASKERS, ["saw it in the list of approvals", "consultation dans la liste des approbations"]).before_serving(),
     Rpc::for_people("ApprovalService/GetApproval", ASKERS, ["opened its approval", "ouverture de l’approbation"]).before_serving(),
-    Rpc::for_people("ApprovalService/DecideApproval", APPROVERS, ["decided on it", "décision"]).before_serving().repeatable(),
+    Rpc::for_people("ApprovalService/DecideApproval", APPROVERS, ["decided on it", "décision"])
+        .before_serving().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("ApprovalService/SignApproval", SIGNERS, ["signed their own request", "signature de sa propre demande"]).repeatable(),
     Rpc::for_people("ApprovalService/WithdrawApproval", ASKERS, ["withdrew their own request", "retrait de sa propre demande"]).repeatable(),
 
@@ -109,7 +131,9 @@ pub const RPCS: &[Rpc] = &[
         ["requested a set of objections", "demande d’un lot d’objections"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a set of ballots", "accusé de réception d’un lot de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/ListApprovalItems", READERS, ["read it in the approval of a set", "lecture dans l’approbation d’un lot"]).needs_list(),
+    Rpc::for_people("SetService/ListApprovalItems", READERS,
+        ["read it in the approval of a set", "lecture dans l’approbation d’un lot"])
+        .needs_list().within_ms(SET_DEADLINE_MS),
 
     Rpc::for_people("BallotService/ListBallots", READERS, ["saw it in the list of ballots", "consultation dans la liste des scrutins"]).needs_list().reads_list(),
     Rpc::for_people("BallotService/GetBallot", READERS, ["opened the ballot", "ouverture du scrutin"]).needs_list().reads_list(),
