@@ -17,6 +17,7 @@ mod fresh;
 mod members;
 mod node;
 mod official_lists;
+mod overload;
 mod pins;
 mod policies;
 mod recalls;

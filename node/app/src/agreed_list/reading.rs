@@ -7,9 +7,14 @@ use comity_consensus::{Observes, ReadError};
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::error::AppError;
+use crate::overload;
 
 /// How long a read waits for a quorum to confirm the current state.
 const BARRIER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often a read waits that long while the log grows. Together it is less than the usual deadline of a call.
+const READ_ATTEMPTS_MAX: usize = 4;
+/// The same for the approval of a set.
+const SET_ATTEMPTS_MAX: usize = 100;
 
 impl AgreedList {
     /// Waits until what this node shows contains everything that any node acknowledged before.
@@ -18,7 +23,26 @@ impl AgreedList {
     /// Too few of the members' nodes answer.
     #[boxed]
     pub async fn read_barrier(&self) -> Result<(), AppError> {
-        Ok(self.consensus.read_barrier(BARRIER_TIMEOUT).await?)
+        self.barrier(READ_ATTEMPTS_MAX).await
+    }
+
+    /// A read barrier that outlasts the other members' sets.
+    pub(crate) async fn read_barrier_for_set(&self) -> Result<(), AppError> {
+        self.barrier(SET_ATTEMPTS_MAX).await
+    }
+
+    async fn barrier(&self, attempts_max: usize) -> Result<(), AppError> {
+        let attempt = || async {
+            let before = self.commands_applied();
+            let result = self.consensus.read_barrier(BARRIER_TIMEOUT).await;
+            (result.map_err(AppError::from), self.commands_applied() != before)
+        };
+        overload::outlast(attempts_max, attempt).await
+    }
+
+    /// How many commands this node has applied. While the number grows, there is a quorum.
+    pub(crate) fn commands_applied(&self) -> u64 {
+        self.consensus.subscribe().borrow().commands
     }
 
     /// Checks that this node has a copy of the list.

@@ -42,7 +42,7 @@ impl Ballots {
         class: BallotClass,
     ) -> Result<Acknowledgements, AppError> {
         let ballots = distinct("ballots", ballots, |it| self.full_id(&it.ballot))?;
-        self.agreed_list.read_barrier().await?;
+        self.agreed_list.read_barrier_for_set().await?;
         let (ids, signatures): (Vec<_>, Vec<_>) = ballots.into_iter().map(|it| (it.ballot, it.signed)).unzip();
         let is_signed = signatures.iter().any(Option::is_some);
         let (mut results, mut commands) = (Vec::new(), Vec::new());

@@ -10,9 +10,10 @@ use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
 use crate::ballots::pace::Pace;
 use crate::error::AppError;
+use crate::overload;
 
-/// How often a command is submitted while the leader is too busy for it. Each time can take 15 seconds.
-const BUSY_ATTEMPTS_MAX: usize = 8;
+/// How often a command is submitted while the nodes are too busy for it. Each time can take 15 seconds.
+const BUSY_ATTEMPTS_MAX: usize = 40;
 
 /// The results of [`Ballots::submit_all`].
 pub(super) struct Submitted<K> {
@@ -48,19 +49,19 @@ impl Ballots {
         }
     }
 
-    /// A busy leader slows the set down, and does not stop it. The same command is accepted only once.
+    /// Overload slows the set down, and does not stop it. The same command is accepted only once.
     async fn submit_paced(&self, prepared: Prepared, people: Vec<EnvelopeSignature>) -> Result<u64, AppError> {
-        let mut attempts = 0;
-        loop {
+        let attempt = || async {
             let (slowdowns, busy_before) = (self.pace().slowdowns(), self.consensus.busy_answers());
+            let applied_before = self.agreed_list.commands_applied();
             let result = self.submit(prepared.clone(), people.clone()).await;
-            let was_busy = self.consensus.busy_answers() != busy_before;
+            let was_overtaken =
+                matches!(result, Err(AppError::NoQuorum(_))) && self.agreed_list.commands_applied() != applied_before;
+            let was_busy = was_overtaken || self.consensus.busy_answers() != busy_before;
             self.pace().note(slowdowns, was_busy);
-            attempts += 1;
-            if !was_busy || attempts == BUSY_ATTEMPTS_MAX || !result.as_ref().is_err_and(AppError::is_temporary) {
-                return result;
-            }
-        }
+            (result, was_busy)
+        };
+        overload::outlast(BUSY_ATTEMPTS_MAX, attempt).await
     }
 
     fn pace(&self) -> MutexGuard<'_, Pace> {
