@@ -3,8 +3,9 @@
 use std::time::Duration;
 
 use comity_client::answer::{Approval, ApprovalSet, ApprovalState, ItemState, SetItem};
-use comity_client::{Node, SetToSign};
+use comity_client::{CallError, Node, SetToSign};
 use comity_core::counted;
+use comity_core::reason::Reason;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::calls::{about, not_approved};
@@ -79,6 +80,7 @@ async fn finished(session: &mut Session<'_>, node: &Node, mut approval: Approval
         tokio::time::sleep(POLL_INTERVAL).await;
         match Approval::get(node, &approval.id).await {
             Ok(now) => approval = now,
+            Err(error) if is_overload(&error) => {}
             Err(error) => {
                 bar.finish_and_clear();
                 session.output.note("the set is approved, and it is not known how far the node has carried it out");
@@ -91,15 +93,21 @@ async fn finished(session: &mut Session<'_>, node: &Node, mut approval: Approval
     Ok(approval)
 }
 
+/// Whether the node is running, and has too much to do for this call.
+fn is_overload(error: &CallError) -> bool {
+    matches!(error.reason(), Some(Reason::TooBusy | Reason::TooSlow))
+}
+
 async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<(), Failure> {
     let id = &approval.id;
     if approval.state != ApprovalState::Pending {
         seen::forget(session, id);
     }
-    let mut items = SetItem::without_texts(node, id).await.map_err(|error| {
-        session.output.note(&format!("{id}  {}: {}", approval.state, clean(&outcome::in_words(approval))));
-        about(id).refused(error).next(format!("comity approve show {id}"))
-    })?;
+    // INVARIANT: the exit code says what became of the set, whether or not its items can be read afterwards.
+    let mut items = SetItem::without_texts(node, id).await.unwrap_or_else(|error| {
+        session.output.note(&format!("warning: the items are not shown: {error}. See  comity approve show {id}"));
+        Vec::new()
+    });
     items.sort_by_key(|item| item.number);
     let words = outcome::in_words(approval);
     session.output.show(&SetView { approval, items: &items }, |style| {
