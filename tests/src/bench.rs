@@ -22,6 +22,7 @@ mod publish;
 mod reference;
 mod report;
 mod screen;
+mod search;
 mod turns;
 mod watch;
 
@@ -102,6 +103,10 @@ enum Bench {
     ///
     /// An operation is a leaf. They alternate, and the memory is that of the command's process.
     AuditReport(audit_bundle::BundleOptions),
+    /// Searches and pairs at a node with six official lists, after a start, an import and a decision
+    ///
+    /// A case is `real`, or `large` with generated records up to 150,000. An operation is a whole command.
+    Search(Options),
     /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same bytes
     ///
     /// A case is pages, changes or files. An operation is a written entry. `prove` is the time before that, for every signature.
@@ -188,6 +193,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Bench::AuditReport(log) => {
             let measured = runtime.block_on(audit_report::run(&log));
             (log.options, measured)
+        }
+        Bench::Search(options) => {
+            let measured = runtime.block_on(search::run(&options));
+            (options, measured)
         }
         Bench::Publish(publish) => {
             let rows = publish::run(&publish);

@@ -13,7 +13,7 @@ use super::report::{Row, note, percentile};
 use crate::Problem;
 
 /// The files of a complete list in this format. For other formats there are only samples.
-fn files(format: Format) -> &'static [&'static str] {
+pub(super) fn files(format: Format) -> &'static [&'static str] {
     match format.to_string().as_str() {
         "ofac-csv" => &[
             "us-ofac-sdn-2021-07/sdn.csv",
