@@ -96,7 +96,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     look(browser, &axe, &visitor.address, &approval, "partner-approval");
     browser.open(&format!("http://{}{approval}", visitor.address)).unwrap();
     assert!(text(browser).contains("Germany may read our incident reports, marked"), "{}", text(browser));
-    let reaches = browser.find("[...document.querySelectorAll('main table')].pop().textContent").unwrap();
+    let reaches = browser.find("document.querySelector('main table').textContent").unwrap();
     assert!(reaches.as_str().unwrap().contains(&id), "the approver reads which record is lost: {reaches}");
     approve(&setup).await;
     let is_gone = |found: &Value| found["records"].as_array().is_none_or(Vec::is_empty);
