@@ -14,6 +14,7 @@ use smallvec::SmallVec;
 use crate::arabic;
 use crate::letters::{Letters, Script, Token};
 use crate::name::{Class, Name, Places, Term};
+use crate::recent::Recent;
 use crate::sound::{consonants, skeleton};
 use crate::table::Table;
 use crate::word::Word;
@@ -70,6 +71,11 @@ struct Alike {
     /// Whether it is neighbours written together.
     is_joined: bool,
 }
+
+/// What recent searches have found in one index, by the address of the asked word and the way in which it was sought.
+/// Each value holds its word, so that no other word gets that address.
+#[derive(Default)]
+pub(crate) struct SearchedWords(Recent<(usize, bool, bool), (Arc<Word>, Vec<Alike>), 50_000>);
 
 /// Which of the asked words a name has.
 #[derive(Clone, Copy, Default)]
@@ -155,12 +161,22 @@ impl Index {
         self.lengths.get(name).map_or(0, |length| u32::from(*length))
     }
 
-    /// The position of each name with a word that is like an asked one. A word that more than `holders_max` names have does not choose
+    /// The position of each name with a word that is like an asked one.
+    pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
+        self.holders(asked, usize::MAX, |term| self.alike(term, asked))
+    }
+
+    /// The names with the words that `alike` finds. A word that more than `holders_max` names have does not choose
     /// them, unless no asked word is rarer.
-    pub(crate) fn common_words(&self, asked: &Name, holders_max: usize) -> impl Iterator<Item = (usize, Common)> {
+    fn holders<'a>(
+        &self,
+        asked: &Name,
+        holders_max: usize,
+        mut alike: impl FnMut(&Term) -> Cow<'a, [Alike]>,
+    ) -> impl Iterator<Item = (usize, Common)> {
         let mut names = FxHashMap::<u32, Common>::with_capacity_and_hasher(400, FxBuildHasher);
         let terms = asked.terms.iter().filter(|term| term.places & (asked.main | asked.needed) != 0).map(|term| {
-            let alike = self.alike(term, asked);
+            let alike = alike(term);
             (alike.iter().map(|word| self.by_word.get(word.position).len()).sum::<usize>(), term, alike)
         });
         let mut terms: Vec<_> = terms.collect();
@@ -191,9 +207,14 @@ impl Index {
     }
 
     /// The names that have three quarters of the asked one's words, or the reverse: one rare word, or a third of the longer name.
-    pub(crate) fn near(&self, asked: &Name) -> Vec<usize> {
+    pub(crate) fn near(&self, asked: &Name, searched: &mut SearchedWords) -> Vec<usize> {
         let own = asked.core().count_ones();
-        let near = self.common_words(asked, HOLDERS_MAX).filter(|(name, common)| {
+        let alike = |term: &Term| {
+            let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
+            let search = || (Arc::clone(&term.word), self.alike(term, asked).into_owned());
+            Cow::Owned(searched.0.get_or_insert_with(key, search).1.clone())
+        };
+        let near = self.holders(asked, HOLDERS_MAX, alike).filter(|(name, common)| {
             let (both, other) = ((common.alike & asked.main).count_ones(), self.length(*name));
             let is_enough = if both == 1 { common.has_rare || own == other } else { 3 * both >= own.max(other) };
             4 * both >= 3 * own.min(other) && is_enough
@@ -211,7 +232,7 @@ impl Index {
             .filter(|term| term.word.letters.len() > 1 && term.word.value.is_none())
             .count();
         let (words_min, bits_min) = (long_words.min(2), SHARE_MIN * asked.rarity(outside_brackets));
-        let chosen = self.common_words(asked, usize::MAX).filter(|(_, Common { alike: places, has_rare, .. })| {
+        let chosen = self.common_words(asked).filter(|(_, Common { alike: places, has_rare, .. })| {
             (*has_rare || (places & asked.main).count_ones() as usize >= words_min) && asked.rarity(*places) >= bits_min
         });
         chosen.map(|(name, _)| name).collect()

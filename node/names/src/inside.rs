@@ -81,7 +81,7 @@ pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
         let mut piece = Piece { words, name: plain(words, class), has_lower_case, runs: FxHashMap::default() };
-        let common: Vec<_> = names.index.common_words(&piece.name, usize::MAX).collect();
+        let common: Vec<_> = names.index.common_words(&piece.name).collect();
         for (at, common) in common {
             let length = names.index.length(at);
             let count = common.alike.count_ones();

@@ -8,7 +8,7 @@ use comity_core::same_subject::{Candidate, Candidates, Group, Groups, Profile};
 use comity_core::subject::SourceRecord;
 
 use crate::listed::NameIndex;
-use crate::pairs::{ReadNames, Sought};
+use crate::pairs::{SearchCache, Sought};
 
 /// One list with the index of its names.
 pub struct IndexedList<'a> {
@@ -71,17 +71,18 @@ impl KeptPairs {
 
     /// Makes the searches that are not kept.
     fn search(&mut self, records: &[&Profile], lists: &[IndexedList<'_>]) {
-        let mut read = Vec::from_iter(lists.iter().map(|_| ReadNames::default()));
+        let mut read = Vec::from_iter(lists.iter().map(|_| SearchCache::default()));
+        let mut words = Default::default();
         for &own in records {
             let (known, searches) = self.records.entry(own.record().clone()).or_insert_with(|| (own.clone(), vec![]));
             if std::mem::replace(known, own.clone()) != *own {
                 searches.clear();
             }
-            let sought = Sought::new(own);
+            let mut sought = Sought::new(own, &mut words);
             for (list, read) in lists.iter().zip(&mut read) {
                 if !searches.iter().any(|search| search.is_of(list)) {
                     let other_at = |at: usize| (*list.profiles.get(at)?).filter(|it| Candidate::is_possible(own, it));
-                    let pairs = list.index.pairs(&sought, &other_at, read).into_iter();
+                    let pairs = list.index.pairs(&mut sought, &other_at, read).into_iter();
                     let pairs = pairs.map(|(other, candidate)| (other.clone(), candidate)).collect();
                     searches.push(Search { index: Arc::clone(&list.index.identity), pairs });
                     self.searches += 1;

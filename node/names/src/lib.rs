@@ -26,6 +26,7 @@ mod name;
 mod number;
 mod pairs;
 mod rarity;
+mod recent;
 mod remarks;
 mod respelling;
 mod screener;

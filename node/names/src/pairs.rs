@@ -1,22 +1,26 @@
 //! Finds records of different subjects with similar names.
 
 use std::borrow::Cow;
-use std::cell::OnceCell;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use comity_core::same_subject::{Candidate, Candidates, Group, Groups, Profile, SimilarNames};
 use comity_core::subject::SubjectKind;
-use rustc_hash::FxHashMap;
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
-use crate::letters::tokens;
+use crate::index::SearchedWords;
+use crate::letters::{Letters, Script, tokens};
 use crate::listed::{NameIndex, Names};
 use crate::name::{Class, Name};
+use crate::recent::Recent;
+use crate::word::Word;
 
 /// The lowest score of two names. Below [`SCORE_AT_ALLOWANCE`] they need a date, a country or a programme in common.
 const MIN_SCORE: u8 = 70;
 /// So many names of a list and class are kept while pairs are sought: reading one takes longer than comparing it.
 const KEPT_NAMES_MAX: usize = 2_000;
+/// So many words of a class are kept meanwhile.
+const KEPT_WORDS_MAX: usize = 50_000;
 /// What a point of a score takes from the likeness of two names: 0.85 is left at [`SCORE_AT_ALLOWANCE`].
 const LIKENESS_PER_POINT: f64 = 0.0075;
 /// Common words of this rarity hardly occur twice by chance.
@@ -27,10 +31,10 @@ pub fn candidates(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize)
     let profiles: Vec<&Profile> = groups.all().iter().flat_map(Group::profiles).collect();
     let (mut index, mut found) = (NameIndex::default(), Candidates::new(groups, matters));
     profiles.iter().for_each(|profile| index.add_profile(profile));
-    let mut read = ReadNames::default();
+    let (mut read, mut words) = Default::default();
     for own in found.mattering() {
         let other_at = |at: usize| profiles.get(at).copied().filter(|other| found.compares_names(own, other));
-        for (other, candidate) in index.pairs(&Sought::new(own), &other_at, &mut read) {
+        for (other, candidate) in index.pairs(&mut Sought::new(own, &mut words), &other_at, &mut read) {
             found.add([own, other], Cow::Owned(candidate));
         }
     }
@@ -40,15 +44,20 @@ pub fn candidates(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize)
 /// A record whose pairs are sought. Its names are read once for each class, however many lists are searched.
 pub(crate) struct Sought<'a> {
     profile: &'a Profile,
-    forms: [OnceCell<Vec<Form<'a>>>; 3],
+    forms: [Option<Vec<Form<'a>>>; 3],
+    words: &'a mut [ReadWords; 3],
 }
 
-/// For each class, the names of one index that were read last.
-pub(crate) type ReadNames<'a> = [FxHashMap<usize, Vec<Form<'a>>>; 3];
+/// The words of one class that were read last, by the first arguments of [`Word::new`].
+type ReadWords = Recent<(Letters, Script, bool), Arc<Word>, KEPT_WORDS_MAX>;
+/// The names of one index and class that were read last.
+type ReadNames<'a> = Recent<usize, Vec<Form<'a>>, KEPT_NAMES_MAX>;
+/// What the searches in one index share, for each class.
+pub(crate) type SearchCache<'a> = [(ReadNames<'a>, SearchedWords); 3];
 
 impl<'a> Sought<'a> {
-    pub(crate) fn new(profile: &'a Profile) -> Self {
-        Self { profile, forms: Default::default() }
+    pub(crate) fn new(profile: &'a Profile, words: &'a mut [ReadWords; 3]) -> Self {
+        Self { profile, forms: Default::default(), words }
     }
 }
 
@@ -60,21 +69,23 @@ impl NameIndex {
     /// The records of this index that may be the same subject. `other_at` gives those that are to be compared.
     pub(crate) fn pairs<'a, 'b>(
         &'a self,
-        sought: &Sought<'_>,
+        sought: &mut Sought<'_>,
         other_at: &dyn Fn(usize) -> Option<&'b Profile>,
-        read: &mut ReadNames<'a>,
+        cache: &mut SearchCache<'a>,
     ) -> Vec<(&'b Profile, Candidate)> {
         let (own, mut found) = (sought.profile, Vec::new());
-        for ((names, asked), read) in self.classes().zip(&sought.forms).zip(read) {
+        let sought = sought.forms.iter_mut().zip(&mut *sought.words);
+        for ((names, (asked, words)), (read, searched)) in self.classes().zip(sought).zip(cache) {
             let class = names.index.class;
             // Some lists call a ship a company.
             if names.index.is_empty() || (own.kind() == SubjectKind::Person) != (class == Class::Person) {
                 continue;
             }
-            let asked = asked.get_or_init(|| own.names().iter().flat_map(|written| forms(written, class)).collect());
-            found.extend(near(names, asked).into_iter().filter_map(|(subject, pairs)| {
+            let asked =
+                asked.get_or_insert_with(|| own.names().iter().flat_map(|it| forms(it, class, words)).collect());
+            found.extend(near(names, asked, searched).into_iter().filter_map(|(subject, pairs)| {
                 let other = other_at(subject)?;
-                Some((other, Candidate::by_names([own, other], &best_pair(names, &pairs, read)?)?))
+                Some((other, Candidate::by_names([own, other], &best_pair(names, &pairs, read, words)?)?))
             }));
         }
         found
@@ -85,7 +96,7 @@ impl NameIndex {
 type Form<'a> = (&'a str, Name);
 
 /// The name itself and, for an organisation, each language in `Centre / Center` and the abbreviation in its brackets.
-fn forms(written: &str, class: Class) -> Vec<Form<'_>> {
+fn forms<'a>(written: &'a str, class: Class, words: &mut ReadWords) -> Vec<Form<'a>> {
     let mut forms = vec![written];
     if class == Class::Organization {
         let is_name = |part: &&str| part.len() < written.len() && part.split_whitespace().count() > 2;
@@ -96,14 +107,22 @@ fn forms(written: &str, class: Class) -> Vec<Form<'_>> {
             forms.extend((initials > 2 && initials + 1 >= short.chars().count()).then_some(short));
         }
     }
-    forms.into_iter().map(|form| (form, Name::new(tokens(form), class))).collect()
+    let mut word = |letters: &[u8], script, is_korean| {
+        let read = || Arc::new(Word::new(letters, script, is_korean, class.counts()));
+        Arc::clone(words.get_or_insert_with((letters.into(), script, is_korean), read))
+    };
+    forms.into_iter().map(|form| (form, Name::with(tokens(form), class, &mut word))).collect()
 }
 
 /// For each subject, its names that are worth comparing with an asked one.
-fn near<'a>(names: Names<'_>, asked: &'a [Form<'a>]) -> BTreeMap<usize, Vec<(&'a Form<'a>, usize)>> {
+fn near<'a>(
+    names: Names<'_>,
+    asked: &'a [Form<'a>],
+    searched: &mut SearchedWords,
+) -> BTreeMap<usize, Vec<(&'a Form<'a>, usize)>> {
     let mut near = BTreeMap::<_, Vec<_>>::new();
     for form in asked {
-        let found = names.index.near(&form.1).into_iter().filter(|at| !names.is_derived(*at));
+        let found = names.index.near(&form.1, searched).into_iter().filter(|at| !names.is_derived(*at));
         for (at, (subject, _)) in found.filter_map(|at| Some((at, names.place(at)?))) {
             near.entry(subject).or_default().push((form, at));
         }
@@ -114,14 +133,12 @@ fn near<'a>(names: Names<'_>, asked: &'a [Form<'a>]) -> BTreeMap<usize, Vec<(&'a
 fn best_pair<'a, 'b: 'a>(
     names: Names<'b>,
     pairs: &[(&Form<'a>, usize)],
-    kept: &mut FxHashMap<usize, Vec<Form<'b>>>,
+    kept: &mut ReadNames<'b>,
+    words: &mut ReadWords,
 ) -> Option<SimilarNames<'a>> {
-    if kept.len() > KEPT_NAMES_MAX {
-        kept.clear();
-    }
     let mut best: Option<SimilarNames<'a>> = None;
     for (asked, at) in pairs {
-        let listed = kept.entry(*at).or_insert_with(|| forms(names.written(*at), names.index.class));
+        let listed = kept.get_or_insert_with(*at, || forms(names.written(*at), names.index.class, words));
         for new in listed.iter().filter_map(|listed| compare(asked, listed)) {
             if new.weight() >= 1.0 {
                 return Some(new);

@@ -87,7 +87,7 @@ impl NameIndex {
             found.fitting.extend(names.containing(&search.lower_case).filter_map(subject));
             let before_date = search.before_date.iter().filter(|asked| asked.class == Class::Person);
             for asked in search.names.iter().chain(before_date).filter(|asked| asked.class == names.index.class) {
-                for (at, Common { alike, close, .. }) in names.index.common_words(asked, usize::MAX) {
+                for (at, Common { alike, close, .. }) in names.index.common_words(asked) {
                     let (fit, all) = ((close & asked.needed).count_ones(), asked.needed.count_ones());
                     let has_half = fit >= 2 && 2 * fit >= all;
                     if fit == all {

@@ -79,6 +79,7 @@ async fn measure(federation: &Federation, case: &str) -> Result<Vec<Row>, Proble
     timed("all pairs after a decision", ALL_PAIRS, 1).await?;
     import(federation, "un-xml", &paths("un-xml")?.1).await?;
     timed("search after an import", FIND, 1).await?;
+    timed("pairs in scope after an import", &["match", "list"], 1).await?;
     timed("all pairs after an import", ALL_PAIRS, 1).await?;
     Ok(rows)
 }

@@ -127,7 +127,13 @@ fn twins_with_similar_names_are_not_accepted_in_a_set() {
 
 #[test]
 fn an_abbreviation_in_brackets_is_a_name_and_a_place_is_not() {
-    let others = |name| forms(name, Class::Organization).iter().skip(1).map(|form| form.0).collect::<Vec<_>>();
+    let others = |name| {
+        forms(name, Class::Organization, &mut ReadWords::default())
+            .iter()
+            .skip(1)
+            .map(|form| form.0)
+            .collect::<Vec<_>>()
+    };
     assert_eq!(others("Meridan Research Center (MRC)"), ["MRC"]);
     assert!(others("MERIDAN RESEARCH INSTITUTE (SYRIA)").is_empty());
 }
