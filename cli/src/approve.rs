@@ -129,7 +129,7 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
             list(session, &Filter { all, name, status }, limit as usize).await
         }
         ApproveCommand::Show { id, pages } => {
-            let node = session.node().await?;
+            let node = session.node_for_approval().await?;
             let (id, number) = (full_id(&node, id).await?, pages.number(session.output.format()));
             let approval = match number {
                 Some(number) => Approval::get_page(&node, &id, number).await,
@@ -400,7 +400,7 @@ async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Resul
 }
 
 async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: bool) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_approval().await?;
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
     seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
@@ -421,7 +421,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
 }
 
 async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Failure> {
-    let node = session.node().await?;
+    let node = session.node_for_approval().await?;
     let id = &full_id(&node, id).await?;
     let approval = get(&node, id).await?;
     if approval.set.is_some() {

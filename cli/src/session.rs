@@ -18,6 +18,7 @@ use crate::when::span;
 
 /// The node's longest deadline for a call.
 const LONG_CALL: Duration = Duration::from_secs(600);
+const TIMEOUT_DEFAULT_MS: u64 = 30_000;
 
 /// Options that every command takes.
 #[derive(Debug, Clone, Args)]
@@ -53,7 +54,7 @@ pub(crate) struct GlobalOptions {
     #[arg(
         long,
         global = true,
-        default_value_t = 30_000,
+        default_value_t = TIMEOUT_DEFAULT_MS,
         value_parser = clap::value_parser!(u64).range(1..=3_600_000),
         value_name = "MS",
         help_heading = "Global options"
@@ -169,6 +170,11 @@ impl<'a> Session<'a> {
     pub(crate) async fn node_for_long(&self) -> Result<Node, Failure> {
         let (_, context) = self.context()?;
         self.connect_within(&context, self.timeout().max(LONG_CALL)).await
+    }
+
+    /// Connects to read an approval, which takes long if it is a set. A timeout that the person has chosen stays.
+    pub(crate) async fn node_for_approval(&self) -> Result<Node, Failure> {
+        if self.options.timeout_ms == TIMEOUT_DEFAULT_MS { self.node_for_long().await } else { self.node().await }
     }
 
     /// Connects for a call that may wait for the node's index of the official lists, and shows that it is running.

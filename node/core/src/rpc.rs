@@ -110,7 +110,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("GapService/ListScopeVersions", READERS, ["viewed earlier versions of the scope", "consultation des versions antérieures du périmètre"]).needs_list(),
 
     Rpc::for_people("ApprovalService/ListApprovals", ASKERS, ["saw it in the list of approvals", "consultation dans la liste des approbations"]).before_serving(),
-    Rpc::for_people("ApprovalService/GetApproval", ASKERS, ["opened its approval", "ouverture de l’approbation"]).before_serving(),
+    Rpc::for_people("ApprovalService/GetApproval", ASKERS, ["opened its approval", "ouverture de l’approbation"])
+        .before_serving().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("ApprovalService/DecideApproval", APPROVERS, ["decided on it", "décision"])
         .before_serving().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("ApprovalService/SignApproval", SIGNERS, ["signed their own request", "signature de sa propre demande"]).repeatable(),
