@@ -5,6 +5,8 @@ mod index;
 mod preview;
 mod rules;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use self::index::Index;
@@ -12,8 +14,8 @@ pub use self::preview::{Preview, RulePreview};
 pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
 use crate::phrases::Phrase;
-use crate::same_subject::Groups;
-use crate::subject::{Subject, check_prose, check_text};
+use crate::same_subject::{Group, Groups, Profile};
+use crate::subject::{Programme, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.
@@ -141,6 +143,47 @@ impl Scope {
     pub fn unused_rules(&self, groups: &Groups) -> Vec<&Include> {
         let index = Index::new(groups, &self.exclude);
         self.include.iter().filter(|rule| index.subjects(&rule.concern).is_empty()).collect()
+    }
+
+    /// The programmes of all records and of this scope's rules, each with the number of subjects that a rule for it
+    /// brings in. They are sorted by authority and code.
+    pub fn programmes(&self, groups: &Groups) -> Vec<(Programme, u64)> {
+        let index = Index::new(groups, &self.exclude);
+        let listed = groups.all().iter().flat_map(Group::profiles).flat_map(Profile::programmes);
+        let all = self.whole_programmes().map(|(programme, _)| programme).chain(listed);
+        let counted = |programme: &Programme| {
+            let concern = Concern::Programme(programme.clone());
+            let subjects = index.subjects(&concern).into_iter().filter(|it| !index.excluded.contains_key(it));
+            (programme.clone(), subjects.count() as u64)
+        };
+        BTreeMap::from_iter(all.map(|it| (Self::programme_key(it), it))).into_values().map(counted).collect()
+    }
+
+    /// The programmes that a rule includes without any condition, each with the reason of that rule.
+    pub fn whole_programmes(&self) -> impl Iterator<Item = (&Programme, &str)> {
+        self.include.iter().filter_map(|rule| match &rule.concern {
+            Concern::Programme(programme) => Some((programme, rule.because.as_str())),
+            _ => None,
+        })
+    }
+
+    /// The key that is equal for programmes which differ only in the case of their letters.
+    pub fn programme_key(programme: &Programme) -> [String; 2] {
+        [programme.authority.to_lowercase(), programme.code.to_lowercase()]
+    }
+
+    /// Makes these the [whole programmes](Self::whole_programmes). New ones get the reason, and all other rules stay.
+    pub fn select_programmes(&mut self, programmes: &[&Programme], because: &str) {
+        let mut new = BTreeMap::from_iter(programmes.iter().map(|it| (Self::programme_key(it), *it)));
+        self.include.retain(|rule| match &rule.concern {
+            Concern::Programme(programme) => new.contains_key(&Self::programme_key(programme)),
+            _ => true,
+        });
+        for (programme, _) in self.whole_programmes() {
+            new.remove(&Self::programme_key(programme));
+        }
+        let rule = |it: &Programme| Include { concern: Concern::Programme(it.clone()), because: because.to_owned() };
+        self.include.extend(new.into_values().map(rule));
     }
 
     /// How many subjects each rule brings in, and what would change if this scope replaced the one in force.

@@ -10640,6 +10640,9 @@ pub struct DismissGapRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// Up to 999 more gaps that get the same decision: all of them, or none. Nodes before 0.5.0 ignore them.
+    #[prost(string, repeated, tag = "5")]
+    pub more_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The decision on a gap.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10663,6 +10666,9 @@ pub struct GapJudgement {
     pub author: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "9")]
     pub time: ::core::option::Option<::prost_types::Timestamp>,
+    /// In the answer to DismissGap: how many of `more_ids` got the same decision.
+    #[prost(uint64, tag = "10")]
+    pub more: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListDismissedGapsRequest {
@@ -10696,6 +10702,20 @@ pub struct GetScopeRequest {
     /// Also return `effective_document`. Nodes up to 0.2.0 do not.
     #[prost(bool, tag = "4")]
     pub effective: bool,
+    /// Also return `programmes`. Nodes before 0.5.0 do not.
+    #[prost(bool, tag = "5")]
+    pub programmes: bool,
+}
+/// A sanctions programme that a record or a rule of the scope in force names.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScopeProgramme {
+    #[prost(string, tag = "1")]
+    pub authority: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub code: ::prost::alloc::string::String,
+    /// How many subjects a rule for it brings in, without the excluded ones.
+    #[prost(uint64, tag = "3")]
+    pub subjects: u64,
 }
 /// Numbers of subjects.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10750,6 +10770,9 @@ pub struct ScopeVersion {
     /// `document` without the rules about a record whose id a list has since given to another subject. Only if it was requested.
     #[prost(bytes = "vec", tag = "6")]
     pub effective_document: ::prost::alloc::vec::Vec<u8>,
+    /// Only if they were requested.
+    #[prost(message, repeated, tag = "7")]
+    pub programmes: ::prost::alloc::vec::Vec<ScopeProgramme>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApplyScopeRequest {

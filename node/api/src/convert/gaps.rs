@@ -150,6 +150,7 @@ pub(crate) fn gap_judgement(judged: GapJudged) -> v1::GapJudgement {
         is_dismissed: gap.is_dismissed,
         author: judged.author.to_string(),
         time: time(judged.at),
+        more: 0,
     }
 }
 
@@ -161,6 +162,7 @@ pub(crate) fn scope_version(version: &ScopeVersion, whole: bool) -> v1::ScopeVer
         time: time(version.at),
         preview: None,
         effective_document: Vec::new(),
+        programmes: Vec::new(),
     }
 }
 

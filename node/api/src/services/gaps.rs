@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use comity_app::{GapJudged, Node};
 use comity_core::access::Touched;
-use comity_core::canonical;
 use comity_core::gaps::{Gap, GapId, GapKind};
+use comity_core::subject::Programme;
+use comity_core::{FieldProblem, Violations, canonical};
 use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
@@ -26,6 +27,8 @@ const GAPS: &str = "gaps";
 const SCOPE: &str = "scope";
 /// The most versions of the scope of one answer.
 const SCOPE_VERSIONS_MAX: usize = 100;
+/// How many gaps one call dismisses beside the first.
+const MORE_IDS_MAX: usize = 999;
 /// How many gaps one message has.
 const GAPS_PER_MESSAGE: usize = 200;
 
@@ -77,12 +80,18 @@ impl v1::gap_service_server::GapService for Gaps {
     async fn dismiss_gap(&self, request: Request<v1::DismissGapRequest>) -> Result<Response<v1::GapJudgement>, Status> {
         let (_, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::DismissGapRequest { id, because, reopen, .. } = request.into_inner();
-        let id: GapId = parse("id", &id)?;
-        scope.touch(Touched::resource(id.to_string()));
+        let v1::DismissGapRequest { id, more_ids, because, reopen, .. } = request.into_inner();
+        if more_ids.len() > MORE_IDS_MAX {
+            return Err(status::of(Violations::one("more_ids", FieldProblem::TooMany { max: MORE_IDS_MAX }).into()));
+        }
+        let more_ids = more_ids.iter().map(|id| parse("more_ids", id));
+        let ids: Vec<GapId> = [parse("id", &id)].into_iter().chain(more_ids).collect::<Result<_, _>>()?;
+        scope.touch_all(ids.iter().map(|id| Touched::resource(id.to_string())));
         let judge = move |node: Arc<Node>, author| async move {
-            let judged = node.official_lists.judge_gap(&author, id, because, reopen).await.map_err(status::of)?;
-            Ok(convert::gap_judgement(judged))
+            let judged = node.official_lists.judge_gaps(&author, &ids, because, reopen).await.map_err(status::of)?;
+            let mut judged = judged.into_iter().map(convert::gap_judgement);
+            let first = judged.next().unwrap_or_default();
+            Ok(v1::GapJudgement { more: judged.len() as u64, ..first })
         };
         Ok(Response::new(call.answer_once(judge).await?))
     }
@@ -105,7 +114,7 @@ impl v1::gap_service_server::GapService for Gaps {
     async fn get_scope(&self, request: Request<v1::GetScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(SCOPE));
-        let v1::GetScopeRequest { version, preview, candidate, effective } = request.into_inner();
+        let v1::GetScopeRequest { version, preview, candidate, effective, programmes } = request.into_inner();
         let found = match version {
             0 => self.node.official_lists.scope().await,
             version => self.node.official_lists.scope_version(version).await.map(Some),
@@ -115,6 +124,11 @@ impl v1::gap_service_server::GapService for Gaps {
         if effective && let Some(version) = found {
             let (scope, _) = self.node.official_lists.without_reused_ids(version).await.map_err(status::of)?;
             answer.effective_document = canonical::to_vec(&scope);
+        }
+        if programmes {
+            let counted = self.node.official_lists.programmes().await.map_err(status::of)?.into_iter();
+            let to_wire = |(Programme { authority, code }, subjects)| v1::ScopeProgramme { authority, code, subjects };
+            answer.programmes = counted.map(to_wire).collect();
         }
         if preview {
             let counted = self.node.official_lists.preview_scope(&candidate).await.map_err(status::of)?;

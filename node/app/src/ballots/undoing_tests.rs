@@ -118,7 +118,7 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let drafted = node.official_lists.draft_gaps(&author, &by_id, &drafting).await.unwrap().drafts;
     assert!(matches!(drafted.as_slice(), [draft] if draft.entry.is_none()));
 
-    node.official_lists.judge_gap(&author, gap.id, "He is dead.".into(), false).await.unwrap();
+    node.official_lists.judge_gaps(&author, &[gap.id], "He is dead.".into(), false).await.unwrap();
     assert_eq!(gaps(&node, &author).await, []);
     import(&node, &[("7", "VERIK, Tolan", "2099-01-15")]).await;
     assert!(gaps(&node, &author).await[0].what.ends_with("(death); designated since: fr:7 on 2099-01-15"));
@@ -158,7 +158,8 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
         assert_eq!(tasks.unwrap(), gaps(&node, &reader).await);
     }
     let hidden = gaps(&node, &operator()).await.remove(1).id;
-    let judged = node.official_lists.judge_gap(&operator(), hidden, "It stands.".into(), false).await.unwrap().gap;
+    let judged =
+        node.official_lists.judge_gaps(&operator(), &[hidden], "It stands.".into(), false).await.unwrap().remove(0).gap;
     assert!(judged.subject == "RASHKO, Abu" && !format!("{judged:?}").contains("CW-"), "{judged:?}");
     assert_eq!(node.official_lists.dismissed_gaps(&operator()).await.unwrap().len(), 1);
     assert!(node.official_lists.dismissed_gaps(&low).await.unwrap().is_empty());

@@ -204,41 +204,46 @@ impl OfficialLists {
         })
     }
 
-    /// Dismisses a gap, or reopens a dismissed one.
+    /// Dismisses gaps, or reopens dismissed ones: all of them, or none.
     ///
     /// # Errors
     /// There is no such gap, or the reason is missing.
     #[boxed]
-    pub async fn judge_gap(
+    pub async fn judge_gaps(
         &self,
         author: &SpiffeId,
-        id: GapId,
+        ids: &[GapId],
         because: String,
         reopen: bool,
-    ) -> Result<GapJudged, AppError> {
+    ) -> Result<Vec<GapJudged>, AppError> {
         let mut violations = Violations::default();
         check_because(&because, &mut violations);
         violations.into_result()?;
         let Report { gaps, dismissed } = self.survey(author).await?.report;
         let among = if reopen { dismissed } else { gaps };
-        let mut gap = among.into_iter().find(|gap| gap.id == id).ok_or(AppError::NotFound("gap"))?;
-        // INVARIANT: nothing that is stored ties a name to an annulled entry.
-        if gap.entry.take_if(|entry| self.consensus.read(|list| list.is_annulled(entry))).is_some() {
-            gap.what = "the members have delisted it".to_owned();
+        let among = BTreeMap::from_iter(among.iter().map(|gap| (gap.id, gap)));
+        let (mut judgements, mut all) = (Vec::new(), Vec::new());
+        for id in ids {
+            let mut gap = Gap::clone(among.get(id).ok_or(AppError::NotFound("gap"))?);
+            // INVARIANT: nothing that is stored ties a name to an annulled entry.
+            if gap.entry.take_if(|entry| self.consensus.read(|list| list.is_annulled(entry))).is_some() {
+                gap.what = "the members have delisted it".to_owned();
+            }
+            let judged = JudgedGap {
+                id: id.to_string(),
+                kind: gap.kind.to_string(),
+                entry: gap.entry,
+                subject: gap.subject,
+                what: gap.what,
+                because: because.clone(),
+                is_dismissed: !reopen,
+            };
+            let judgement = judgement(KIND, judged.id.clone(), canonical::to_vec(&judged), author);
+            all.push(GapJudged { gap: judged, author: author.clone(), at: judgement.at });
+            judgements.push(judgement);
         }
-        let judged = JudgedGap {
-            id: id.to_string(),
-            kind: gap.kind.to_string(),
-            entry: gap.entry,
-            subject: gap.subject,
-            what: gap.what,
-            because,
-            is_dismissed: !reopen,
-        };
-        let judgement = judgement(KIND, judged.id.clone(), canonical::to_vec(&judged), author);
-        let at = judgement.at;
-        self.store.judgements().add(vec![judgement], None).await?;
-        Ok(GapJudged { gap: judged, author: author.clone(), at })
+        self.store.judgements().add(judgements, None).await?;
+        Ok(all)
     }
 
     /// The dismissals that have not lapsed, oldest first.

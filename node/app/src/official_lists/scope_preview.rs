@@ -1,12 +1,24 @@
 //! Counts what a scope would bring in, without applying it.
 
 use comity_core::scope::{Preview, Scope};
+use comity_core::subject::Programme;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 
 impl OfficialLists {
+    /// The programmes that the scope can include, each with the number of its subjects.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn programmes(&self) -> Result<Vec<(Programme, u64)>, AppError> {
+        let subjects = self.joined().await?;
+        let count = tokio::task::spawn_blocking(move || subjects.scope.programmes(&subjects.groups));
+        count.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+    }
+
     /// The preview of a scope in JSON, or of the one in force if the document is empty.
     ///
     /// # Errors

@@ -59,7 +59,10 @@ async fn a_subject_in_the_scope_is_a_gap_until_it_is_dismissed() {
     let before = report(&node).await;
     let [(gap, None)] = before.gaps.as_slice() else { panic!("{before:?}") };
     assert_eq!(gap.subject, "DOE, Ada");
-    node.official_lists.judge_gap(&operator(), gap.id, "another person".to_owned(), false).await.unwrap();
+    let with_unknown = [gap.id, "G-8K3M9QXT".parse().unwrap()];
+    node.official_lists.judge_gaps(&operator(), &with_unknown, "both".to_owned(), false).await.unwrap_err();
+    assert_eq!(report(&node).await.dismissed, 0);
+    node.official_lists.judge_gaps(&operator(), &[gap.id], "another person".to_owned(), false).await.unwrap();
     let after = report(&node).await;
     assert_eq!((after.gaps.len(), after.dismissed), (0, 1));
 }

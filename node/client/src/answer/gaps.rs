@@ -6,7 +6,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
 use comity_core::scope::{Preview, RulePreview, Scope};
-use comity_core::subject::SourceRecord;
+use comity_core::subject::{Programme, SourceRecord};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -36,6 +36,13 @@ pub struct GapFilter {
 }
 
 impl GapFilter {
+    /// Narrows it to what can be drafted or replaced without a marking: measures, by default those of this member.
+    #[must_use]
+    pub fn for_measures(self, own: MemberId) -> Self {
+        let members = if self.members.is_empty() { vec![own] } else { self.members };
+        Self { kinds: vec![GapKind::MissingMeasure], members, ..self }
+    }
+
     pub(super) fn to_wire(&self) -> v1::GapFilter {
         fn texts(items: &[impl ToString]) -> Vec<String> {
             items.iter().map(ToString::to_string).collect()
@@ -112,7 +119,7 @@ pub struct Gap {
 }
 
 impl Gap {
-    fn read(gap: v1::Gap) -> Result<Self, CallError> {
+    pub(crate) fn read(gap: v1::Gap) -> Result<Self, CallError> {
         let drafted = match gap.drafted.parse() {
             Ok(proposal) => Some(Drafted::Proposal(proposal)),
             Err(_) => wire::parse_optional("drafted", &gap.drafted)?.map(Drafted::Approval),
@@ -173,11 +180,17 @@ pub struct GapJudgement {
 
 impl GapJudgement {
     pub async fn dismiss(node: &Node, gap: GapId, reason: &str) -> Result<Self, CallError> {
-        Self::send(node, gap, reason, false).await
+        Self::read(Self::send(node, (gap, &[]), reason, false).await?)
     }
 
     pub async fn reopen(node: &Node, gap: GapId, reason: &str) -> Result<Self, CallError> {
-        Self::send(node, gap, reason, true).await
+        Self::read(Self::send(node, (gap, &[]), reason, true).await?)
+    }
+
+    /// Dismisses up to 1,000 gaps with one reason. Returns how many: nodes before 0.5.0 take only the first.
+    pub async fn dismiss_all(node: &Node, gaps: &[GapId], reason: &str) -> Result<usize, CallError> {
+        let Some((first, more)) = gaps.split_first() else { return Ok(0) };
+        Ok(Self::send(node, (*first, more), reason, false).await?.more.saturating_add(1) as usize)
     }
 
     /// All dismissed gaps, newest first.
@@ -186,14 +199,20 @@ impl GapJudgement {
         answer.into_inner().dismissed.into_iter().map(Self::read).collect()
     }
 
-    async fn send(node: &Node, gap: GapId, reason: &str, reopen: bool) -> Result<Self, CallError> {
+    async fn send(
+        node: &Node,
+        (gap, more): (GapId, &[GapId]),
+        reason: &str,
+        reopen: bool,
+    ) -> Result<v1::GapJudgement, CallError> {
         let request = v1::DismissGapRequest {
             id: gap.to_string(),
+            more_ids: more.iter().map(ToString::to_string).collect(),
             because: reason.to_owned(),
             reopen,
             request_id: node.request_id(),
         };
-        Self::read(node.gaps().dismiss_gap(request).await?.into_inner())
+        Ok(node.gaps().dismiss_gap(request).await?.into_inner())
     }
 
     fn read(judgement: v1::GapJudgement) -> Result<Self, CallError> {
@@ -239,6 +258,23 @@ impl ScopeVersion {
         }
         let invalid = |_| CallError::InvalidAnswer { field: "effective_document" };
         Ok(Some((canonical::from_slice(&effective_document).map_err(invalid)?, version)))
+    }
+
+    /// The rules from which a change starts, and their version. A rule about a reused id is left out, because in a new
+    /// version it would apply to the wrong subject.
+    pub async fn to_change(node: &Node) -> Result<(Scope, u64), CallError> {
+        if let Some(effective) = Self::effective(node).await? {
+            return Ok(effective);
+        }
+        let found = Self::get(node, 0).await?;
+        Ok((found.scope().map_err(|_| CallError::InvalidAnswer { field: "document" })?, found.version))
+    }
+
+    /// Each programme that a record or a rule names, with the number of its subjects. Nodes before 0.5.0 give none.
+    pub async fn programmes(node: &Node) -> Result<Vec<(Programme, u64)>, CallError> {
+        let found = node.gaps().get_scope(v1::GetScopeRequest { programmes: true, ..Default::default() }).await?;
+        let read = |v1::ScopeProgramme { authority, code, subjects }| (Programme { authority, code }, subjects);
+        Ok(found.into_inner().programmes.into_iter().map(read).collect())
     }
 
     /// Counts what a scope would bring in, or else the one in force. `None` if the node is too old for that.

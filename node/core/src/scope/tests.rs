@@ -231,3 +231,24 @@ fn a_preview_counts_subjects_and_marks_a_broad_text() {
     assert_eq!(preview.rules[1].examples, ["7"]);
     assert_eq!((preview.in_scope, preview.excluded, preview.added, preview.removed), (1_001, 1, 1_000, 1));
 }
+
+fn programme(authority: &str, code: &str) -> Programme {
+    Programme { authority: authority.to_owned(), code: code.to_owned() }
+}
+
+#[test]
+fn programmes_are_counted_without_excluded_subjects_and_include_those_of_idle_rules() {
+    let under = |id, code| listed(id, &format!(r#","programmes":[{{"authority":"US","code":"{code}"}}]"#), "");
+    let groups = Groups::new(vec![under("us:1", "Syria"), under("us:3", "SYRIA"), under("us:21905", "SYRIA")], &[]);
+    assert_eq!(scope().programmes(&groups), [(programme("EU", "CHEM"), 0), (programme("US", "SYRIA"), 2)]);
+}
+
+#[test]
+fn selecting_programmes_keeps_all_other_rules_and_the_reasons_of_those_that_stay() {
+    let (mut changed, syria) = (scope(), programme("US", "SYRIA"));
+    changed.select_programmes(&[&programme("eu", "Chem"), &syria], "new");
+    let added = Include { concern: Concern::Programme(syria), because: "new".to_owned() };
+    assert_eq!(changed.include, [scope().include, vec![added]].concat());
+    changed.select_programmes(&[], "");
+    assert_eq!(changed, Scope { include: scope().include[1..].to_vec(), ..scope() });
+}
