@@ -201,8 +201,7 @@ async fn get(node: &Node, version: u64) -> Result<ScopeVersion, Failure> {
 }
 
 async fn current(node: &Node) -> Result<(Scope, u64), Failure> {
-    let found = get(node, 0).await?;
-    Ok((read(&found)?, found.version))
+    ScopeVersion::to_change(node).await.map_err(|error| asked().refused(error))
 }
 
 fn read(found: &ScopeVersion) -> Result<Scope, Failure> {
