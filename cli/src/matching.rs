@@ -5,7 +5,6 @@ mod review;
 mod set;
 mod shown;
 mod transfer;
-mod undecided;
 
 use clap::{Args, Subcommand};
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision};
@@ -14,10 +13,10 @@ use comity_core::document::LinkTarget;
 use comity_core::subject::SourceRecord;
 use serde::Serialize;
 
+pub(crate) use self::candidates::undecided;
 use self::candidates::{CandidateOptions, candidates, decided, refused};
 use self::set::SetOptions;
 use self::transfer::ImportOptions;
-pub(crate) use self::undecided::Undecided;
 use crate::failure::Failure;
 use crate::page::{Page, table};
 use crate::refusal::Asked;

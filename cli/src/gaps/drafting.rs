@@ -10,7 +10,7 @@ use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
 use crate::failure::Failure;
-use crate::matching::Undecided;
+use crate::matching::undecided;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -49,10 +49,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     }
     let node = session.node_for_long().await?;
     if marking.is_none() {
-        filter.kinds = vec![GapKind::MissingMeasure];
-        if filter.members.is_empty() {
-            filter.members.push(node.member());
-        }
+        filter = filter.for_measures(node.member());
     }
     let call = async || match GapDrafts::create_together(&node, &filter, marking.as_ref(), &given, options.replace)
         .await
@@ -92,7 +89,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     }
     let is_proposal = |draft: &&GapDraft| matches!(draft.what, NewDraft::Proposal(_));
     if ended.is_ok() && made.drafts.iter().filter(is_proposal).count() > 1 {
-        let undecided = Undecided::get(&node).await?.count();
+        let undecided = undecided(&node).await?.all().len();
         if undecided > 0 {
             session.output.note(&format!(
                 "undecided: whether {} may be one subject, which may now have two drafts: comity match review",

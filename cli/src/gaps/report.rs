@@ -1,9 +1,8 @@
 //! The gap report, and dismissed gaps.
 
-use comity_client::Node;
 use comity_client::answer::{Gap, GapJudgement, Gaps};
 use comity_client::wire::text_or_empty;
-use comity_core::gaps::Remedy;
+use comity_client::{GapStep, Node};
 use comity_core::{MemberId, Role, counted};
 use serde::{Serialize, Serializer};
 
@@ -34,7 +33,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     else {
         return Err(Failure::error("gaps: the connection to the node was lost").next("comity gaps"));
     };
-    let undecided = matching::Undecided::get(&node).await?;
+    let undecided = matching::undecided(&node).await?;
     let view_of = |gap: Gap| GapView { undecided: undecided.records_for(&gap), ..GapView::of(gap, node.member()) };
     let gaps = gaps.into_iter().map(view_of).collect();
     let view = GapsView { gaps, dismissed, idle_rules };
@@ -63,17 +62,17 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         ));
     }
     if session.output.format() == Format::Table {
-        warn_if_incomplete(&node, undecided.count(), session).await?;
+        warn_if_incomplete(&node, undecided.all().len(), session).await?;
         lists::warn_of_stale(&lists::snapshots(&node, None).await?, session);
     }
-    if is_operator && view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_ended) {
+    if is_operator && view.gaps.iter().any(|gap| gap.step == GapStep::End) {
         session
             .output
             .note("to end all of this member's measures that its list has dropped:  comity measure end --dropped");
     }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");
-    } else if view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_drafted) {
+    } else if view.gaps.iter().any(|gap| matches!(gap.step, GapStep::Draft | GapStep::Amend | GapStep::Attach)) {
         session.output.note("next:  comity gaps draft --tier official  drafts what closes them");
     }
     Ok(())
@@ -165,9 +164,7 @@ struct GapView {
     #[serde(serialize_with = "with_released_flag")]
     next: String,
     #[serde(skip)]
-    can_be_drafted: bool,
-    #[serde(skip)]
-    can_be_ended: bool,
+    step: GapStep,
 }
 
 /// The values of `-o json` never change, so they have the flag's former name, which is still accepted.
@@ -196,8 +193,7 @@ impl GapView {
 
     fn of(gap: Gap, own: MemberId) -> Self {
         let (drafted_id, next) = (gap.drafted_id(), advice::next(&gap, own));
-        let can_be_drafted = advice::can_be_drafted(&gap, own);
-        let can_be_ended = gap.remedy == Some(Remedy::EndMeasures) && gap.members.contains(&own);
+        let step = gap.step(own);
         let Gap { id, kind_name, entry, subject, what, records, members, .. } = gap;
         let entry = text_or_empty(entry);
         Self {
@@ -211,8 +207,7 @@ impl GapView {
             undecided: Vec::new(),
             drafted: drafted_id,
             next,
-            can_be_drafted,
-            can_be_ended,
+            step,
         }
     }
 }
@@ -226,7 +221,7 @@ struct DismissedView {
 mod tests {
     use clap::CommandFactory as _;
     use comity_client::Coded;
-    use comity_core::gaps::GapKind;
+    use comity_core::gaps::{GapKind, Remedy};
 
     use super::*;
     use crate::command_line::CommandLine;

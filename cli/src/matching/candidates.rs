@@ -2,7 +2,7 @@
 
 use clap::Args;
 use comity_client::answer::{Candidate, MatchDecision, NewMatchDecision};
-use comity_client::{CallError, Node};
+use comity_client::{CallError, Node, Undecided};
 
 use crate::failure::Failure;
 use crate::refusal::Asked;
@@ -21,6 +21,10 @@ pub(crate) struct CandidateOptions {
 pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<Candidate>, Failure> {
     let asked = Asked::about("candidates", "comity import lists");
     Candidate::list(node, options.limit, options.all).await.map_err(|error| asked.refused(error))
+}
+
+pub(crate) async fn undecided(node: &Node) -> Result<Undecided, Failure> {
+    Undecided::get(node).await.map_err(|error| Asked::about("candidates", "comity import lists").refused(error))
 }
 
 /// Why a decision was not stored.

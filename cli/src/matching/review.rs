@@ -43,7 +43,7 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
             _ => break,
         };
         let Some(why) = answer(session, "why? [for these reasons] ", &[])? else { break };
-        let reason = if why.is_empty() { candidate.reasons.join("; ") } else { why };
+        let reason = if why.is_empty() { candidate.default_reason() } else { why };
         let decision = NewMatchDecision { a: candidate.a, b: candidate.b, is_same, reason, force: false };
         match MatchDecision::decide(&node, &decision).await {
             Ok(_) => answered += 1,

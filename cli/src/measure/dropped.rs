@@ -2,16 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use comity_client::Node;
 use comity_client::answer::{Gap, GapFilter, Gaps};
+use comity_client::{GapSteps, Node};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapKind, Remedy};
 use comity_core::list::EntryId;
-use comity_core::subject::SourceRecord;
 
 use crate::failure::Failure;
-use crate::importing::lists;
-use crate::matching::Undecided;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -23,16 +20,14 @@ pub(super) async fn entries(
 ) -> Result<BTreeMap<EntryId, PartialDate>, Failure> {
     let (kinds, members) = (vec![GapKind::DelistedAtSource], vec![node.member()]);
     let found = Gaps::all(node, &GapFilter { kinds, members, entries, ..GapFilter::default() }).await;
-    let found = found.map_err(|error| Asked::about("gaps", "comity import lists").refused(error))?;
+    let refused = |error| Asked::about("gaps", "comity import lists").refused(error);
+    let found = found.map_err(refused)?;
     let found = found.ok_or_else(|| Failure::error("gaps: the connection to the node was lost").next("comity gaps"))?;
-    let (undecided, lists) = (Undecided::get(node).await?, lists::snapshots(node, None).await?);
-    let owner = |record: &SourceRecord| lists.iter().find(|it| it.list == record.list && !it.is_retired())?.member;
+    let steps = GapSteps::get(node).await.map_err(refused)?;
     let mut dropped = BTreeMap::new();
     for gap in found.gaps.iter().filter(|gap| gap.remedy != Some(Remedy::Review)) {
-        let Gap { id, entry: Some(entry), records, .. } = gap else { continue };
-        let owners = Vec::from_iter(records.iter().filter_map(owner).chain([node.member()]));
-        let mut others = undecided.pairs_of(gap).flat_map(|(_, other)| other);
-        let other = others.find(|other| owner(other).is_some_and(|member| owners.contains(&member)));
+        let Gap { id, entry: Some(entry), .. } = gap else { continue };
+        let other = steps.still_listed_as(gap).next().map(|(_, other)| other);
         let why = match (gap.remedy, gap.since, other) {
             (_, _, Some(other)) => format!("it may still be listed, as {other}:  comity match review"),
             (Some(Remedy::EndMeasures), Some(day), None) => {

@@ -55,13 +55,11 @@ pub(super) async fn end(
             let has_id = |id: &MeasureId| {
                 [id.to_string(), format!("{id}-{}", entry.id)].iter().any(|id| id.eq_ignore_ascii_case(it.id.as_str()))
             };
-            it.member == node.member()
-                && it.ended.is_none()
-                && !it.status.is_over()
-                && id.as_ref().is_none_or(has_id)
-                && legal_act.as_ref().is_none_or(|act| act.trim() == it.legal_act)
+            id.as_ref().is_none_or(has_id) && legal_act.as_ref().is_none_or(|act| act.trim() == it.legal_act)
         };
-        measures.extend(entry.measures.iter().filter(is_meant).map(|it| (entry.id.clone(), it.id.clone(), ended)));
+        measures.extend(
+            entry.measures_of(node.member()).filter(is_meant).map(|it| (entry.id.clone(), it.id.clone(), ended)),
+        );
     }
     sets::ensure_fits(measures.len(), "measures", "name fewer entries, with --file")?;
     for entry in entries.iter().filter(|entry| measures.iter().all(|(with, ..)| with != *entry)) {

@@ -136,7 +136,12 @@ impl Candidate {
         node.matches().list_candidates(request).await?.into_inner().candidates.into_iter().map(Self::read).collect()
     }
 
-    fn read(candidate: v1::Candidate) -> Result<Self, CallError> {
+    /// The reason of a decision for which the person gives none.
+    pub fn default_reason(&self) -> String {
+        self.reasons.join("; ")
+    }
+
+    pub(crate) fn read(candidate: v1::Candidate) -> Result<Self, CallError> {
         let support = candidate.support().into();
         let v1::Candidate { a, b, name_a, name_b, because, score, records_a, records_b, .. } = candidate;
         let records = [wire::parse_all("records_a", &records_a)?, wire::parse_all("records_b", &records_b)?];

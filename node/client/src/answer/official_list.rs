@@ -106,7 +106,7 @@ impl Snapshot {
         }
     }
 
-    pub(super) fn read(snapshot: v1::Snapshot) -> Result<Self, CallError> {
+    pub(crate) fn read(snapshot: v1::Snapshot) -> Result<Self, CallError> {
         Ok(Self {
             list: wire::parse("list", &snapshot.list)?,
             number: snapshot.number,
@@ -197,15 +197,16 @@ impl ListChanges {
     }
 
     fn add(&mut self, change: v1::DesignationChange, entry: Option<EntryId>) {
+        let read = |document: &[u8]| canonical::from_slice::<Designation>(document).ok();
         let name = |document: &[u8]| {
-            let read: Option<Designation> = canonical::from_slice(document).ok();
-            read.map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
+            read(document).map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
         };
         let v1::DesignationChange { record, before, after, .. } = change;
         match (embedded(&before), embedded(&after)) {
             (Some(old), Some(new)) => {
                 let fields = changed_fields(&old, &new);
-                self.changed.push(ChangedRecord { record, subject: name(&after), fields, entry });
+                let texts = entry.as_ref().and_then(|_| Some(Box::new([read(&before)?, read(&after)?])));
+                self.changed.push(ChangedRecord { record, subject: name(&after), fields, entry, texts });
             }
             (None, _) => self.added.push(NamedRecord { record, subject: name(&after), entry }),
             (_, None) => self.removed.push(NamedRecord { record, subject: name(&before), entry }),
@@ -232,4 +233,7 @@ pub struct ChangedRecord {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub entry: Option<EntryId>,
     pub fields: Vec<String>,
+    /// The record before and after the change, if it has an `entry`.
+    #[serde(skip)]
+    pub texts: Option<Box<[Designation; 2]>>,
 }

@@ -1,0 +1,151 @@
+//! The next step for each gap. The commands and the console both offer it.
+
+use comity_core::MemberId;
+use comity_core::gaps::{GapKind, Remedy};
+use comity_core::list::EntryId;
+use comity_core::subject::SourceRecord;
+
+use crate::answer::{Candidate, Gap, Snapshot};
+use crate::{CallError, Node, Undecided};
+
+/// What a member does next about a gap. Any gap can also be dismissed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum GapStep {
+    /// Decide a pair of records, which may show that the gap is false.
+    DecideMatch,
+    /// Draft a new entry.
+    Draft,
+    /// Draft a new entry for a delisted subject, but only on new grounds.
+    DraftAgain,
+    /// Let the node draft an amendment.
+    Amend,
+    /// Write an amendment.
+    Rewrite,
+    /// Attach the measure of the member's list.
+    Attach,
+    /// Replace the member's measure.
+    Replace,
+    /// End the member's only measure.
+    End,
+    /// Choose which measures to end.
+    EndChosen,
+    /// Review or delist the entry.
+    Review,
+    /// Merge the entry and [`Gap::other_entry`].
+    Merge,
+    /// Read it, and then dismiss it.
+    Read,
+    /// Finish the draft or the approval that closes it.
+    Finish,
+    /// Another member must act.
+    OtherMember,
+}
+
+impl Gap {
+    /// The next step for a member, if no pair is in the way.
+    pub fn step(&self, own: MemberId) -> GapStep {
+        use GapKind::{DelistedAtSource, MissingMeasure, MovedProgramme};
+        match (self.kind, self.remedy) {
+            _ if self.drafted.is_some() => GapStep::Finish,
+            (Some(GapKind::MissingEntry), _) => GapStep::Draft,
+            (Some(GapKind::MissingDetail), _) | (_, Some(Remedy::Remove)) => GapStep::Amend,
+            (Some(GapKind::ReviewDue | GapKind::NoMeasureLeft), _) | (Some(_), Some(Remedy::Review)) => GapStep::Review,
+            (Some(MissingMeasure | DelistedAtSource | MovedProgramme), _) if !self.members.contains(&own) => {
+                GapStep::OtherMember
+            }
+            (Some(MissingMeasure), _) => GapStep::Attach,
+            (Some(MovedProgramme), _) => GapStep::Replace,
+            (Some(DelistedAtSource), Some(Remedy::EndMeasures)) => GapStep::End,
+            (Some(DelistedAtSource), _) => GapStep::EndChosen,
+            (Some(GapKind::WithdrawnDetail | GapKind::MixedEntry), _) => GapStep::Rewrite,
+            (Some(GapKind::IgnoredMatch | GapKind::DuplicateEntry), _) => GapStep::Merge,
+            (Some(GapKind::DelistedBefore), _) => GapStep::DraftAgain,
+            (Some(GapKind::NewAtSource | GapKind::NoContribution) | None, _) => GapStep::Read,
+        }
+    }
+
+    /// The second entry that seems to be about its subject.
+    pub fn other_entry(&self) -> Option<EntryId> {
+        self.records.iter().filter_map(SourceRecord::entry).rfind(|other| Some(other) != self.entry.as_ref())
+    }
+}
+
+/// What a member's next steps depend on, beside the gaps.
+#[derive(Debug)]
+pub struct GapSteps {
+    own: MemberId,
+    /// The pairs that may make gaps false.
+    pub undecided: Undecided,
+    /// The newest snapshot of each list.
+    pub lists: Vec<Snapshot>,
+}
+
+impl GapSteps {
+    /// Asks the node for the pairs and the lists.
+    ///
+    /// # Errors
+    /// A call fails.
+    pub async fn get(node: &Node) -> Result<Self, CallError> {
+        Ok(Self { own: node.member(), undecided: Undecided::get(node).await?, lists: Snapshot::newest(node).await? })
+    }
+
+    /// The next step for a gap.
+    pub fn of(&self, gap: &Gap) -> GapStep {
+        if self.in_the_way(gap).is_empty() { gap.step(self.own) } else { GapStep::DecideMatch }
+    }
+
+    /// The pairs to decide first. Otherwise a subject could get a second entry, or lose a measure that still stands.
+    pub fn in_the_way(&self, gap: &Gap) -> Vec<&Candidate> {
+        match gap.step(self.own) {
+            GapStep::Draft | GapStep::DraftAgain => self.undecided.pairs_of(gap).map(|(pair, ..)| pair).collect(),
+            GapStep::End | GapStep::EndChosen => self.still_listed_as(gap).map(|(pair, _)| pair).collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// The records under which the authority that has removed a subject may still list it, each with its pair.
+    pub fn still_listed_as(&self, gap: &Gap) -> impl Iterator<Item = (&Candidate, &SourceRecord)> {
+        let owner = |of: &SourceRecord| self.lists.iter().find(|it| it.list == of.list && !it.is_retired())?.member;
+        let owners = Vec::from_iter(gap.records.iter().filter_map(owner).chain([self.own]));
+        self.undecided.pairs_of(gap).filter_map(move |(pair, _, others)| {
+            Some((pair, others.iter().find(|other| owner(other).is_some_and(|member| owners.contains(&member)))?))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_proto::v1;
+
+    use super::*;
+
+    /// The step of France for a gap of `fr:1`, which may be the same subject as `other`.
+    fn step(kind: &str, remedy: &str, member: &str, other: Option<&str>) -> GapStep {
+        let (kind, remedy, members, records) = (kind.into(), remedy.into(), vec![member.into()], vec!["fr:1".into()]);
+        let gap = v1::Gap { id: "G-8K3M9QXT".into(), kind, remedy, members, records, ..Default::default() };
+        let pair = |b: &str| Candidate::read(v1::Candidate { a: "fr:1".into(), b: b.into(), ..Default::default() });
+        let list = |list: &str| {
+            let (member, author) = (list.to_uppercase(), "spiffe://fr.comity.example/operator/desk-1".into());
+            Snapshot::read(v1::Snapshot { list: list.into(), member, author, ..Default::default() }).unwrap()
+        };
+        let undecided = Undecided::new(Vec::from_iter(other.map(|other| pair(other).unwrap())));
+        let steps = GapSteps { own: "FR".parse().unwrap(), undecided, lists: ["fr", "ca"].map(list).into() };
+        steps.of(&Gap::read(gap).unwrap())
+    }
+
+    #[test]
+    fn any_undecided_pair_comes_before_a_new_entry() {
+        assert_eq!(step("missing_entry", "", "CA", None), GapStep::Draft);
+        for other in ["ca:7", "agreed:CW-2026-0001"] {
+            assert_eq!(step("missing_entry", "", "CA", Some(other)), GapStep::DecideMatch);
+        }
+    }
+
+    #[test]
+    fn only_a_pair_on_the_own_list_comes_before_the_end_of_the_own_measure() {
+        let removed = |member, other| step("delisted_at_source", "end_measures", member, Some(other));
+        assert_eq!(removed("FR", "fr:2"), GapStep::DecideMatch);
+        assert_eq!(removed("FR", "ca:7"), GapStep::End);
+        assert_eq!(removed("CA", "fr:2"), GapStep::OtherMember);
+    }
+}
