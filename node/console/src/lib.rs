@@ -73,6 +73,7 @@ mod saved_table;
 mod secrets;
 mod set_signatures;
 mod shared;
+mod side_by_side;
 mod sign_in;
 mod signatures;
 mod story;

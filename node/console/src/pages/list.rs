@@ -7,6 +7,7 @@ mod end;
 mod entry;
 mod history;
 mod measures;
+mod merge;
 mod own;
 pub(super) mod show;
 mod ties;
@@ -89,6 +90,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(delist::show(visit)),
         send: Some(|visit| Box::pin(delist::send(visit))),
+    },
+    Page {
+        path: "/list/{id}/merge",
+        call: Rpc::named("BallotService/TableMotion"),
+        in_navigation: None,
+        show: |visit| Box::pin(merge::show(visit)),
+        send: Some(|visit| Box::pin(merge::send(visit))),
     },
 ];
 

@@ -4,9 +4,8 @@ pub(super) mod conversation;
 mod delivery;
 mod edit;
 mod form;
-mod gaps;
 mod list;
-mod official;
+pub(super) mod official;
 mod preview;
 pub(super) mod record;
 pub(super) mod share;
@@ -34,20 +33,6 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(edit::show_new(visit)),
         send: Some(|visit| Box::pin(edit::create(visit))),
-    },
-    Page {
-        path: "/proposals/gaps",
-        call: Rpc::named("GapService/ListGaps"),
-        in_navigation: None,
-        show: |visit| Box::pin(gaps::list(visit)),
-        send: None,
-    },
-    Page {
-        path: "/proposals/gaps/{gap}",
-        call: Rpc::named("GapService/DraftGaps"),
-        in_navigation: None,
-        show: |visit| Box::pin(gaps::show(visit)),
-        send: Some(|visit| Box::pin(gaps::draft(visit))),
     },
     Page {
         path: "/proposals/official",

@@ -3,8 +3,8 @@
 
 mod entries;
 mod measures;
-mod report;
-mod selection;
+pub(super) mod report;
+pub(super) mod selection;
 mod table;
 mod votes;
 

@@ -7,6 +7,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::subject::Slug;
 
 use super::entry::entry_of;
+use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
@@ -57,7 +58,19 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// The fields of a measure that do not depend on its subject. The kinds that are `sought` come first, and are ticked.
 pub(in crate::pages) fn fields(visit: &Visit, sought: &[&str], programme: String) -> Vec<Item> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let words = Words::of(visit.language);
+    vec![
+        visit.choices("measure.imposes", words.imposes, kinds(visit.language, sought)).many().into(),
+        visit.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
+        visit.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
+        visit.field("measure.from", words.from).hint(words.from_hint).into(),
+        visit.field("measure.until", words.until).into(),
+    ]
+}
+
+/// What a measure can impose.
+pub(in crate::pages) fn kinds(language: Language, sought: &[&str]) -> Vec<Choice> {
+    let words = Words::of(language);
     let mut kinds: Vec<Choice> = Vec::new();
     for kind in sought.iter().copied().chain(USUAL).chain(Measure::KINDS) {
         let label = language.term("imposes", kind);
@@ -67,13 +80,7 @@ pub(in crate::pages) fn fields(visit: &Visit, sought: &[&str], programme: String
             kinds.push(if sought.contains(&kind) { choice.note(words.sought).chosen() } else { choice });
         }
     }
-    vec![
-        visit.choices("measure.imposes", words.imposes, kinds).many().into(),
-        visit.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
-        visit.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
-        visit.field("measure.from", words.from).hint(words.from_hint).into(),
-        visit.field("measure.until", words.until).into(),
-    ]
+    kinds
 }
 
 /// The programme that this state has named before, on these entries or on one of the first of the list. Empty if there is none.

@@ -58,11 +58,15 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let to = format!("/list/{entry}");
     let ground = Ground::ALL.into_iter().find(|ground| ground.as_str() == visit.typed("ground"));
     let ground = ground.ok_or_else(|| Problem::field("ground", words.choose))?;
-    let statement = visit.typed("statement").to_owned();
+    table_motion(visit, to, Motion::Delist { entry, ground }).await
+}
+
+/// Requests approval of a motion with the statement in the form. `to` is the next page.
+pub(super) async fn table_motion(visit: &Visit, to: String, motion: Motion) -> Result<Done, Problem> {
+    let (words, statement) = (Words::of(visit.language), visit.typed("statement").to_owned());
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));
     }
-    let motion = Motion::Delist { entry, ground };
     let approval = Ballot::table_motion(visit.node(), &motion, &statement).await?;
     let text = Statement { statement };
     signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await

@@ -90,7 +90,7 @@ pub(super) async fn designations(visit: &Visit, record: &str) -> Result<Vec<Desi
 }
 
 /// The records themselves.
-pub(super) async fn read(visit: &Visit, records: Vec<SourceRecord>) -> Result<Vec<Designation>, Problem> {
+pub(in crate::pages) async fn read(visit: &Visit, records: Vec<SourceRecord>) -> Result<Vec<Designation>, Problem> {
     let one = |record: SourceRecord| async move {
         ImportedRecord::get(visit.node(), &record).await?.checked().map_err(|_| Problem::Missing)
     };

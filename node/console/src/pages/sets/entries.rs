@@ -14,6 +14,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::attention;
+use crate::pages::gaps;
 use crate::parts::{Cell, Choice, Confirm, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::texts;
@@ -103,13 +104,17 @@ fn table(language: Language, caption: &'static str, rows: Vec<Vec<Cell>>) -> Tab
     Table::new(language, caption, &[words.name, words.measures, words.proposer, words.due], rows)
 }
 
-/// With `?due=yes`, only the entries whose review is a task.
+/// With `?due=yes`, only the entries whose review is a task. With `?kind=…`, only those with such a gap.
 pub(super) async fn choose(visit: &Visit, purpose: Purpose) -> Result<PageContent, Problem> {
     let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.asked("due") == "yes");
     let (mut entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     if is_due {
         let due = BTreeSet::from_iter(Tasks::reviews(visit.node()).await?.unwrap_or_default());
         entries.retain(|entry| due.contains(&entry.id));
+    }
+    if !visit.asked(gaps::KIND).is_empty() {
+        let with_gap = gaps::entries_to_review(visit).await?;
+        entries.retain(|entry| with_gap.contains(&entry.id));
     }
     let (kind, intro) = match purpose {
         Purpose::Review => (ApprovalKind::Review, words.review_intro),

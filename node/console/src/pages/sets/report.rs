@@ -38,14 +38,20 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "sets/report.html")]
-struct Report {
-    message: String,
-    links: Vec<Cell>,
-    table: Table,
+pub(in crate::pages) struct Report {
+    pub(in crate::pages) message: String,
+    pub(in crate::pages) links: Vec<Cell>,
+    /// The items that were left out.
+    pub(in crate::pages) table: Table,
+}
+
+/// The sentence that tells the author to sign a set with the command.
+pub(in crate::pages) fn sign_by_command(language: Language, approval: &Approval) -> String {
+    fill(Words::of(language).no_key, &[approval.id.as_str()])
 }
 
 /// If the author must sign too, this signs each command, after `is_asked` has confirmed that it is a requested one.
-pub(super) async fn requested(
+pub(in crate::pages) async fn requested(
     visit: &Visit,
     set: RequestedSet,
     is_asked: impl Fn(&ToSign) -> bool + Send,
@@ -72,7 +78,7 @@ async fn sign(
 ) -> Result<String, Problem> {
     let words = Words::of(visit.language);
     if visit.is_served_by_node() || visit.node().signing_key().is_none() {
-        return Ok(fill(words.no_key, &[approval.id.as_str()]));
+        return Ok(sign_by_command(visit.language, approval));
     }
     let items = SetItem::all(visit.node(), &approval.id).await?;
     let to_sign = set_signatures::check(visit, approval, items, BTreeSet::new()).await?;

@@ -30,27 +30,27 @@ texts! { struct Words {
 } }
 
 /// The name of the ticks.
-pub(super) const IDS: &str = "ids";
+pub(in crate::pages) const IDS: &str = "ids";
 /// How many pending approvals are read.
 const PENDING_MAX: usize = 1_000;
 /// A longer list is folded, so that the form below it stays in sight.
 const UNFOLDED_MAX: usize = 20;
 
 /// The values of the ticks in a form.
-pub(super) struct Selection<'a> {
+pub(in crate::pages) struct Selection<'a> {
     /// The rows of the second step.
-    pub(super) offered: BTreeSet<&'a str>,
+    pub(in crate::pages) offered: BTreeSet<&'a str>,
     /// Those of them that are ticked.
-    pub(super) ticked: BTreeSet<&'a str>,
+    pub(in crate::pages) ticked: BTreeSet<&'a str>,
     /// Whether the form is that of the second step.
-    pub(super) is_confirmed: bool,
+    pub(in crate::pages) is_confirmed: bool,
     /// Whether it is all that a filter showed.
-    pub(super) is_filter: bool,
+    pub(in crate::pages) is_filter: bool,
 }
 
 impl<'a> Selection<'a> {
     /// INVARIANT: "all" is what the page showed, and never includes an item that has arrived since.
-    pub(super) fn of(visit: &'a Visit) -> Self {
+    pub(in crate::pages) fn of(visit: &'a Visit) -> Self {
         let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
         let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
         match visit.typed("go") {
@@ -60,7 +60,12 @@ impl<'a> Selection<'a> {
         }
     }
 
-    pub(super) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {
+    /// The one item for which a link leads straight to the second step.
+    pub(in crate::pages) fn only(id: &'a str) -> Self {
+        Self { offered: [id].into(), ticked: [id].into(), is_confirmed: false, is_filter: false }
+    }
+
+    pub(in crate::pages) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {
         let words = Words::of(language);
         match self.ticked.len() {
             0 => Err(Problem::field(IDS, words.none)),
@@ -69,18 +74,18 @@ impl<'a> Selection<'a> {
         }
     }
 
-    pub(super) fn ids<T: std::str::FromStr>(&self) -> Result<Vec<T>, Problem> {
+    pub(in crate::pages) fn ids<T: std::str::FromStr>(&self) -> Result<Vec<T>, Problem> {
         self.ticked.iter().map(|value| value.parse().map_err(|_| Problem::Missing)).collect()
     }
 
     /// Adds the tick to the first cell of a row of the second step.
-    pub(super) fn tick(&self, cell: Cell, value: &str) -> Cell {
+    pub(in crate::pages) fn tick(&self, cell: Cell, value: &str) -> Cell {
         cell.tick(IDS, value, self.ticked.contains(value))
     }
 }
 
 /// The ids of the proposals, ballots or entries for which a request of this kind awaits approval.
-pub(super) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
+pub(in crate::pages) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
     let (approvals, _) =
         Approval::list_without_names(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
             .await?;
@@ -89,14 +94,14 @@ pub(super) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet
     Ok(open.flat_map(|it| it.set.map_or_else(|| vec![it.resource], |set| set.resources)).collect())
 }
 
-pub(super) fn pending_tag(language: Language) -> Cell {
+pub(in crate::pages) fn pending_tag(language: Language) -> Cell {
     Cell::tag(Words::of(language).pending, Tone::Waiting)
 }
 
 /// The first step.
 #[derive(Template)]
 #[template(path = "sets/choose.html")]
-pub(super) struct Choose {
+pub(in crate::pages) struct Choose {
     words: &'static Words,
     intro: &'static str,
     has_more: bool,
@@ -109,7 +114,7 @@ pub(super) struct Choose {
 
 impl Choose {
     /// Rows without a tick cannot be chosen.
-    pub(super) fn new(visit: &Visit, intro: &'static str, table: Table, has_more: bool) -> Self {
+    pub(in crate::pages) fn new(visit: &Visit, intro: &'static str, table: Table, has_more: bool) -> Self {
         let (words, listing) = (Words::of(visit.language), visit.listing(table));
         let all: Vec<&str> = listing.matching.iter().take(SetAction::ITEMS_MAX).map(String::as_str).collect();
         let button = if all.len() < listing.matching.len() { words.first } else { words.all };
@@ -123,7 +128,7 @@ impl Choose {
 /// The second step.
 #[derive(Template)]
 #[template(path = "sets/check.html")]
-pub(super) struct Check {
+pub(in crate::pages) struct Check {
     words: &'static Words,
     gone: String,
     form: Form,
@@ -137,7 +142,7 @@ pub(super) struct Check {
 }
 
 impl Check {
-    pub(super) fn new(
+    pub(in crate::pages) fn new(
         visit: &Visit,
         selection: &Selection<'_>,
         table: Table,
@@ -160,7 +165,7 @@ impl Check {
         }
     }
 
-    pub(super) fn unfolded(self) -> Self {
+    pub(in crate::pages) fn unfolded(self) -> Self {
         Self { is_unfolded: true, ..self }
     }
 }

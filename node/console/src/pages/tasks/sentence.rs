@@ -14,7 +14,7 @@ use comity_core::task::TaskKind;
 use super::words::Words;
 use crate::language::Language;
 use crate::motion;
-use crate::pages::{inquiries, list, requests};
+use crate::pages::{gaps, inquiries, list, requests};
 use crate::texts::fill;
 use crate::visit::Visit;
 
@@ -196,7 +196,7 @@ impl Describing<'_> {
                 self.say(words.group, &[&group.to_string(), &to], format!("/groups/{group}/decide"))
             }
             TaskKind::ImportList { list, imported } => self
-                .say(words.import_list, &[&language.term("official_list", list.as_str())], String::new())
+                .say(words.import_list, &[&language.term("official_list", list.as_str())], "/official-lists".to_owned())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
             TaskKind::ConfirmPins { .. } => self.say(words.confirm_pins, &[], "/staff/keys".to_owned()),
             TaskKind::ReviewQuarter { quarter } => {
@@ -263,31 +263,32 @@ impl Describing<'_> {
     }
 
     fn gap(&self, kind: GapKind, entry: Option<&EntryId>, lists: &BTreeSet<Slug>) -> Sentence {
-        let (words, is_many, own_page) =
-            (self.words, self.task.count > 1, format!("/proposals/gaps/{}", self.task.about));
-        let Some(entry) = entry else {
-            let to = if is_many { "/proposals/gaps".to_owned() } else { own_page };
+        let (words, is_many) = (self.words, self.task.count > 1);
+        let to =
+            if is_many { format!("{}?{}={kind}", gaps::PATH, gaps::KIND) } else { gaps::address_of(&self.task.about) };
+        if entry.is_none() {
             return Sentence { to, ..self.many(words.missing_entry) };
-        };
-        let case = format!("/list/{entry}");
-        let (one, many, to) = match kind {
-            GapKind::MissingMeasure => (words.missing_measure, words.missing_measure_many, format!("{case}/measure")),
-            GapKind::MissingEntry | GapKind::MissingDetail => {
-                (words.missing_detail, words.missing_detail_many, own_page)
-            }
-            GapKind::DelistedAtSource => (words.removed, words.removed_many, case),
-            GapKind::WithdrawnDetail => (words.withdrawn, words.withdrawn_many, own_page),
-            GapKind::NewAtSource => (words.new_at_source, words.new_at_source_many, own_page),
-            GapKind::MovedProgramme => (words.moved, words.moved_many, case),
-            GapKind::NoMeasureLeft => (words.no_measure, words.no_measure_many, case),
-            GapKind::MixedEntry => (words.mixed, words.mixed_many, case),
-            GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many, case),
-            GapKind::DuplicateEntry => (words.duplicate, words.duplicate_many, case),
-            GapKind::DelistedBefore => (words.delisted_before, words.delisted_before_many, own_page),
-            GapKind::NoContribution | GapKind::ReviewDue => (words.review, words.review_many, case),
+        }
+        let (one, many) = match kind {
+            GapKind::MissingMeasure => (words.missing_measure, words.missing_measure_many),
+            GapKind::MissingEntry | GapKind::MissingDetail => (words.missing_detail, words.missing_detail_many),
+            GapKind::DelistedAtSource => (words.removed, words.removed_many),
+            GapKind::WithdrawnDetail => (words.withdrawn, words.withdrawn_many),
+            GapKind::NewAtSource => (words.new_at_source, words.new_at_source_many),
+            GapKind::MovedProgramme => (words.moved, words.moved_many),
+            GapKind::NoMeasureLeft => (words.no_measure, words.no_measure_many),
+            GapKind::MixedEntry => (words.mixed, words.mixed_many),
+            GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many),
+            GapKind::DuplicateEntry => (words.duplicate, words.duplicate_many),
+            GapKind::DelistedBefore => (words.delisted_before, words.delisted_before_many),
+            GapKind::NoContribution | GapKind::ReviewDue => (words.review, words.review_many),
         };
         let lists: Vec<String> = lists.iter().map(|list| self.language.term("official_list", list.as_str())).collect();
-        if is_many { self.many(many) } else { self.say(one, &[self.name()], to).note(lists.join(", ")) }
+        if is_many {
+            Sentence { to, ..self.many(many) }
+        } else {
+            self.say(one, &[self.name()], to).note(lists.join(", "))
+        }
     }
 
     /// The name of the first item, or its id if the name was erased.

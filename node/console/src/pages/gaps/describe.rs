@@ -1,0 +1,160 @@
+//! A gap and its next step in words.
+
+use comity_client::GapStep;
+use comity_client::answer::Gap;
+use comity_client::wire::text_or_empty;
+use comity_core::Role;
+use comity_core::gaps::{GapKind, MissingDetail, Remedy};
+
+use crate::case::source_record;
+use crate::language::Language;
+use crate::parts::{Cell, Table, Tone};
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    gaps: "Gaps", "Lacunes";
+    who: "Name", "Nom";
+    what: "Gap", "Lacune";
+    next: "Next step", "Étape suivante";
+    missing_entry: "Not on the agreed list", "Absence de la liste commune";
+    missing_measure: "Measure not recorded", "Mesure non enregistrée";
+    missing_detail: "Detail missing from the entry", "Élément manquant dans l’inscription";
+    removed: "Removed from an official list", "Retrait d’une liste officielle";
+    no_contribution: "State without a proposal or a measure", "État sans proposition ni mesure";
+    review_due: "Review due", "Réexamen à effectuer";
+    mixed: "Entry that mixes two subjects", "Inscription confondant deux personnes ou entités";
+    ignored: "Match that would join two entries", "Rapprochement qui réunirait deux inscriptions";
+    duplicate: "Possible duplicate entry", "Doublon possible";
+    withdrawn: "Detail withdrawn by an official list", "Élément retiré par une liste officielle";
+    moved: "Moved to another programme", "Transfert vers un autre régime";
+    no_measure: "All measures have ended", "Toutes les mesures ont pris fin";
+    unknown: "Unknown to this version", "Inconnu de cette version";
+    delisted_before: "Delisted before", "Radiation antérieure";
+    new_grounds: "The states seem to have delisted this subject. Propose it again only on new grounds.",
+        "Les États semblent avoir décidé sa radiation. Ne faites de nouvelle proposition que pour des motifs \
+        nouveaux.";
+    new_at_source: "New on an official list", "Nouveau sur une liste officielle";
+    by: "sanctioned by {}", "sanctions imposées par {}";
+    by_lists: "appears on official lists", "figure sur des listes officielles";
+    name: "name: {}", "nom : {}";
+    birth_date: "date of birth: {}", "date de naissance : {}";
+    nationality: "nationality: {}", "nationalité : {}";
+    identifier: "identifier: {}", "identifiant : {}";
+    address: "address: {}", "adresse : {}";
+    missing_reasons: "reasons: {}", "motifs : {}";
+    birth_place: "place of birth: {}", "lieu de naissance : {}";
+    remark: "remark: {}", "remarque : {}";
+    link: "link: {}", "lien : {}";
+    since: "as of {}", "à compter du {}";
+    partial: "only part of the list was imported, so it may still be there",
+        "la liste n’a été importée qu’en partie : l’inscription peut encore y figurer";
+    decide_match: "Decide a match first", "Rapprochement à trancher d’abord";
+    draft: "Draft a proposal", "Proposition à rédiger";
+    draft_again: "Check for new grounds", "Motifs nouveaux à vérifier";
+    amend: "Draft an amendment", "Modification à préparer";
+    rewrite: "Amend the text yourself", "Texte à modifier vous-même";
+    attach: "Add your measure", "Mesure à ajouter";
+    replace: "Replace your measure", "Mesure à remplacer";
+    end: "End your measure", "Mesure à lever";
+    end_chosen: "Check which measures end", "Mesures à vérifier";
+    review: "Review or delist", "À réexaminer ou à radier";
+    merge: "Compare the entries", "Inscriptions à comparer";
+    read: "Read and dismiss", "À lire, puis à classer";
+    finish: "In progress", "En cours";
+    other_member: "Another state decides", "Relève d’un autre État";
+} }
+
+/// A table of gaps. `tick` adds a checkbox to the name of the gap with this id.
+pub(super) fn table(visit: &Visit, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &str) -> Cell) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let rows = gaps.iter().map(|(gap, next)| {
+        let to = if visit.person.role == Role::Operator { super::address_of(&gap.id) } else { String::new() };
+        let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));
+        vec![tick(who, &gap.id.to_string()), what(language, gap), step(language, *next)]
+    });
+    Table::new(language, words.gaps, &[words.who, words.what, words.next], rows.collect())
+}
+
+/// The name of the subject or the state that a gap is about.
+pub(super) fn subject(language: Language, kind: Option<GapKind>, subject: &str) -> &str {
+    if kind == Some(GapKind::NoContribution) { language.member(subject) } else { subject }
+}
+
+pub(super) fn kind(language: Language, kind: Option<GapKind>) -> &'static str {
+    let words = Words::of(language);
+    kind.map_or(words.unknown, |kind| match kind {
+        GapKind::MissingEntry => words.missing_entry,
+        GapKind::MissingMeasure => words.missing_measure,
+        GapKind::MissingDetail => words.missing_detail,
+        GapKind::DelistedAtSource => words.removed,
+        GapKind::NoContribution => words.no_contribution,
+        GapKind::ReviewDue => words.review_due,
+        GapKind::MixedEntry => words.mixed,
+        GapKind::IgnoredMatch => words.ignored,
+        GapKind::DuplicateEntry => words.duplicate,
+        GapKind::DelistedBefore => words.delisted_before,
+        GapKind::WithdrawnDetail => words.withdrawn,
+        GapKind::NewAtSource => words.new_at_source,
+        GapKind::MovedProgramme => words.moved,
+        GapKind::NoMeasureLeft => words.no_measure,
+    })
+}
+
+pub(super) fn step(language: Language, step: GapStep) -> Cell {
+    let words = Words::of(language);
+    let text = match step {
+        GapStep::DecideMatch => words.decide_match,
+        GapStep::Draft => words.draft,
+        GapStep::DraftAgain => words.draft_again,
+        GapStep::Amend => words.amend,
+        GapStep::Rewrite => words.rewrite,
+        GapStep::Attach => words.attach,
+        GapStep::Replace => words.replace,
+        GapStep::End => words.end,
+        GapStep::EndChosen => words.end_chosen,
+        GapStep::Review => words.review,
+        GapStep::Merge => words.merge,
+        GapStep::Read => words.read,
+        GapStep::Finish => return Cell::tag(words.finish, Tone::Active),
+        GapStep::OtherMember => return Cell::tag(words.other_member, Tone::Neutral),
+    };
+    Cell::tag(text, Tone::Waiting)
+}
+
+/// The kind of a gap, with its particulars as the note.
+pub(super) fn what(language: Language, gap: &Gap) -> Cell {
+    let words = Words::of(language);
+    let note = match gap.kind {
+        Some(GapKind::DelistedBefore) => words.new_grounds.to_owned(),
+        Some(GapKind::MissingEntry) if gap.members.is_empty() => words.by_lists.to_owned(),
+        Some(GapKind::MissingEntry | GapKind::MissingMeasure) => {
+            fill(words.by, &[&language.the_states(gap.members.iter().map(|member| member.as_str()))])
+        }
+        Some(GapKind::MissingDetail | GapKind::WithdrawnDetail | GapKind::NewAtSource) | None => detail(language, gap),
+        Some(_) => {
+            let mut parts = Vec::from_iter(gap.records.iter().map(|record| source_record(language, record)));
+            parts.extend(gap.since.map(|day| fill(words.since, &[&language.date(day)])));
+            parts.extend((gap.remedy == Some(Remedy::ImportWhole)).then(|| words.partial.to_owned()));
+            parts.join(" – ")
+        }
+    };
+    Cell::from(kind(language, gap.kind)).note(note)
+}
+
+fn detail(language: Language, gap: &Gap) -> String {
+    let words = Words::of(language);
+    let (label, text) = match &gap.what.code {
+        Some(MissingDetail::Name { text }) => (words.name, text.as_str()),
+        Some(MissingDetail::BirthDate { text }) => (words.birth_date, text.as_str()),
+        Some(MissingDetail::Nationality { text }) => (words.nationality, language.member(text)),
+        Some(MissingDetail::Identifier { text }) => (words.identifier, text.as_str()),
+        Some(MissingDetail::Address { text }) => (words.address, text.as_str()),
+        Some(MissingDetail::Reasons { text }) => (words.missing_reasons, text.as_str()),
+        Some(MissingDetail::BirthPlace { text }) => (words.birth_place, text.as_str()),
+        Some(MissingDetail::Remark { text }) => (words.remark, text.as_str()),
+        Some(MissingDetail::Link { text }) => (words.link, text.as_str()),
+        None => return language.in_english(&gap.what.english),
+    };
+    fill(label, &[text])
+}

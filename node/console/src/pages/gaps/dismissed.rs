@@ -1,0 +1,74 @@
+//! The dismissed gaps, and the form that reopens one.
+
+use comity_client::StatusCode;
+use comity_client::answer::GapJudgement;
+use comity_client::wire::text_or_empty;
+use comity_core::Role;
+use comity_core::gaps::GapId;
+
+use super::describe;
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::official_lists::ListingsPage;
+use crate::parts::{Cell, CompleteForm, Confirm, FormPage, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Dismissed gaps", "Lacunes classées sans suite";
+    intro: "These gaps are not shown or counted elsewhere. An operator can choose one to reopen it.",
+        "Ces lacunes ne sont ni affichées ni comptées ailleurs. Un opérateur peut en choisir une pour la rouvrir.";
+    reason: "Reason", "Motif";
+    when: "Dismissed on", "Date du classement";
+    one: "Reopen the gap: {}", "Rouvrir la lacune : {}";
+    was: "It was dismissed for this reason: {}", "Elle a été classée pour le motif suivant : {}";
+    sentence: "the gap returns to your ministry’s tasks.", "la lacune revient dans les tâches de votre ministère.";
+    reopen: "Reopen the gap", "Rouvrir la lacune";
+    reopened: "The gap is open again.", "La lacune est rouverte.";
+    gone: "The lists no longer show this gap, so there is nothing to reopen.",
+        "Les listes ne font plus apparaître cette lacune : il n’y a rien à rouvrir.";
+} }
+
+pub(super) const PATH: &str = "/gaps/dismissed";
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, labels) = (visit.language, Words::of(visit.language), describe::Words::of(visit.language));
+    let rows = GapJudgement::dismissed(visit.node()).await?.into_iter().map(|gap| {
+        let to = if visit.person.role == Role::Operator { format!("{PATH}/{}", gap.id) } else { String::new() };
+        vec![
+            Cell::link(describe::subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry)),
+            Cell::from(describe::kind(language, gap.kind)).note(language.in_english(&gap.what)),
+            gap.reason.into(),
+            Cell::from(language.time(gap.time)).note(visit.colleague(&gap.author.to_string())),
+        ]
+    });
+    let table = Table::new(language, words.title, &[labels.who, labels.what, words.reason, words.when], rows.collect());
+    let page = ListingsPage::new(visit, words.intro, vec![visit.listing(table)]);
+    PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, id) = (visit.language, Words::of(visit.language), visit.parsed_id::<GapId>("gap")?);
+    let gap =
+        GapJudgement::dismissed(visit.node()).await?.into_iter().find(|it| it.id == id).ok_or(Problem::Missing)?;
+    let items = vec![visit.field("because", words.reason).rows(3).into()];
+    let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.reopen));
+    let page = FormPage { intro: fill(words.was, &[&gap.reason]), ask };
+    let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
+    let above = vec![super::link(language), (words.title.to_owned(), PATH.to_owned())];
+    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(above))
+}
+
+pub(super) async fn reopen(visit: &Visit) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    match GapJudgement::reopen(visit.node(), visit.parsed_id("gap")?, visit.typed("because")).await {
+        Err(error) if error.code() == Some(StatusCode::NotFound) => Err(Problem::field("because", words.gone)),
+        reopened => Ok(Done::new(super::address_of(&reopened?.id), words.reopened)),
+    }
+}

@@ -1,0 +1,88 @@
+//! All gaps: first counted by their kind and their next step, then one by one.
+
+use std::collections::BTreeMap;
+
+use askama::Template;
+use comity_client::GapStep;
+use comity_client::answer::ScopeVersion;
+use comity_core::Role;
+
+use super::{KIND, PATH, actions, describe, dismissed};
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::pages::official_lists::neighbours;
+use crate::parts::{Cell, Listing, Search};
+use crate::problem::Problem;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Gaps in the agreed list", "Lacunes de la liste commune";
+    intro: "A gap is a difference between the agreed list and the official lists that your ministry has imported. \
+        Close it, or dismiss it with a reason.",
+        "Une lacune est un écart entre la liste commune et les listes officielles importées par votre ministère. \
+        Comblez-la, ou classez-la sans suite en indiquant le motif.";
+    no_lists: "No official list has been imported, so there is nothing to compare the agreed list with.",
+        "Aucune liste officielle n’a été importée : la liste commune ne peut donc être comparée à aucune autre.";
+    no_scope: "No scope has been defined, so it is not known who is missing from the agreed list. Only details \
+        missing from existing entries can be shown.",
+        "Aucun périmètre n’est défini : il est donc impossible de savoir qui manque à la liste commune. Seuls les \
+        éléments manquant aux inscriptions existantes peuvent être signalés.";
+    search: "Search by name", "Rechercher par nom";
+    search_hint: "All or part of any name, in any script or spelling.",
+        "Tout ou partie d’un nom, quelles qu’en soient l’écriture et l’orthographe.";
+    all_kinds: "Gaps of all kinds", "Lacunes de tous types";
+} }
+
+#[derive(Template)]
+#[template(path = "gaps/list.html")]
+struct List {
+    words: &'static Words,
+    neighbours: Vec<Cell>,
+    /// Why the comparison is incomplete.
+    lacks: Option<&'static str>,
+    groups: Vec<Group>,
+    search: Search,
+    listing: Listing,
+}
+
+/// The gaps with one kind and one next step.
+struct Group {
+    kind: &'static str,
+    count: usize,
+    step: Cell,
+    actions: Vec<Cell>,
+}
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, filter) = (visit.language, Words::of(visit.language), super::asked(visit)?);
+    let (mut gaps, steps) = super::read(visit, &filter).await?;
+    let scope = ScopeVersion::get(visit.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
+    gaps.sort_by_key(|(_, step)| *step);
+    let mut counts = BTreeMap::<(GapStep, _, &str), usize>::new();
+    for (gap, step) in &gaps {
+        *counts.entry((*step, gap.kind, &gap.kind_name)).or_default() += 1;
+    }
+    let groups = counts.into_iter().map(|((step, kind, code), count)| {
+        let can_act = visit.person.role == Role::Operator && kind.is_some();
+        let actions = if can_act { actions::of_group(language, code, step, &filter.name) } else { Vec::new() };
+        Group { kind: describe::kind(language, kind), count, step: describe::step(language, step), actions }
+    });
+    let mut neighbours = neighbours(visit);
+    neighbours.push(Cell::link(dismissed::title(language), dismissed::PATH));
+    neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, PATH)));
+    let page = List {
+        words,
+        neighbours,
+        lacks: steps.lists.is_empty().then_some(words.no_lists).or(scope.include.is_empty().then_some(words.no_scope)),
+        groups: groups.collect(),
+        search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.asked(KIND))]),
+        listing: visit.listing(describe::table(visit, &gaps, |name, _| name)),
+    };
+    PageContent::new(words.title, HighestMarking::default(), &page)
+}

@@ -1,0 +1,78 @@
+//! Proposes to merge two entries about one subject.
+
+use askama::Template;
+use comity_core::list::{EntryId, Motion};
+use comity_core::subject::SourceRecord;
+
+use super::delist::table_motion;
+use super::entry::{breadcrumbs, entry_of};
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention::ballot_in_the_way;
+use crate::pages::matches;
+use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::problem::Problem;
+use crate::side_by_side::SideBySide;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Propose to merge {} and {}", "Proposer la fusion de {} et {}";
+    intro: "The states decide on a merger by ballot. One entry stays with its text, and the other then refers to it.",
+        "Les États se prononcent sur la fusion par un scrutin. Une inscription est conservée avec son texte, et \
+        l’autre y renvoie ensuite.";
+    different: "Record instead that they are different subjects",
+        "Consigner plutôt qu’il s’agit de personnes ou entités distinctes";
+    stays: "Which entry stays?", "Quelle inscription est conservée ?";
+    choose: "Select the entry that stays.", "Sélectionnez l’inscription à conserver.";
+    statement: "Statement of reasons, which is published", "Motifs de la fusion, qui sont publiés";
+    sentence: "all states receive the motion once a colleague has approved it. A merger that they adopt cannot be \
+        undone.",
+        "tous les États reçoivent la proposition dès son approbation par un collègue. Une fusion adoptée est \
+        définitive.";
+    send: "Request approval", "Demander l’approbation";
+} }
+
+#[derive(Template)]
+#[template(path = "list/merge.html")]
+struct Merge {
+    words: &'static Words,
+    compared: SideBySide,
+    tell_apart: String,
+    ask: CompleteForm,
+}
+
+/// The two entries, the older one first.
+fn entries(visit: &Visit) -> Result<[EntryId; 2], Problem> {
+    let mut entries = [visit.parsed_id("id")?, visit.carried("with").parse().map_err(|_| Problem::Missing)?];
+    entries.sort();
+    Ok(entries)
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, entries) = (visit.language, Words::of(visit.language), entries(visit)?);
+    let (entry, [a, b]) = (entry_of(visit).await?, entries.each_ref().map(SourceRecord::of_entry));
+    let compared = SideBySide::read(visit, [&a, &b]).await?;
+    let [older, newer] = [(&a, &compared.names[0]), (&b, &compared.names[1])];
+    let [older, newer] = [older, newer].map(|(record, name)| Choice::new(&record.id, &record.id).note(name));
+    let items = vec![
+        visit.choices("into", words.stays, vec![older.chosen(), newer]).into(),
+        visit.field("statement", words.statement).rows(4).into(),
+    ];
+    let confirm = Confirm::new(language, words.sentence, words.send);
+    let ask = CompleteForm::new(visit.form(), items, confirm).hidden("with", visit.carried("with"));
+    let page = Merge { words, compared, tell_apart: matches::address_of(&a, &b), ask };
+    let mut page = PageContent::new(fill(words.title, &[&a.id, &b.id]), HighestMarking::default(), &page)?;
+    for id in &entries {
+        page = page.cautions(ballot_in_the_way(visit, id).await?);
+    }
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (entry, into) = match (entries(visit)?, visit.typed("into").parse::<EntryId>()) {
+        ([into, entry] | [entry, into], Ok(chosen)) if into == chosen => (entry, into),
+        _ => return Err(Problem::field("into", Words::of(visit.language).choose)),
+    };
+    table_motion(visit, format!("/list/{entry}"), Motion::Merge { entry, into }).await
+}

@@ -1,0 +1,149 @@
+//! The imported official lists, and what the last import of each changed for the entries of the agreed list.
+
+use askama::Template;
+use comity_client::CallError;
+use comity_client::answer::{ListChanges, Snapshot};
+use comity_client::wire::text_or_empty;
+use comity_core::list::EntryId;
+use comity_core::rpc::Rpc;
+
+use super::{gaps, matches, more, scope};
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Page, PageContent};
+use crate::parts::{Cell, Listing, Table, Tone};
+use crate::problem::Problem;
+use crate::side_by_side::changes;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Official lists", "Listes officielles";
+    intro: "Your administrator imports these lists. An import never changes the agreed list: what you have to do \
+        about it appears among the gaps.",
+        "Votre administrateur importe ces listes. Une importation ne modifie jamais la liste commune : les suites à \
+        lui donner figurent parmi les lacunes.";
+    lists: "Imported lists", "Listes importées";
+    list: "List", "Liste";
+    records: "records: {}", "fiches : {}";
+    only: "only these programmes: {}", "uniquement les régimes suivants : {}";
+    dated: "Date of the list", "Date de la liste";
+    undated: "Not stated", "Non précisée";
+    imported: "Last import", "Dernière importation";
+    unchanged: "no change since {}", "aucun changement depuis le {}";
+    status: "Status", "Statut";
+    in_use: "In use", "En service";
+    stale: "Import overdue", "Importation en retard";
+    retired: "Retired", "Hors service";
+    ours: "Last changes for our entries", "Derniers changements touchant nos inscriptions";
+    counts: "added: {}, changed: {}, removed: {}", "ajouts : {}, modifications : {}, retraits : {}";
+    whole: "Whole list – {}", "Liste entière – {}";
+    first: "First import", "Première importation";
+    old_node: "Your node is too old to tell", "Votre nœud est trop ancien pour l’indiquer";
+    name: "Name", "Nom";
+    change: "Change", "Changement";
+    details: "Details", "Précisions";
+    added: "Added", "Ajout";
+    changed: "Changed", "Modification";
+    removed: "Removed", "Retrait";
+} }
+
+const PATH: &str = "/official-lists";
+
+pub(super) const PAGES: &[Page] = &[Page {
+    path: PATH,
+    call: Rpc::named("ImportService/DiffSnapshots"),
+    in_navigation: Some(|language| Words::of(language).title),
+    show: |visit| Box::pin(show(visit)),
+    send: None,
+}];
+
+/// A page of the work with official lists that consists of tables.
+#[derive(Template)]
+#[template(path = "listings_page.html")]
+pub(super) struct ListingsPage {
+    intro: &'static str,
+    neighbours: Vec<Cell>,
+    listings: Vec<Listing>,
+}
+
+impl ListingsPage {
+    pub(super) fn new(visit: &Visit, intro: &'static str, listings: Vec<Listing>) -> Self {
+        Self { intro, neighbours: neighbours(visit), listings }
+    }
+}
+
+/// Links to the other pages of the work with official lists.
+pub(super) fn neighbours(visit: &Visit) -> Vec<Cell> {
+    more::links(visit, |page| {
+        page.path != visit.path && [PATH, gaps::PATH, matches::PATH, scope::PATH].contains(&page.path)
+    })
+}
+
+async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let counts = |counts: [u64; 3]| fill(words.counts, &counts.map(|it| it.to_string()).each_ref().map(String::as_str));
+    let (mut lists, mut changed) = (Vec::new(), Vec::new());
+    for list in Snapshot::newest(visit.node()).await? {
+        let name = language.known_term("official_list", list.list.as_str()).unwrap_or(list.list.as_str());
+        if list.number < 2 {
+            lists.push(list_row(language, name, &list, words.first.into()));
+            continue;
+        }
+        let ours = match ListChanges::get(visit.node(), &list.list, (list.number - 1, list.number), true).await {
+            Err(CallError::InvalidAnswer { field: "entry" }) => words.old_node.to_owned(),
+            found => {
+                let found = found?.ok_or(Problem::NotMade)?;
+                changed.extend(change_rows(language, name, &found));
+                counts([found.added.len(), found.changed.len(), found.removed.len()].map(|count| count as u64))
+            }
+        };
+        let whole = fill(words.whole, &[&counts([list.added, list.changed, list.removed])]);
+        lists.push(list_row(language, name, &list, Cell::from(ours).note(whole)));
+    }
+    let lists =
+        Table::new(language, words.lists, &[words.list, words.dated, words.imported, words.status, words.ours], lists);
+    let changed = Table::new(language, words.ours, &[words.name, words.list, words.change, words.details], changed);
+    let page = ListingsPage::new(visit, words.intro, vec![visit.named_listing("lists", lists), visit.listing(changed)]);
+    PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+fn list_row(language: Language, name: &str, list: &Snapshot, changes: Cell) -> Vec<Cell> {
+    let words = Words::of(language);
+    let status = match (list.is_retired(), list.is_stale()) {
+        (true, _) => Cell::tag(words.retired, Tone::Neutral),
+        (false, true) => Cell::tag(words.stale, Tone::Alarm),
+        (false, false) => Cell::tag(words.in_use, Tone::Calm),
+    };
+    let only = (!list.programmes.is_empty()).then(|| fill(words.only, &[&list.programmes.join(", ")]));
+    let [last, changed] =
+        [list.status.as_ref().and_then(|it| it.imported).or(list.time), list.time].map(|at| language.time(at));
+    let unchanged = (last != changed).then(|| fill(words.unchanged, &[&changed]));
+    vec![
+        Cell::from(name).note(fill(words.records, &[&list.records.to_string()])),
+        list.published.map_or_else(|| words.undated.to_owned(), |day| language.date(day)).into(),
+        Cell::from(last).note(unchanged.unwrap_or_default()),
+        status.note(only.unwrap_or_default()),
+        changes,
+    ]
+}
+
+fn change_rows(language: Language, list: &str, found: &ListChanges) -> Vec<Vec<Cell>> {
+    let words = Words::of(language);
+    let row = |subject: &str, entry: Option<&EntryId>, record: &str, (change, tone), details: String| {
+        let entry = text_or_empty(entry);
+        let name = Cell::link(subject, format!("/list/{entry}")).note(entry);
+        vec![name, Cell::from(list).note(record), Cell::tag(change, tone), details.into()]
+    };
+    let mut rows = Vec::from_iter(found.changed.iter().map(|it| {
+        let details = it.texts.as_ref().map(|texts| changes(language, texts)).filter(|lines| !lines.is_empty());
+        let details = details.map_or_else(|| language.in_english(&it.fields.join("; ")), |lines| lines.join("\n"));
+        row(&it.subject, it.entry.as_ref(), &it.record, (words.changed, Tone::Waiting), details)
+    }));
+    for (records, tag) in
+        [(&found.added, (words.added, Tone::Active)), (&found.removed, (words.removed, Tone::Removed))]
+    {
+        rows.extend(records.iter().map(|it| row(&it.subject, it.entry.as_ref(), &it.record, tag, String::new())));
+    }
+    rows
+}
