@@ -10,6 +10,7 @@ mod demonstration;
 mod design;
 mod drafts;
 mod evidence;
+mod gaps;
 mod inquiries;
 mod links;
 mod officers;
