@@ -1,6 +1,6 @@
 //! `approve yes` for a set: strikes items, waits until the rest is carried out, and says what became of each.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use comity_client::answer::{Approval, ApprovalSet, ApprovalState, ItemState, SetItem};
 use comity_client::{CallError, Node, SetToSign};
@@ -18,6 +18,8 @@ use crate::session::Session;
 
 /// How often the node is asked about a set that it is carrying out.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The same for a node that answers slowly. Each answer has the whole set, and takes time from carrying it out.
+const POLL_INTERVAL_MAX: Duration = Duration::from_secs(10);
 
 pub(super) async fn approve(
     session: &mut Session<'_>,
@@ -72,13 +74,17 @@ async fn finished(session: &mut Session<'_>, node: &Node, mut approval: Approval
     let bar = if is_shown { ProgressBar::new(0) } else { ProgressBar::hidden() };
     let style = ProgressStyle::with_template("{bar:40} {pos} of {len}, {elapsed}; the node goes on if you stop this");
     bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    let mut pause = POLL_INTERVAL;
     while approval.state == ApprovalState::Running {
         if let Some(set) = &approval.set {
             bar.set_length(set.items.saturating_sub(set.struck) as u64);
             bar.set_position((set.done + set.not_done) as u64);
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
-        match Approval::get(node, &approval.id).await {
+        tokio::time::sleep(pause).await;
+        let began = Instant::now();
+        let polled = Approval::get(node, &approval.id).await;
+        pause = (20 * began.elapsed()).clamp(POLL_INTERVAL, POLL_INTERVAL_MAX);
+        match polled {
             Ok(now) => approval = now,
             Err(error) if is_overload(&error) => {}
             Err(error) => {

@@ -7,11 +7,11 @@ use comity_consensus::{Observes, ReadError};
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::overload;
+use crate::overload::{self, Quorum};
 
 /// How long a read waits for a quorum to confirm the current state.
 const BARRIER_TIMEOUT: Duration = Duration::from_secs(5);
-/// How often a read waits that long while the log grows. Together it is less than the usual deadline of a call.
+/// How often a read waits that long under overload. Together it is less than the usual deadline of a call.
 const READ_ATTEMPTS_MAX: usize = 4;
 /// The same for the approval of a set.
 const SET_ATTEMPTS_MAX: usize = 100;
@@ -23,19 +23,32 @@ impl AgreedList {
     /// Too few of the members' nodes answer.
     #[boxed]
     pub async fn read_barrier(&self) -> Result<(), AppError> {
-        self.barrier(READ_ATTEMPTS_MAX).await
+        self.barrier(READ_ATTEMPTS_MAX, Quorum::Lost).await
     }
 
     /// A read barrier that outlasts the other members' sets.
     pub(crate) async fn read_barrier_for_set(&self) -> Result<(), AppError> {
-        self.barrier(SET_ATTEMPTS_MAX).await
+        self.barrier(SET_ATTEMPTS_MAX, Quorum::Stalled).await
     }
 
-    async fn barrier(&self, attempts_max: usize) -> Result<(), AppError> {
+    /// `silence` is what it means if enough nodes are connected, none is late, and the log does not grow.
+    async fn barrier(&self, attempts_max: usize, silence: Quorum) -> Result<(), AppError> {
         let attempt = || async {
             let before = self.commands_applied();
             let result = self.consensus.read_barrier(BARRIER_TIMEOUT).await;
-            (result.map_err(AppError::from), self.commands_applied() != before)
+            let quorum = match &result {
+                _ if self.commands_applied() != before => Quorum::Working,
+                Err(ReadError::NoQuorum { unheard, .. }) => {
+                    let voters = self.consensus.roster(|roster| roster.voters().len());
+                    match (2 * unheard.unreachable.len() < voters, unheard.late.is_empty()) {
+                        (false, _) => Quorum::Lost,
+                        (true, false) => Quorum::Working,
+                        (true, true) => silence,
+                    }
+                }
+                _ => Quorum::Lost,
+            };
+            (result.map_err(AppError::from), quorum)
         };
         overload::outlast(attempts_max, attempt).await
     }

@@ -10,7 +10,7 @@ use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
 use crate::ballots::pace::Pace;
 use crate::error::AppError;
-use crate::overload;
+use crate::overload::{self, Quorum};
 
 /// How often a command is submitted while the nodes are too busy for it. Each time can take 15 seconds.
 const BUSY_ATTEMPTS_MAX: usize = 40;
@@ -54,12 +54,16 @@ impl Ballots {
         let attempt = || async {
             let (slowdowns, busy_before) = (self.pace().slowdowns(), self.consensus.busy_answers());
             let applied_before = self.agreed_list.commands_applied();
+            let began = tokio::time::Instant::now();
             let result = self.submit(prepared.clone(), people.clone()).await;
-            let was_overtaken =
-                matches!(result, Err(AppError::NoQuorum(_))) && self.agreed_list.commands_applied() != applied_before;
-            let was_busy = was_overtaken || self.consensus.busy_answers() != busy_before;
-            self.pace().note(slowdowns, was_busy);
-            (result, was_busy)
+            let was_slow = matches!(result, Err(AppError::NoQuorum(_)))
+                && (self.agreed_list.commands_applied() != applied_before
+                    || self.agreed_list.read_barrier_for_set().await.is_ok());
+            let was_busy = was_slow || self.consensus.busy_answers() != busy_before;
+            let applied = self.agreed_list.commands_applied().saturating_sub(applied_before);
+            let has_queued = self.pace().has_queued(began.elapsed(), applied);
+            self.pace().note(slowdowns, was_busy || has_queued);
+            (result, if was_busy { Quorum::Working } else { Quorum::Lost })
         };
         overload::outlast(BUSY_ATTEMPTS_MAX, attempt).await
     }
