@@ -9,12 +9,12 @@ use comity_core::gaps::{GapKind, Remedy};
 use super::incomplete::quoted;
 
 /// The command that closes it, or who else can close it. Two spaces come before a command inside the text.
-pub(super) fn next(gap: &Gap, own: MemberId) -> String {
+pub(super) fn next(gap: &Gap, step: GapStep) -> String {
     let (id, entry, since) = (gap.id, text_or_empty(gap.entry.as_ref()), text_or_empty(gap.since));
     let dismiss = format!("comity gaps dismiss {id} --reason TEXT");
     let delist = |ground| format!("comity list delist {entry} --ground {ground} --statement TEXT");
     let merge = gap.other_entry().map(|other| format!("comity list merge {entry} --into {other} --statement TEXT"));
-    match (gap.step(own), gap.kind) {
+    match (step, gap.kind) {
         (GapStep::Finish, _) => {
             let noun = if matches!(gap.drafted, Some(Drafted::Approval(_))) { "approve" } else { "proposal" };
             format!("comity {noun} show {}", gap.drafted_id())

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Gap, GapJudgement, Gaps};
 use comity_client::wire::text_or_empty;
-use comity_client::{GapStep, Node};
+use comity_client::{GapStep, GapSteps, Node};
 use comity_core::{MemberId, Role, counted};
 use serde::{Serialize, Serializer};
 
@@ -16,7 +16,7 @@ use crate::page::{Page, table};
 use crate::refusal::Asked;
 use crate::selection::Selection;
 use crate::session::Session;
-use crate::{matching, when, wire};
+use crate::{when, wire};
 
 /// How many are shown without `--all`: about one screen.
 const GAPS_SHOWN: usize = 20;
@@ -33,8 +33,15 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     else {
         return Err(Failure::error("gaps: the connection to the node was lost").next("comity gaps"));
     };
-    let undecided = matching::undecided(&node).await?;
-    let view_of = |gap: Gap| GapView { undecided: undecided.records_for(&gap), ..GapView::of(gap, node.member()) };
+    let steps = GapSteps::get(&node).await.map_err(|error| asked.refused(error))?;
+    let view_of = |gap: Gap| {
+        // Programs rely on the advice for a missing entry, and find its pairs in `undecided`.
+        let step = match gap.step(node.member()) {
+            step if step == GapStep::Draft || steps.in_the_way(&gap).is_empty() => step,
+            _ => GapStep::DecideMatch,
+        };
+        GapView { undecided: steps.undecided.records_for(&gap), ..GapView::of(gap, step) }
+    };
     let gaps = gaps.into_iter().map(view_of).collect();
     let view = GapsView { gaps, dismissed, idle_rules };
     let shown = if all { usize::MAX } else { GAPS_SHOWN };
@@ -62,8 +69,8 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         ));
     }
     if session.output.format() == Format::Table {
-        warn_if_incomplete(&node, undecided.all().len(), session).await?;
-        lists::warn_of_stale(&lists::snapshots(&node, None).await?, session);
+        warn_if_incomplete(&node, steps.undecided.all().len(), session).await?;
+        lists::warn_of_stale(&steps.lists, session);
     }
     if is_operator && view.gaps.iter().any(|gap| gap.step == GapStep::End) {
         session
@@ -191,9 +198,8 @@ impl GapView {
         }
     }
 
-    fn of(gap: Gap, own: MemberId) -> Self {
-        let (drafted_id, next) = (gap.drafted_id(), advice::next(&gap, own));
-        let step = gap.step(own);
+    fn of(gap: Gap, step: GapStep) -> Self {
+        let (drafted_id, next) = (gap.drafted_id(), advice::next(&gap, step));
         let Gap { id, kind_name, entry, subject, what, records, members, .. } = gap;
         let entry = text_or_empty(entry);
         Self {
@@ -241,7 +247,8 @@ mod tests {
             remedy,
             since: "2025-06-30".parse().ok(),
         };
-        GapView::of(gap, own)
+        let step = gap.step(own);
+        GapView::of(gap, step)
     }
 
     #[test]

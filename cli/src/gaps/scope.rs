@@ -214,6 +214,12 @@ async fn show(version: u64, session: &mut Session<'_>) -> Result<(), Failure> {
     // An older scope replaces the version in force, too.
     let in_force = if version == 0 { found.version } else { get(&node, 0).await?.version };
     let scope = read(&found)?;
+    if version == 0 && current(&node).await?.0 != scope {
+        session.output.note(
+            "warning: a rule names a record id that is somebody else's now: remove it before you apply this file. \
+             To find it:  comity gaps",
+        );
+    }
     let text = toml::to_string_pretty(&scope)
         .map_err(|error| Failure::error(format!("the scope cannot be written as TOML: {error}")))?;
     session.output.show(&scope, |_| with_version_line(&text, COMMENT, in_force))?;

@@ -6,7 +6,9 @@ use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap, Snapshot};
-use crate::{CallError, Node, Undecided};
+use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::undecided::Undecided;
 
 /// What a member does next about a gap. Any gap can also be dismissed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,16 +91,22 @@ impl GapSteps {
         Ok(Self { own: node.member(), undecided: Undecided::get(node).await?, lists: Snapshot::newest(node).await? })
     }
 
-    /// The next step for a gap.
+    /// The next step for a gap. A review is left to the members whose gap it is, because it closes that for all.
     pub fn of(&self, gap: &Gap) -> GapStep {
-        if self.in_the_way(gap).is_empty() { gap.step(self.own) } else { GapStep::DecideMatch }
+        match gap.step(self.own) {
+            GapStep::Review if !gap.members.is_empty() && !gap.members.contains(&self.own) => GapStep::OtherMember,
+            _ if !self.in_the_way(gap).is_empty() => GapStep::DecideMatch,
+            step => step,
+        }
     }
 
-    /// The pairs to decide first. Otherwise a subject could get a second entry, or lose a measure that still stands.
+    /// The pairs to decide first. Otherwise a subject could get a second entry, or seem removed although it is not.
     pub fn in_the_way(&self, gap: &Gap) -> Vec<&Candidate> {
         match gap.step(self.own) {
             GapStep::Draft | GapStep::DraftAgain => self.undecided.pairs_of(gap).map(|(pair, ..)| pair).collect(),
-            GapStep::End | GapStep::EndChosen => self.still_listed_as(gap).map(|(pair, _)| pair).collect(),
+            GapStep::End | GapStep::EndChosen | GapStep::Review if gap.kind == Some(GapKind::DelistedAtSource) => {
+                self.still_listed_as(gap).map(|(pair, _)| pair).collect()
+            }
             _ => Vec::new(),
         }
     }
@@ -108,7 +116,11 @@ impl GapSteps {
         let owner = |of: &SourceRecord| self.lists.iter().find(|it| it.list == of.list && !it.is_retired())?.member;
         let owners = Vec::from_iter(gap.records.iter().filter_map(owner).chain([self.own]));
         self.undecided.pairs_of(gap).filter_map(move |(pair, _, others)| {
-            Some((pair, others.iter().find(|other| owner(other).is_some_and(|member| owners.contains(&member)))?))
+            let is_of_owner = |other: &&SourceRecord| match owner(other) {
+                Some(member) => owners.contains(&member),
+                None => gap.records.iter().any(|removed| removed.list == other.list),
+            };
+            Some((pair, others.iter().find(is_of_owner)?))
         })
     }
 }
@@ -147,5 +159,12 @@ mod tests {
         assert_eq!(removed("FR", "fr:2"), GapStep::DecideMatch);
         assert_eq!(removed("FR", "ca:7"), GapStep::End);
         assert_eq!(removed("CA", "fr:2"), GapStep::OtherMember);
+    }
+
+    #[test]
+    fn a_review_is_for_its_member_and_waits_for_a_pair_on_the_list_that_removed_the_subject() {
+        assert_eq!(step("delisted_at_source", "review", "FR", None), GapStep::Review);
+        assert_eq!(step("delisted_at_source", "review", "FR", Some("fr:2")), GapStep::DecideMatch);
+        assert_eq!(step("delisted_at_source", "review", "CA", None), GapStep::OtherMember);
     }
 }

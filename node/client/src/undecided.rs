@@ -6,7 +6,8 @@ use comity_core::gaps::GapKind;
 use comity_core::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap};
-use crate::{CallError, Node};
+use crate::connection::Node;
+use crate::refusal::CallError;
 
 /// The undecided pairs that concern the coalition, the most likely first.
 #[derive(Debug)]
