@@ -12,6 +12,7 @@ mod handover;
 mod incidents;
 mod inquiries;
 mod list;
+mod list_work;
 mod matches;
 mod more;
 mod navigation;

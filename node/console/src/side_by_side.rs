@@ -116,8 +116,10 @@ pub(crate) fn designation_facts(language: Language, record: &Designation) -> Vec
 pub(crate) fn changes(language: Language, texts: &[Designation; 2]) -> Vec<String> {
     let words = Words::of(language);
     let only_in = |own: &[Cell], other: &[Cell]| {
-        let own = own.iter().filter(|own| other.iter().all(|other| other.text != own.text));
-        Vec::from_iter(own.map(|cell| cell.text.as_str())).join("; ")
+        let own =
+            own.iter().filter(|own| other.iter().all(|other| (&other.text, &other.note) != (&own.text, &own.note)));
+        let text = |it: &Cell| if it.note.is_empty() { it.text.clone() } else { format!("{} ({})", it.text, it.note) };
+        Vec::from_iter(own.map(text)).join("; ")
     };
     let line = |Row { label, values: [old, new], .. }| match (&*only_in(&old, &new), &*only_in(&new, &old)) {
         ("", "") => None,

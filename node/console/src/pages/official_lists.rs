@@ -1,24 +1,22 @@
 //! The imported official lists, and what the last import of each changed for the entries of the agreed list.
 
-use askama::Template;
 use comity_client::CallError;
 use comity_client::answer::{ListChanges, Snapshot};
 use comity_client::wire::text_or_empty;
 use comity_core::list::EntryId;
 use comity_core::rpc::Rpc;
 
-use super::{gaps, matches, more, scope};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Listing, Table, Tone};
+use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
+use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::side_by_side::changes;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Official lists", "Listes officielles";
     intro: "Your administrator imports these lists. An import never changes the agreed list: what you have to do \
         about it appears among the gaps.",
         "Votre administrateur importe ces listes. Une importation ne modifie jamais la liste commune : les suites à \
@@ -48,37 +46,13 @@ texts! { struct Words {
     removed: "Removed", "Retrait";
 } }
 
-const PATH: &str = "/official-lists";
-
 pub(super) const PAGES: &[Page] = &[Page {
-    path: PATH,
+    path: LISTS_PATH,
     call: Rpc::named("ImportService/DiffSnapshots"),
-    in_navigation: Some(|language| Words::of(language).title),
+    in_navigation: Some(|language| Sections::of(language).lists),
     show: |visit| Box::pin(show(visit)),
     send: None,
 }];
-
-/// A page of the work with official lists that consists of tables.
-#[derive(Template)]
-#[template(path = "listings_page.html")]
-pub(super) struct ListingsPage {
-    intro: &'static str,
-    neighbours: Vec<Cell>,
-    listings: Vec<Listing>,
-}
-
-impl ListingsPage {
-    pub(super) fn new(visit: &Visit, intro: &'static str, listings: Vec<Listing>) -> Self {
-        Self { intro, neighbours: neighbours(visit), listings }
-    }
-}
-
-/// Links to the other pages of the work with official lists.
-pub(super) fn neighbours(visit: &Visit) -> Vec<Cell> {
-    more::links(visit, |page| {
-        page.path != visit.path && [PATH, gaps::PATH, matches::PATH, scope::PATH].contains(&page.path)
-    })
-}
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
@@ -105,7 +79,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Table::new(language, words.lists, &[words.list, words.dated, words.imported, words.status, words.ours], lists);
     let changed = Table::new(language, words.ours, &[words.name, words.list, words.change, words.details], changed);
     let page = ListingsPage::new(visit, words.intro, vec![visit.named_listing("lists", lists), visit.listing(changed)]);
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    PageContent::new(Sections::of(language).lists, HighestMarking::default(), &page)
 }
 
 fn list_row(language: Language, name: &str, list: &Snapshot, changes: Cell) -> Vec<Cell> {

@@ -8,18 +8,17 @@ use comity_core::rpc::Rpc;
 use comity_core::scope::{Concern, Preview, Scope};
 use comity_core::subject::Programme;
 
-use super::official_lists::neighbours;
 use crate::case::source_record;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
+use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
 use crate::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Scope", "Périmètre";
     intro: "Tick the sanctions programmes that concern the coalition. Each of their subjects that the agreed list \
         lacks becomes a gap. The number of subjects is in brackets.",
         "Cochez les régimes de sanctions qui concernent la coalition. Chaque personne ou entité visée qui manque à \
@@ -53,16 +52,19 @@ texts! { struct Words {
         version 0.5.0 or later.",
         "Aucun régime n’est disponible. Demandez à votre administrateur d’importer des listes officielles, sur un \
         nœud de version 0.5.0 ou ultérieure.";
+    lapsed: "A rule no longer applies, because its list has given that number to somebody else. It is not shown, and \
+        saving the scope deletes it.",
+        "Une règle ne s’applique plus, car sa liste a attribué ce numéro à quelqu’un d’autre. Elle n’est pas \
+        affichée, et l’enregistrement du périmètre la supprime.";
 } }
 
-pub(super) const PATH: &str = "/scope";
 /// The name of the ticks. Each has its programme as JSON.
 const PROGRAMMES: &str = "programmes";
 
 pub(super) const PAGES: &[Page] = &[Page {
-    path: PATH,
+    path: SCOPE_PATH,
     call: Rpc::named("GapService/ApplyScope"),
-    in_navigation: Some(|language| Words::of(language).title),
+    in_navigation: Some(|language| Sections::of(language).scope),
     show: |visit| Box::pin(show(visit)),
     send: Some(|visit| Box::pin(send(visit))),
 }];
@@ -83,9 +85,8 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     // INVARIANT: the version is read first, so a form that lacks the tick of a newer rule is refused.
     let ((scope, version), programmes) = (ScopeVersion::to_change(node).await?, ScopeVersion::programmes(node).await?);
     let Some(preview) = ScopeVersion::preview(node, Some(&scope)).await?.filter(|_| !programmes.is_empty()) else {
-        return Ok(
-            PageContent { title: words.title.to_owned(), ..PageContent::default() }.cautions([words.nothing.into()])
-        );
+        return Ok(PageContent { title: Sections::of(language).scope.to_owned(), ..PageContent::default() }
+            .cautions([words.nothing.into()]));
     };
     let mut items = ticks(visit, &scope, &programmes);
     items.push(visit.field("because", words.reason).rows(2).into());
@@ -101,7 +102,9 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         table,
         ask: CompleteForm::new(visit.form(), items, confirm).hidden("replaces", version.to_string()),
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    let has_lapsed = ScopeVersion::get(node, 0).await?.scope().is_ok_and(|stored| stored != scope);
+    Ok(PageContent::new(Sections::of(language).scope, HighestMarking::default(), &page)?
+        .cautions(has_lapsed.then(|| words.lapsed.into())))
 }
 
 /// The programmes, in one group for each authority.
@@ -151,12 +154,12 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     let mut scope = before.clone();
     scope.select_programmes(&Vec::from_iter(&ticked), visit.typed("because"));
     if scope == before {
-        return Ok(Done::new(PATH, words.unchanged));
+        return Ok(Done::new(SCOPE_PATH, words.unchanged));
     }
     // Everything else comes from the node.
     let no_reason = |_| Problem::field("because", fill(words.give_reason, &[&Scope::BECAUSE_MAX_CHARS.to_string()]));
     scope.check().map_err(no_reason)?;
     let Preview { added, removed, .. } = ScopeVersion::preview(node, Some(&scope)).await?.ok_or(Problem::NotMade)?;
     ScopeVersion::apply(node, &scope, replaces).await?;
-    Ok(Done::new(PATH, fill(words.saved, &[&added.to_string(), &removed.to_string()])))
+    Ok(Done::new(SCOPE_PATH, fill(words.saved, &[&added.to_string(), &removed.to_string()])))
 }

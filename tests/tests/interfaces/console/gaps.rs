@@ -122,9 +122,9 @@ impl Desk {
         self.run(&["import", "un-xml", &self.setup.file("list.xml", &xml), "--list", list, "--member", member]).await;
     }
 
-    /// Requests the measures of a batch, with the parts that the list lacks.
-    fn measures(&mut self, batch: &str, from: &str) -> &mut Self {
-        self.all(batch).fill("[name='together.legal_act']", "Test Act 1").fill("[name='together.from']", from);
+    /// Requests the measures in the open form, with the parts that the list lacks.
+    fn measures(&mut self, from: &str) -> &mut Self {
+        self.fill("[name='together.legal_act']", "Test Act 1").fill("[name='together.from']", from);
         self.fill("[value='asset_freeze']", "").click(CONFIRM)
     }
 
@@ -167,14 +167,15 @@ async fn the_scope_matches_and_each_kind_of_gap_are_handled_in_the_browser() {
     desk.all("/gaps/draft").click(CONFIRM).says("Drafts created: 4.").list_all_drafts().await;
 
     desk.all("/gaps/attach").click(CONFIRM).says("Your list does not give").look_at_answer("incomplete");
-    desk.measures("/gaps/attach", "5 January 2026").follow("/approvals/").approve(4).await;
+    desk.follow("/gaps/attach?programme=CHEM").click("button[value='all']");
+    desk.measures("5 January 2026").follow("/approvals/").approve(4).await;
 
     (people[0][2], people[2][3]) = ("1958-11-22", "PARS");
     people.pop();
     desk.import(own, "2026-02-01", &people).await;
     desk.open("/official-lists").look("official-lists").says("Date of birth: 14 March 1961 → 22 November 1958");
     desk.open(GAPS).look("all-gaps").amend().await;
-    desk.measures("/gaps/replace", "1 February 2026").says("approval: 1.").says("View the second request");
+    desk.all("/gaps/replace").measures("1 February 2026").says("approval: 1.").says("View the second request");
     desk.open("/tasks?kind=delisted_at_source").follow("/proposals/gaps/").look("removed").follow("/gaps/end");
     desk.says("as of 1 February 2026").click(CONFIRM).approve(1).await;
 
@@ -200,27 +201,28 @@ async fn the_scope_matches_and_each_kind_of_gap_are_handled_in_the_browser() {
 #[ignore = "thorough; needs chromium, axe-core, outside test data"]
 async fn a_correction_and_201_removals_from_a_real_list_are_handled_in_the_browser() {
     let (mut desk, lists) = (Desk::start().await, need(Need::Data("data/lists")));
-    let ofac = format!("{lists}/us-ofac-sdn-2019-01");
+    let ofac = format!("{lists}/us-ofac-sdn-2021-07");
     desk.run(&["import", "ofac-csv", &ofac]).await;
     desk.run(&["import", "uk-ofsi-csv", &format!("{lists}/uk/ofsi-sanctionsconlist-2018-04-13.csv")]).await;
     let scope = desk.setup.file("scope.toml", include_str!("../../../../cli/src/gaps/scope.toml"));
     desk.run(&["gaps", "scope", "apply", &scope]).await;
     desk.open("/scope").look("real-scope").open("/matches/pair").look("real-pair");
     desk.all("/gaps/draft").click(CONFIRM).list_all_drafts().await;
-    let missing = desk.run(&["gaps", "--kind", "missing_measure"]).await;
+    let missing = desk.run(&["gaps", "--kind", "missing_measure", "--programme", "SYRIA"]).await;
     let records = missing["gaps"].as_array().unwrap().iter().map(|gap| gap["records"][0].as_str().unwrap());
     let ids = Vec::from_iter(records.map(|record| format!("{},", record.strip_prefix("us-ofac-sdn:").unwrap())));
-    desk.measures("/gaps/attach", "24 April 2017").follow("/approvals/").approve(ids.len()).await;
+    desk.open("/gaps/attach?programme=SYRIA").click("button[value='all']");
+    desk.measures("24 April 2017").follow("/approvals/").approve(ids.len()).await;
 
     let ((removed, kept), later, mut is_corrected) = (ids.split_at(201), desk.setup.file_at("later"), false);
     fs::create_dir(&later).unwrap();
-    for name in ["sdn.csv", "alt.csv", "add.csv"] {
+    for name in ["sdn.csv", "alt.csv", "add.csv", "sdn_comments.csv"] {
         let file = fs::read_to_string(format!("{ofac}/{name}")).unwrap();
         let lines =
             file.split_inclusive('\n').filter(|line| !removed.iter().any(|id| line.starts_with(id))).map(|line| {
-                let is_wrong = !is_corrected && line.contains("DOB 19") && kept.iter().any(|id| line.starts_with(id));
+                let is_wrong = !is_corrected && line.contains(" Jan 19") && kept.iter().any(|id| line.starts_with(id));
                 is_corrected |= is_wrong;
-                if is_wrong { line.replacen("DOB 19", "DOB 22 Nov 19", 1) } else { line.to_owned() }
+                if is_wrong { line.replacen(" Jan 19", " Mar 19", 1) } else { line.to_owned() }
             });
         fs::write(later.join(name), String::from_iter(lines)).unwrap();
     }

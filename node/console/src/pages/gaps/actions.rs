@@ -6,10 +6,11 @@ use comity_client::wire::text_or_empty;
 use comity_core::gaps::GapKind;
 
 use super::batch::Batch;
-use super::{GAP, KIND, PATH, describe};
+use super::describe;
+use super::found::{GAP, KIND};
 use crate::fields::address;
 use crate::language::Language;
-use crate::pages::matches;
+use crate::pages::list_work::{GAPS_PATH, PAIR_PATH, pair_address};
 use crate::parts::{Cell, Search};
 use crate::texts::texts;
 
@@ -37,12 +38,12 @@ pub(super) fn of_group(language: Language, kind: &str, step: GapStep, name: &str
     let mut links = match (Batch::of(step), step) {
         // Without the kind, one amendment has both the missing and the withdrawn details of its entry.
         (Some(batch), _) => vec![Cell::link(batch.title(language), to(batch.path(), "", ""))],
-        (None, GapStep::DecideMatch) => vec![Cell::link(words.decide, address(matches::PAIR_PATH, [(KIND, kind)]))],
+        (None, GapStep::DecideMatch) => vec![Cell::link(words.decide, address(PAIR_PATH, [(KIND, kind)]))],
         (None, GapStep::Review) => vec![
             Cell::link(words.review, to("/sets/reviews", kind, "")),
             Cell::link(words.delist, to("/sets/delistings", kind, "")),
         ],
-        (None, _) => vec![Cell::link(words.each, format!("{}#listing", to(PATH, kind, &tag)))],
+        (None, _) => vec![Cell::link(words.each, format!("{}#listing", to(GAPS_PATH, kind, &tag)))],
     };
     links.extend((step != GapStep::Finish).then(|| Cell::link(words.dismiss, to(Batch::Dismiss.path(), kind, &tag))));
     links
@@ -55,11 +56,11 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
     let batch = |batch: Batch| with_gap(batch.title(language), batch.path());
     let form = |text: &str, form: &str| Cell::link(text, format!("/list/{entry}/{form}"));
     let amend = || Cell::link(words.amend, format!("/proposals/new?entry={entry}"));
-    let mut links = Vec::from_iter(has_pair.then(|| with_gap(words.decide, matches::PAIR_PATH)));
+    let mut links = Vec::from_iter(has_pair.then(|| with_gap(words.decide, PAIR_PATH)));
     links.extend(match step {
         GapStep::Finish => Vec::from_iter(gap.drafted.as_ref().map(|it| drafted(language, it))),
         GapStep::Attach => vec![batch(Batch::Attach), form(words.attach, "measure")],
-        GapStep::Replace => vec![batch(Batch::Replace)],
+        GapStep::Replace => vec![batch(Batch::Replace), form(words.attach, "measure"), form(words.end, "end")],
         GapStep::End => vec![batch(Batch::End)],
         GapStep::EndChosen => vec![form(words.end, "end")],
         GapStep::Review => vec![form(words.review, "review"), form(words.delist, "delist")],
@@ -69,7 +70,7 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
         _ => Vec::new(),
     });
     if let (Some(GapKind::IgnoredMatch | GapKind::MixedEntry), [a, b, ..]) = (gap.kind, gap.records.as_slice()) {
-        links.push(Cell::link(words.decide_again, matches::address_of(a, b)));
+        links.push(Cell::link(words.decide_again, pair_address(a, b)));
     }
     links.push(with_gap(words.dismiss, Batch::Dismiss.path()));
     links

@@ -1,25 +1,15 @@
-//! Closes up to 1,000 gaps in the same way, in two steps at one address: choose, then check and confirm.
-
-use std::collections::BTreeMap;
+//! The ways to close many gaps at once.
 
 use comity_client::GapStep;
-use comity_client::answer::{Entry, Gap, GapFilter, GapJudgement, Measure};
-use comity_client::signing::ToSign;
-use comity_core::list::Command;
-use comity_core::rpc::Rpc;
+use comity_client::answer::{Gap, GapFilter};
 
-use super::{GAP, PATH, describe, drafts};
+use super::found;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, Page, PageContent};
-use crate::pages::sets::report;
-use crate::pages::sets::selection::{Check, Choose, IDS, Selection};
-use crate::parts::Confirm;
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::texts;
 use crate::visit::Visit;
 
-texts! { struct Words {
+texts! { pub(super) struct Words {
     draft: "Draft proposals", "Rédiger des propositions";
     draft_intro: "Each subject gets a draft with the information on the official lists.",
         "Chaque personne ou entité fait l’objet d’un projet reprenant les informations des listes officielles.";
@@ -70,6 +60,12 @@ texts! { struct Words {
     request: "Request approval", "Demander l’approbation";
     none_left: "These gaps have changed or have been dealt with already. Nothing more was done.",
         "Ces lacunes ont changé ou ont déjà été traitées. Rien de plus n’a été fait.";
+    amend_sentence: "the drafts are created in your ministry, and no other state can see them. A corrected detail \
+        replaces the old one, even if you have ticked only one of the two.",
+        "les projets sont créés dans votre ministère, et aucun autre État n’y a accès. Un élément corrigé remplace \
+        l’ancien, même si vous n’avez coché que l’un des deux.";
+    some_left: "Some gaps have changed meanwhile. Check the remaining ones, and confirm again.",
+        "Certaines lacunes ont changé entre-temps. Vérifiez celles qui restent, puis confirmez de nouveau.";
 } }
 
 /// What is done with the chosen gaps.
@@ -109,26 +105,16 @@ impl Batch {
         }
     }
 
-    pub(super) const fn page(self, call: &'static Rpc) -> Page {
-        Page {
-            path: self.path(),
-            call,
-            in_navigation: None,
-            show: |visit| Box::pin(show(visit)),
-            send: Some(|visit| Box::pin(send(visit))),
-        }
-    }
-
     pub(super) fn title(self, language: Language) -> &'static str {
         self.texts(language)[0]
     }
 
     /// The title, the introduction, the sentence above the button, and the button.
-    fn texts(self, language: Language) -> [&'static str; 4] {
+    pub(super) fn texts(self, language: Language) -> [&'static str; 4] {
         let words = Words::of(language);
         match self {
             Self::Draft => [words.draft, words.draft_intro, words.draft_sentence, words.draft],
-            Self::Amend => [words.amend, words.amend_intro, words.draft_sentence, words.amend],
+            Self::Amend => [words.amend, words.amend_intro, words.amend_sentence, words.amend],
             Self::Attach => [words.attach, words.attach_intro, words.attach_sentence, words.request],
             Self::Replace => [words.replace, words.replace_intro, words.replace_sentence, words.request],
             Self::End => [words.end, words.end_intro, words.end_sentence, words.request],
@@ -136,82 +122,14 @@ impl Batch {
         }
     }
 
-    fn at(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) fn at(visit: &Visit) -> Result<Self, Problem> {
         Self::ALL.into_iter().find(|batch| batch.path() == visit.path).ok_or(Problem::Missing)
     }
 
-    /// INVARIANT: each step reads the gaps again, so one that an import or a colleague has changed is left out.
-    async fn gaps(self, visit: &Visit, filter: &GapFilter) -> Result<Vec<(Gap, GapStep)>, Problem> {
-        let (mut gaps, _) = super::read(visit, filter).await?;
+    /// The gaps that match, and that this batch can close now.
+    pub(super) async fn gaps(self, visit: &Visit, filter: &GapFilter) -> Result<Vec<(Gap, GapStep)>, Problem> {
+        let (mut gaps, _) = found::read(visit, filter).await?;
         gaps.retain(|(_, step)| self == Self::Dismiss || Self::of(*step) == Some(self));
         Ok(gaps)
     }
-}
-
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let (batch, selection) = (Batch::at(visit)?, Selection::of(visit));
-    if selection.is_confirmed {
-        return check(visit, batch, &selection).await;
-    }
-    if !visit.asked(GAP).is_empty() {
-        return check(visit, batch, &Selection::only(visit.asked(GAP))).await;
-    }
-    let ([title, intro, ..], gaps) = (batch.texts(visit.language), batch.gaps(visit, &super::asked(visit)?).await?);
-    let page = Choose::new(visit, intro, describe::table(visit, &gaps, |name, id| name.tick(IDS, id, false)), false);
-    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![super::link(visit.language)]))
-}
-
-async fn check(visit: &Visit, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let mut gaps = batch.gaps(visit, &GapFilter::default()).await?;
-    gaps.retain(|(gap, _)| selection.offered.contains(gap.id.to_string().as_str()));
-    let items = match batch {
-        Batch::Draft | Batch::Amend => vec![drafts::tier_field(visit)],
-        Batch::Attach | Batch::Replace => drafts::measure_fields(visit),
-        Batch::End => vec![visit.field("ended", words.ended).hint(words.ended_hint).into()],
-        Batch::Dismiss => vec![visit.field("because", words.reason).rows(3).into()],
-    };
-    let [title, _, sentence, button] = batch.texts(language);
-    let table = describe::table(visit, &gaps, |name, id| selection.tick(name, id));
-    let page = Check::new(visit, selection, table, items, Confirm::new(language, sentence, button));
-    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![super::link(language)]))
-}
-
-async fn send(visit: &Visit) -> Result<Done, Problem> {
-    let (words, batch, selection) = (Words::of(visit.language), Batch::at(visit)?, Selection::of(visit));
-    selection.ensure_fits(visit.language)?;
-    if !selection.is_confirmed {
-        return check(visit, batch, &selection).await.map(Done::show);
-    }
-    let gaps = batch.gaps(visit, &GapFilter { ids: selection.ids()?, ..GapFilter::default() }).await?;
-    let gaps = Vec::from_iter(gaps.into_iter().map(|(gap, _)| gap));
-    match batch {
-        // INVARIANT: no call is made without a gap, because an empty filter selects all of them.
-        _ if gaps.is_empty() => Ok(Done::new(PATH, words.none_left)),
-        Batch::Draft | Batch::Amend | Batch::Attach | Batch::Replace => {
-            Box::pin(drafts::create(visit, batch, &gaps)).await
-        }
-        Batch::End => Box::pin(end_measures(visit, &gaps)).await,
-        Batch::Dismiss => {
-            let ids = Vec::from_iter(gaps.iter().map(|gap| gap.id));
-            let count = GapJudgement::dismiss_all(visit.node(), &ids, visit.typed("because")).await?;
-            Ok(Done::new(PATH, fill(words.dismissed, &[&count.to_string(), &selection.ticked.len().to_string()])))
-        }
-    }
-}
-
-async fn end_measures(visit: &Visit, gaps: &[Gap]) -> Result<Done, Problem> {
-    let typed = drafts::typed_date(visit, "ended")?;
-    let days = BTreeMap::from_iter(gaps.iter().filter_map(|gap| gap.entry.clone().zip(typed.or(gap.since))));
-    let mut ends = Vec::new();
-    for entry in Entry::several(visit.node(), &Vec::from_iter(days.keys().cloned())).await? {
-        let Some(day) = days.get(&entry.id) else { continue };
-        ends.extend(entry.measures_of(visit.person.member).map(|it| (entry.id.clone(), it.id.clone(), *day)));
-    }
-    let requested = Measure::end_all(visit.node(), &ends).await?;
-    let is_asked = |it: &ToSign| {
-        let Command::EndMeasure(end) = &it.command else { return false };
-        ends.contains(&(end.entry.clone(), end.measure.clone(), end.ended))
-    };
-    report::requested(visit, requested, is_asked).await
 }

@@ -8,6 +8,7 @@ use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 
 use crate::case::source_record;
 use crate::language::Language;
+use crate::pages::list_work::gap_address;
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -53,7 +54,7 @@ texts! { pub(super) struct Words {
     draft: "Draft a proposal", "Proposition à rédiger";
     draft_again: "Check for new grounds", "Motifs nouveaux à vérifier";
     amend: "Draft an amendment", "Modification à préparer";
-    rewrite: "Amend the text yourself", "Texte à modifier vous-même";
+    rewrite: "Check the text", "Texte à vérifier";
     attach: "Add your measure", "Mesure à ajouter";
     replace: "Replace your measure", "Mesure à remplacer";
     end: "End your measure", "Mesure à lever";
@@ -65,13 +66,13 @@ texts! { pub(super) struct Words {
     other_member: "Another state decides", "Relève d’un autre État";
 } }
 
-/// A table of gaps. `tick` adds a checkbox to the name of the gap with this id.
-pub(super) fn table(visit: &Visit, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &str) -> Cell) -> Table {
+/// A table of gaps. `tick` adds a checkbox to the name of a gap.
+pub(super) fn table(visit: &Visit, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let rows = gaps.iter().map(|(gap, next)| {
-        let to = if visit.person.role == Role::Operator { super::address_of(&gap.id) } else { String::new() };
+        let to = if visit.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
         let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));
-        vec![tick(who, &gap.id.to_string()), what(language, gap), step(language, *next)]
+        vec![tick(who, gap), what(language, gap), step(language, *next)]
     });
     Table::new(language, words.gaps, &[words.who, words.what, words.next], rows.collect())
 }
@@ -126,7 +127,9 @@ pub(super) fn step(language: Language, step: GapStep) -> Cell {
 pub(super) fn what(language: Language, gap: &Gap) -> Cell {
     let words = Words::of(language);
     let note = match gap.kind {
-        Some(GapKind::DelistedBefore) => words.new_grounds.to_owned(),
+        Some(GapKind::DelistedBefore) => format!("{} {}", words.new_grounds, language.in_english(&gap.what.english)),
+        // Only the node's sentence says what is against removing the detail.
+        Some(GapKind::WithdrawnDetail) if gap.remedy.is_none() => language.in_english(&gap.what.english),
         Some(GapKind::MissingEntry) if gap.members.is_empty() => words.by_lists.to_owned(),
         Some(GapKind::MissingEntry | GapKind::MissingMeasure) => {
             fill(words.by, &[&language.the_states(gap.members.iter().map(|member| member.as_str()))])
@@ -146,7 +149,7 @@ fn detail(language: Language, gap: &Gap) -> String {
     let words = Words::of(language);
     let (label, text) = match &gap.what.code {
         Some(MissingDetail::Name { text }) => (words.name, text.as_str()),
-        Some(MissingDetail::BirthDate { text }) => (words.birth_date, text.as_str()),
+        Some(MissingDetail::BirthDate { text }) => return fill(words.birth_date, &[&language.written_date(text)]),
         Some(MissingDetail::Nationality { text }) => (words.nationality, language.member(text)),
         Some(MissingDetail::Identifier { text }) => (words.identifier, text.as_str()),
         Some(MissingDetail::Address { text }) => (words.address, text.as_str()),

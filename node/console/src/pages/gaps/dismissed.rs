@@ -10,7 +10,7 @@ use super::describe;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::official_lists::ListingsPage;
+use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::parts::{Cell, CompleteForm, Confirm, FormPage, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -61,7 +61,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.reopen));
     let page = FormPage { intro: fill(words.was, &[&gap.reason]), ask };
     let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
-    let above = vec![super::link(language), (words.title.to_owned(), PATH.to_owned())];
+    let above = vec![gaps_link(language), (words.title.to_owned(), PATH.to_owned())];
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(above))
 }
 
@@ -69,6 +69,6 @@ pub(super) async fn reopen(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     match GapJudgement::reopen(visit.node(), visit.parsed_id("gap")?, visit.typed("because")).await {
         Err(error) if error.code() == Some(StatusCode::NotFound) => Err(Problem::field("because", words.gone)),
-        reopened => Ok(Done::new(super::address_of(&reopened?.id), words.reopened)),
+        reopened => Ok(Done::new(gap_address(&reopened?.id), words.reopened)),
     }
 }

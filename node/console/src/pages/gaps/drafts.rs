@@ -7,13 +7,14 @@ use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GivenParts, MissingParts};
 use comity_core::marking::{Marking, Tier};
 
-use super::PROGRAMME;
 use super::batch::Batch;
+use super::found::{self, PROGRAMME};
 use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::list::attach;
+use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::sets::report::{Report, sign_by_command};
 use crate::pages::sets::selection::IDS;
 use crate::parts::{Cell, Choice, Item, Table};
@@ -36,11 +37,11 @@ texts! { struct Words {
     measures: "Measures that now await a colleague’s approval: {}.",
         "Mesures qui attendent maintenant l’approbation d’un collègue : {}.";
     table: "Check and table the drafts", "Vérifier et déposer les projets";
-    approval: "View the request", "Consulter la demande";
+    approval: "Check each measure in the request", "Vérifier chaque mesure dans la demande";
     ending: "View the second request, which ends the old measures",
         "Consulter la seconde demande, qui lève les anciennes mesures";
     of_programme: "Complete those under {}", "Compléter celles du régime {}";
-    left_out: "Nothing was drafted for these gaps", "Rien n’a été préparé pour ces lacunes";
+    left_out: "Gaps without a new draft or measure", "Lacunes sans nouveau projet ni nouvelle mesure";
     who: "Name", "Nom";
     why: "Reason", "Motif";
     lacks: "Your list does not give {}. Repeat the request, and fill that in.",
@@ -50,6 +51,8 @@ texts! { struct Words {
     the_kinds: "what is imposed", "la nature de la mesure";
     singly: "The lists alone do not settle it. Deal with it on its own page.",
         "Les listes ne suffisent pas à la combler. Traitez-la sur sa propre page.";
+    ends_requested: "The end of the replaced measures awaits approval.",
+        "La levée des mesures remplacées attend une approbation.";
 } }
 
 const TIER: &str = "marking.tier";
@@ -96,11 +99,12 @@ pub(super) async fn create(visit: &Visit, batch: Batch, gaps: &[Gap]) -> Result<
         imposes: visit.typed.all(IMPOSES).map(str::parse).collect::<Result<_, _>>().map_err(|_| Problem::OldForm)?,
         overwrite: false,
     };
+    let asked = GapFilter { programmes: found::asked(visit)?.programmes, ..GapFilter::default() };
     let filter = if replaces {
         let entries = gaps.iter().filter_map(|gap| gap.entry.clone()).collect();
-        GapFilter { entries, ..GapFilter::default() }.for_measures(node.member())
+        GapFilter { entries, ..asked }.for_measures(node.member())
     } else {
-        GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..GapFilter::default() }
+        GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..asked }
     };
     let made = GapDrafts::create_together(node, &filter, marking.as_ref(), &given, replaces).await?;
     let made = made.ok_or_else(|| Problem::field(IDS, Words::of(visit.language).old_node))?;
@@ -119,11 +123,12 @@ fn report(language: Language, batch: Batch, gaps: &[Gap], made: &GapDrafts) -> R
         // The node wrote these measures, so the author must read them before signing.
         sentences.extend(approvals.iter().filter(|it| it.needs_signature()).map(|it| sign_by_command(language, it)));
     }
+    sentences.extend((!made.endings.is_empty()).then(|| words.ends_requested.to_owned()));
     // Each programme has its own legal act.
     for code in BTreeSet::from_iter(made.incomplete.iter().filter_map(|it| it.programmes.first())) {
         links.push(Cell::link(fill(words.of_programme, &[code]), address(batch.path(), [(PROGRAMME, code.as_str())])));
     }
-    let (text, to) = super::link(language);
+    let (text, to) = gaps_link(language);
     links.push(Cell::link(text, to));
     let is_drafted = |gap: &Gap| {
         made.drafts.iter().any(|it| it.gaps.contains(&gap.id) || (batch == Batch::Replace && it.entry == gap.entry))
@@ -131,7 +136,7 @@ fn report(language: Language, batch: Batch, gaps: &[Gap], made: &GapDrafts) -> R
     let rows = gaps.iter().filter(|gap| !is_drafted(gap)).map(|gap| {
         let incomplete = made.incomplete.iter().find(|it| Some(&it.entry) == gap.entry.as_ref());
         let why = incomplete.map_or_else(|| words.singly.into(), |it| lacks(language, it));
-        vec![Cell::link(&gap.subject, super::address_of(&gap.id)), why]
+        vec![Cell::link(&gap.subject, gap_address(&gap.id)), why]
     });
     let table = Table::new(language, words.left_out, &[words.who, words.why], rows.collect());
     Report { message: sentences.join(" "), links, table }

@@ -7,18 +7,17 @@ use comity_client::GapStep;
 use comity_client::answer::ScopeVersion;
 use comity_core::Role;
 
-use super::{KIND, PATH, actions, describe, dismissed};
-use crate::language::Language;
+use super::found::{self, KIND};
+use super::{actions, describe, dismissed};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::pages::official_lists::neighbours;
+use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
 use crate::parts::{Cell, Listing, Search};
 use crate::problem::Problem;
 use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Gaps in the agreed list", "Lacunes de la liste commune";
     intro: "A gap is a difference between the agreed list and the official lists that your ministry has imported. \
         Close it, or dismiss it with a reason.",
         "Une lacune est un écart entre la liste commune et les listes officielles importées par votre ministère. \
@@ -55,13 +54,9 @@ struct Group {
     actions: Vec<Cell>,
 }
 
-pub(super) fn title(language: Language) -> &'static str {
-    Words::of(language).title
-}
-
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let (language, words, filter) = (visit.language, Words::of(visit.language), super::asked(visit)?);
-    let (mut gaps, steps) = super::read(visit, &filter).await?;
+    let (language, words, filter) = (visit.language, Words::of(visit.language), found::asked(visit)?);
+    let (mut gaps, steps) = found::read(visit, &filter).await?;
     let scope = ScopeVersion::get(visit.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
     gaps.sort_by_key(|(_, step)| *step);
     let mut counts = BTreeMap::<(GapStep, _, &str), usize>::new();
@@ -75,7 +70,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     });
     let mut neighbours = neighbours(visit);
     neighbours.push(Cell::link(dismissed::title(language), dismissed::PATH));
-    neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, PATH)));
+    neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, GAPS_PATH)));
     let page = List {
         words,
         neighbours,
@@ -84,5 +79,5 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.asked(KIND))]),
         listing: visit.listing(describe::table(visit, &gaps, |name, _| name)),
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    PageContent::new(Sections::of(language).gaps, HighestMarking::default(), &page)
 }

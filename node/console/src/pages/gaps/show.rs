@@ -4,10 +4,11 @@ use askama::Template;
 use comity_client::GapStep;
 use comity_client::answer::{Gap, GapDrafts, GapFilter, NewDraft};
 
-use super::{actions, describe, drafts};
+use super::{actions, describe, drafts, found};
 use crate::case::source_record;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::list_work::gaps_link;
 use crate::pages::proposals::official;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
@@ -55,7 +56,7 @@ fn filter(visit: &Visit) -> Result<GapFilter, Problem> {
 
 /// The gap in the address, its next step, and whether its subject has an undecided pair.
 async fn gap_of(visit: &Visit) -> Result<(Gap, GapStep, bool), Problem> {
-    let (mut gaps, steps) = super::read(visit, &filter(visit)?).await?;
+    let (mut gaps, steps) = found::read(visit, &filter(visit)?).await?;
     let (gap, step) = gaps.pop().ok_or(Problem::Missing)?;
     let has_pair = steps.undecided.pairs_of(&gap).next().is_some();
     Ok((gap, step, has_pair))
@@ -86,7 +87,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             .then(|| CompleteForm::new(visit.form(), vec![drafts::tier_field(visit)], confirm)),
     };
     let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
-    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![super::link(language)]))
+    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
 pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {

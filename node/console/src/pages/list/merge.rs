@@ -9,7 +9,7 @@ use super::entry::{breadcrumbs, entry_of};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::attention::ballot_in_the_way;
-use crate::pages::matches;
+use crate::pages::list_work::pair_address;
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::side_by_side::SideBySide;
@@ -61,7 +61,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
     let ask = CompleteForm::new(visit.form(), items, confirm).hidden("with", visit.carried("with"));
-    let page = Merge { words, compared, tell_apart: matches::address_of(&a, &b), ask };
+    let page = Merge { words, compared, tell_apart: pair_address(&a, &b), ask };
     let mut page = PageContent::new(fill(words.title, &[&a.id, &b.id]), HighestMarking::default(), &page)?;
     for id in &entries {
         page = page.cautions(ballot_in_the_way(visit, id).await?);

@@ -8,13 +8,13 @@ use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText,
 use comity_core::reason::Reason;
 use comity_core::subject::SourceRecord;
 
-use super::{PAIR_PATH, PATH};
+use super::words::{Words as Labels, decided, support};
 use crate::case::source_record;
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::gaps::{self, GAP, KIND};
-use crate::pages::official_lists::ListingsPage;
+use crate::pages::gaps::found::{self, GAP, KIND};
+use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::parts::{Cell, Choice, Fact, Form, Item};
 use crate::problem::Problem;
 use crate::side_by_side::SideBySide;
@@ -56,7 +56,7 @@ const SKIPPED: &str = "skipped";
 #[template(path = "matches/pair.html")]
 struct Pair {
     words: &'static Words,
-    labels: &'static super::Words,
+    labels: &'static Labels,
     facts: Vec<Fact>,
     compared: SideBySide,
     form: Form,
@@ -70,11 +70,11 @@ struct Pair {
 
 /// The undecided pairs: those of the gap in the address, those in the way of its kind of gaps, or else all.
 async fn queue(visit: &Visit) -> Result<Vec<Candidate>, Problem> {
-    let filter = gaps::asked(visit)?;
+    let filter = found::asked(visit)?;
     if filter.ids.is_empty() && filter.kinds.is_empty() {
         return Ok(Undecided::get(visit.node()).await?.all().cloned().collect());
     }
-    let (gaps, steps) = gaps::read(visit, &filter).await?;
+    let (gaps, steps) = found::read(visit, &filter).await?;
     let pairs = gaps.iter().flat_map(|(gap, _)| match filter.ids.is_empty() {
         true => steps.in_the_way(gap),
         false => steps.undecided.pairs_of(gap).map(|(pair, ..)| pair).collect(),
@@ -95,7 +95,7 @@ fn named(visit: &Visit) -> Option<[SourceRecord; 2]> {
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let (language, words, labels) = (visit.language, Words::of(visit.language), super::Words::of(visit.language));
+    let (language, words, labels) = (visit.language, Words::of(visit.language), Labels::of(visit.language));
     let queue = Box::pin(queue(visit)).await?;
     let next = queue.get(visit.asked(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
     let Some([a, b]) = named(visit).or(next) else { return finished(visit, queue.len()) };
@@ -103,7 +103,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let subjects = [MatchedSubject::get(visit.node(), &a).await?, MatchedSubject::get(visit.node(), &b).await?];
 
     let mut facts = Vec::from_iter(pair.map(|pair| {
-        let evidence = super::support(language, pair.support).note(language.in_english(&pair.default_reason()));
+        let evidence = support(language, pair.support).note(language.in_english(&pair.default_reason()));
         Fact::new(labels.evidence, evidence)
     }));
     facts.extend(earlier(visit, [&a, &b], &subjects).await?);
@@ -126,7 +126,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let skip = at.map(|at| address_after(visit, at + 1));
     let page = Pair { words, labels, facts, compared, form: visit.form(), hidden, items, merge, skip };
     let page = PageContent::new(title, HighestMarking::default(), &page)?.caption(place.unwrap_or_default());
-    Ok(page.breadcrumbs(vec![(labels.title.to_owned(), PATH.to_owned())]))
+    Ok(page.breadcrumbs(vec![(Sections::of(language).matches.to_owned(), MATCHES_PATH.to_owned())]))
 }
 
 /// The decisions that were made about the two subjects, and their other records, which a new decision takes along.
@@ -135,17 +135,17 @@ async fn earlier(
     pair: [&SourceRecord; 2],
     subjects: &[MatchedSubject; 2],
 ) -> Result<Vec<Fact>, Problem> {
-    let (words, labels) = (Words::of(visit.language), super::Words::of(visit.language));
+    let (words, labels) = (Words::of(visit.language), Labels::of(visit.language));
     let name = |record: &SourceRecord| source_record(visit.language, record);
     let is_ours = |record: &SourceRecord| subjects.iter().flat_map(|it| &it.records).any(|it| it.record == *record);
     let (mut facts, mut related) = (Vec::new(), Vec::new());
     for it in MatchDecision::all(visit.node()).await?.iter().filter(|it| is_ours(&it.a) && is_ours(&it.b)) {
-        let [what, when] = super::decided(visit, it);
+        let [what, when] = decided(visit, it);
         if pair.contains(&&it.a) && pair.contains(&&it.b) {
             facts.extend(Fact::several(labels.decision, [what, when]));
         } else {
             let text = fill(words.pair, &[&name(&it.a), &name(&it.b)]);
-            related.push(Cell::link(text, super::address_of(&it.a, &it.b)).note(what.text));
+            related.push(Cell::link(text, pair_address(&it.a, &it.b)).note(what.text));
         }
     }
     for (own, subject) in pair.into_iter().zip(subjects) {
@@ -171,13 +171,14 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let new = NewMatchDecision { a, b, is_same, reason, force: visit.typed("anyway") == "yes" };
     let made = MatchDecision::decide(visit.node(), &new).await?;
 
-    let ([a, b], [what, _]) = ([&made.a, &made.b].map(|it| source_record(language, it)), super::decided(visit, &made));
+    let ([a, b], [what, _]) = ([&made.a, &made.b].map(|it| source_record(language, it)), decided(visit, &made));
     let mut sentences = vec![fill(words.recorded, &[&a, &b, &what.text.to_lowercase()])];
     sentences.extend((!made.withdrawn.is_empty()).then(|| fill(words.withdrawn, &[&made.withdrawn.len().to_string()])));
     let mixed = if is_same { Vec::new() } else { MixedText::list(visit.node(), Some(&made.a)).await? };
     let ids = Vec::from_iter(mixed.iter().map(|it| it.id.to_string()));
     sentences.extend((!ids.is_empty()).then(|| fill(words.mixed, &[&ids.join(", ")])));
-    let to = visit.typed(SKIPPED).parse().map_or_else(|_| PATH.to_owned(), |skipped| address_after(visit, skipped));
+    let to =
+        visit.typed(SKIPPED).parse().map_or_else(|_| MATCHES_PATH.to_owned(), |skipped| address_after(visit, skipped));
     let done = Done::new(to, sentences.join(" "));
     let proposals = Titles::get(visit.node(), Vec::from_iter(ids.iter().filter_map(|id| id.parse().ok()))).await?;
     Ok(Done { marking: HighestMarking::of(proposals.banners()), ..done })

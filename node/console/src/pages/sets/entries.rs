@@ -14,7 +14,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::approvals::attention;
-use crate::pages::gaps;
+use crate::pages::gaps::found as gaps;
 use crate::parts::{Cell, Choice, Confirm, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::texts;

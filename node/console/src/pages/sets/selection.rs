@@ -165,6 +165,12 @@ impl Check {
         }
     }
 
+    /// Keeps a value after `?` for the request.
+    pub(in crate::pages) fn keeping(mut self, visit: &Visit, name: &str) -> Self {
+        self.form.action = address(&visit.path, visit.query.iter().filter(|(asked, _)| *asked == name));
+        self
+    }
+
     pub(in crate::pages) fn unfolded(self) -> Self {
         Self { is_unfolded: true, ..self }
     }

@@ -14,7 +14,9 @@ use comity_core::task::TaskKind;
 use super::words::Words;
 use crate::language::Language;
 use crate::motion;
-use crate::pages::{gaps, inquiries, list, requests};
+use crate::pages::gaps::found::KIND;
+use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address};
+use crate::pages::{inquiries, list, requests};
 use crate::texts::fill;
 use crate::visit::Visit;
 
@@ -196,7 +198,7 @@ impl Describing<'_> {
                 self.say(words.group, &[&group.to_string(), &to], format!("/groups/{group}/decide"))
             }
             TaskKind::ImportList { list, imported } => self
-                .say(words.import_list, &[&language.term("official_list", list.as_str())], "/official-lists".to_owned())
+                .say(words.import_list, &[&language.term("official_list", list.as_str())], LISTS_PATH.to_owned())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
             TaskKind::ConfirmPins { .. } => self.say(words.confirm_pins, &[], "/staff/keys".to_owned()),
             TaskKind::ReviewQuarter { quarter } => {
@@ -264,8 +266,7 @@ impl Describing<'_> {
 
     fn gap(&self, kind: GapKind, entry: Option<&EntryId>, lists: &BTreeSet<Slug>) -> Sentence {
         let (words, is_many) = (self.words, self.task.count > 1);
-        let to =
-            if is_many { format!("{}?{}={kind}", gaps::PATH, gaps::KIND) } else { gaps::address_of(&self.task.about) };
+        let to = if is_many { format!("{GAPS_PATH}?{KIND}={kind}") } else { gap_address(&self.task.about) };
         if entry.is_none() {
             return Sentence { to, ..self.many(words.missing_entry) };
         }

@@ -1,0 +1,114 @@
+//! Closes up to 1,000 gaps in the same way, in two steps at one address: choose, then check and confirm.
+
+use std::collections::BTreeMap;
+
+use comity_client::answer::{Entry, Gap, GapFilter, GapJudgement, Measure};
+use comity_client::signing::ToSign;
+use comity_client::wire::text_or_empty;
+use comity_core::list::Command;
+use comity_core::rpc::Rpc;
+
+use super::batch::{Batch, Words};
+use super::found::{self, GAP, PROGRAMME};
+use super::{describe, drafts};
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::pages::list_work::{GAPS_PATH, gaps_link};
+use crate::pages::sets::report;
+use crate::pages::sets::selection::{Check, Choose, IDS, Selection};
+use crate::parts::Confirm;
+use crate::problem::Problem;
+use crate::texts::fill;
+use crate::visit::Visit;
+
+pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {
+    Page {
+        path: batch.path(),
+        call,
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit)),
+        send: Some(|visit| Box::pin(send(visit))),
+    }
+}
+
+/// The value of a gap's tick. It has the day that was shown, so that no measure ends on one that nobody saw.
+fn tick_of(gap: &Gap) -> String {
+    format!("{}_{}", gap.id, text_or_empty(gap.since))
+}
+
+async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (batch, selection) = (Batch::at(visit)?, Selection::of(visit));
+    if selection.is_confirmed {
+        return check(visit, batch, &selection).await;
+    }
+    let ([title, intro, ..], gaps) = (batch.texts(visit.language), batch.gaps(visit, &found::asked(visit)?).await?);
+    if let Some((gap, _)) = gaps.first().filter(|_| !visit.asked(GAP).is_empty()) {
+        return check(visit, batch, &Selection::only(&tick_of(gap))).await;
+    }
+    let page = Choose::new(
+        visit,
+        intro,
+        describe::table(visit, &gaps, |name, gap| name.tick(IDS, tick_of(gap), false)),
+        false,
+    );
+    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(visit.language)]))
+}
+
+async fn check(visit: &Visit, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let mut gaps = batch.gaps(visit, &GapFilter::default()).await?;
+    gaps.retain(|(gap, _)| selection.offered.contains(tick_of(gap).as_str()));
+    let items = match batch {
+        Batch::Draft | Batch::Amend => vec![drafts::tier_field(visit)],
+        // One typed legal act must not reach the measures of several programmes.
+        Batch::Attach | Batch::Replace if gaps.len() > 1 && visit.asked(PROGRAMME).is_empty() => Vec::new(),
+        Batch::Attach | Batch::Replace => drafts::measure_fields(visit),
+        Batch::End => vec![visit.field("ended", words.ended).hint(words.ended_hint).into()],
+        Batch::Dismiss => vec![visit.field("because", words.reason).rows(3).into()],
+    };
+    let [title, _, sentence, button] = batch.texts(language);
+    let table = describe::table(visit, &gaps, |name, gap| selection.tick(name, &tick_of(gap)));
+    let page =
+        Check::new(visit, selection, table, items, Confirm::new(language, sentence, button)).keeping(visit, PROGRAMME);
+    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
+}
+
+async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (words, batch, selection) = (Words::of(visit.language), Batch::at(visit)?, Selection::of(visit));
+    selection.ensure_fits(visit.language)?;
+    if !selection.is_confirmed {
+        return check(visit, batch, &selection).await.map(Done::show);
+    }
+    let gaps = batch.gaps(visit, &GapFilter::default()).await?.into_iter().map(|(gap, _)| gap);
+    let gaps = Vec::from_iter(gaps.filter(|gap| selection.ticked.contains(tick_of(gap).as_str())));
+    match batch {
+        // INVARIANT: no call is made without a gap, because an empty filter selects all of them.
+        _ if gaps.is_empty() => Ok(Done::new(GAPS_PATH, words.none_left)),
+        _ if gaps.len() < selection.ticked.len() => Err(Problem::field(IDS, words.some_left)),
+        Batch::Draft | Batch::Amend | Batch::Attach | Batch::Replace => {
+            Box::pin(drafts::create(visit, batch, &gaps)).await
+        }
+        Batch::End => Box::pin(end_measures(visit, &gaps)).await,
+        Batch::Dismiss => {
+            let ids = Vec::from_iter(gaps.iter().map(|gap| gap.id));
+            let count = GapJudgement::dismiss_all(visit.node(), &ids, visit.typed("because")).await?;
+            Ok(Done::new(GAPS_PATH, fill(words.dismissed, &[&count.to_string(), &selection.ticked.len().to_string()])))
+        }
+    }
+}
+
+async fn end_measures(visit: &Visit, gaps: &[Gap]) -> Result<Done, Problem> {
+    let typed = drafts::typed_date(visit, "ended")?;
+    let days = BTreeMap::from_iter(gaps.iter().filter_map(|gap| gap.entry.clone().zip(typed.or(gap.since))));
+    let mut ends = Vec::new();
+    for entry in Entry::several(visit.node(), &Vec::from_iter(days.keys().cloned())).await? {
+        let Some(day) = days.get(&entry.id) else { continue };
+        ends.extend(entry.measures_of(visit.person.member).map(|it| (entry.id.clone(), it.id.clone(), *day)));
+    }
+    let requested = Measure::end_all(visit.node(), &ends).await?;
+    let is_asked = |it: &ToSign| {
+        let Command::EndMeasure(end) = &it.command else { return false };
+        ends.contains(&(end.entry.clone(), end.measure.clone(), end.ended))
+    };
+    report::requested(visit, requested, is_asked).await
+}
