@@ -72,10 +72,12 @@ struct Alike {
     is_joined: bool,
 }
 
-/// What recent searches have found in one index, by the address of the asked word and the way in which it was sought.
-/// Each value holds its word, so that no other word gets that address.
+/// What recent searches have found in one index. Each value holds its word, so that no other gets its address.
 #[derive(Default)]
-pub(crate) struct SearchedWords(Recent<(usize, bool, bool), (Arc<Word>, Vec<Alike>), 50_000>);
+pub(crate) struct SearchedWords(Recent<SoughtWord, (Arc<Word>, Vec<Alike>), 50_000>);
+
+/// The address of an asked word, whether it is joined, and whether it [`needs_deletions`].
+type SoughtWord = (usize, bool, bool);
 
 /// Which of the asked words a name has.
 #[derive(Clone, Copy, Default)]
