@@ -42,7 +42,7 @@ pub(crate) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The result of a proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Proposed {
-    /// It is committed at this index.
+    /// It is committed at this index, or was accepted before it.
     Committed(u64),
     /// Another node leads, if the leader is known.
     NotLeader(Option<NodeId>),
@@ -221,17 +221,24 @@ impl ConsensusService for PeerConsensus {
         use v1::submit_response::Result as Answer;
         let Inner { guard, proposer, .. } = &*self.0;
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
-        guard.sender(request.extensions().get::<Peer>(), sender)?;
+        let from = guard.sender(request.extensions().get::<Peer>(), sender)?;
         let command = request.into_inner().command.ok_or(wire::InvalidMessage::Missing("command"));
         let command = command.and_then(wire::command).map_err(PeerRejection::from)?;
         // INVARIANT: nothing is proposed that followers would reject.
         let keys = guard.applied.keys();
         verify::all(&keys, std::iter::once(&command)).await;
-        if let Err(refusal) = command.check(&keys) {
-            return Err(PeerRejection::Refused(refusal.clone()).into());
-        }
+        let checked = command.check(&keys).map_err(|refusal| PeerRejection::Refused(refusal.clone()))?;
         guard.applied.ensure_rules_know(&command).map_err(PeerRejection::Refused)?;
-        let answer = match proposer.propose(command, PROPOSE_TIMEOUT).await? {
+        // Each node that is behind resubmits the others' commands, and another entry would put it further behind. The
+        // author's node may need one to recall an old id, and an entry with a text can supply a missing one.
+        let is_needless =
+            from.member != checked.command().member() && !command.has_text() && guard.applied.holds(checked);
+        let proposed = if is_needless {
+            Proposed::Committed(guard.applied.position().borrow().applied.saturating_sub(1))
+        } else {
+            proposer.propose(command, PROPOSE_TIMEOUT).await?
+        };
+        let answer = match proposed {
             Proposed::Committed(log_index) => Answer::Committed(v1::SubmitCommitted { log_index }),
             Proposed::NotLeader(leader) => {
                 Answer::NotLeader(v1::SubmitNotLeader { leader_node_id: leader.unwrap_or_default() })

@@ -94,6 +94,8 @@ impl Consensus {
         let checked = command.check(&keys).map_err(Clone::clone)?;
         let (id, leaf_hash) = (checked.command().id(), checked.leaf_hash());
         inner.applied.ensure_rules_know(&command)?;
+        // Before the look at the list, so that a command that is applied in between is not missed.
+        let mut waiting = inner.applied.wait_for(leaf_hash, id);
         // INVARIANT: each command id is used once. A command that was accepted lately is answered without another entry in the log.
         if let Some(used) = inner.applied.read(|list| list.used_id(id)).filter(|used| used.hash == leaf_hash) {
             return Ok(Accepted { leaf: used.leaf, command: id, events: Vec::new(), repeated: true });
@@ -101,7 +103,6 @@ impl Consensus {
         let permit = inner.submissions.try_acquire();
         let _permit = permit.map_err(|_| SubmitError::Busy { limit: Inner::MAX_SUBMISSIONS })?;
 
-        let mut waiting = inner.applied.wait_for(leaf_hash, id);
         inner.pool.add(command.clone(), &inner.applied, Origin::Own);
         let started = Instant::now();
         let mut problem = String::from("no leader is known");

@@ -180,3 +180,24 @@ async fn leadership_is_not_transferred_to_a_node_that_is_down() {
         assert_eq!(stops.consensus.shutdown().await, Some(nodes[0].consensus.member()));
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_accepted_vote_that_other_nodes_resubmit_gets_no_further_entries() {
+    let world = World::new(3);
+    let nodes = start_all(&world).await;
+    let leads = leader(&nodes).await;
+    let (leader, behind) = (&nodes[leads].consensus, nodes[(leads + 1) % 3].consensus.member());
+    let (tabling, ballot) = world.federation.table(behind, 1);
+    let vote = world.federation.vote(leader.member(), ballot, Choice::Yes, 2);
+    for command in [tabling, vote.clone()] {
+        leader.submit(command).await.unwrap();
+    }
+    let (mut speaker, before) = (Speaker::new(&world, behind, leader.member()), leader.status().log_entries);
+    for _ in 0..20 {
+        let message = v1::SubmitRequest { sender: speaker.sender(), command: Some(wire(&vote)) };
+        let answer = speaker.client.submit(message).await.unwrap().into_inner().result;
+        assert!(matches!(answer, Some(v1::submit_response::Result::Committed(_))), "{answer:?}");
+    }
+    // An election would add an entry, too.
+    assert!(leader.status().log_entries < before + 10);
+}
