@@ -230,7 +230,7 @@ pub(crate) async fn deferred(
 async fn show(
     session: &mut Session<'_>,
     node: &Node,
-    view: Approval,
+    mut view: Approval,
     number: u32,
     refused: Option<&(DelistingRequest, String)>,
 ) -> Result<(), Failure> {
@@ -241,6 +241,10 @@ async fn show(
     let over = why_not_approvable(&view).filter(|_| is_pending);
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
+        if view.cautions.iter().any(warnings::is_condition) {
+            page.heading("The providers' conditions");
+            view.cautions.iter().filter(|it| warnings::is_condition(it)).for_each(|it| page.prose(&it.english));
+        }
         status::show(&mut page, &view);
         // The documents of a pending approval have their markings.
         page.fields("marking", Some(&view.banner).filter(|banner| !is_pending && !banner.is_empty()));
@@ -285,6 +289,7 @@ async fn show(
         page.finish()
     })?;
     links::show_ends(session, node, &view).await?;
+    view.cautions.retain(|it| !warnings::is_condition(it));
     warnings::warn(session, &view);
     if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));

@@ -235,6 +235,12 @@ async fn list(
         });
         table(style, &["TITLE", "ID", "STATUS", "MARKING", "SHARED WITH"], rows.collect())
     })?;
+    if matches!(filter.about, Some(LinkTarget::Entry(_))) && !node.row().voting {
+        session.output.note(
+            "warning: a recipient has no list, so this lacks what is linked only to the entry's proposals or to a \
+             merged entry. Give --about the id of a proposal, or leave it out",
+        );
+    }
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
     }
@@ -247,7 +253,9 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     for id in &options.ids {
         ensure_kind(kind, *id)?;
         // Share the current version, which the approver will see.
-        records.push((*id, Some(get_as(&node, kind, *id).await?.etag)));
+        let record = get_as(&node, kind, *id).await?;
+        record.own_document().iter().for_each(|document| warn_if_overdue(session, document));
+        records.push((*id, Some(record.etag)));
     }
     let parties = party_groups::expand(session, &options.with).await?;
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
@@ -311,5 +319,17 @@ pub(crate) fn print_draft(session: &mut Session<'_>, document: &impl Serialize) 
             session.output.line(&yaml)
         }
         Format::Json | Format::Jsonl | Format::Yaml => session.output.show(document, |_| String::new()),
+    }
+}
+
+/// Warns of a request for assistance whose due date is past.
+fn warn_if_overdue(session: &mut Session<'_>, document: &Document) {
+    let today = jiff::Timestamp::now().to_zoned_datetime(jiff::tz::TimeZone::system()).date();
+    if let Document::Inquiry(inquiry) = document
+        && inquiry.due < today
+    {
+        session
+            .output
+            .note(&format!("warning: due: {} is in the past, so partners get an overdue request", inquiry.due));
     }
 }

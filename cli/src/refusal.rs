@@ -122,6 +122,7 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::AlreadyVoted => "repeat this with --correct, to replace that vote",
         Reason::NothingToReplace => "repeat this without --correct",
         Reason::NeverInProceedings => "repeat this with --use lead",
+        Reason::ConditionsUnseen => "have an approver with a higher clearance decide",
         Reason::HardlyFollows => {
             "check the file and its date (--published); to import it all the same, repeat this with --force"
         }

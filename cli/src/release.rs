@@ -4,7 +4,8 @@ use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
 use comity_client::answer::{Approval, NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
 use comity_client::wire::text_or_empty;
-use comity_core::document::IntendedUse;
+use comity_core::document::{IntendedUse, Purpose};
+use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId};
 use serde::Serialize;
 
@@ -41,6 +42,18 @@ pub(crate) enum ReleaseCommand {
         #[arg(long = "use", value_name = "USE", value_parser = typed::word::<IntendedUse>)]
         intended_use: Option<IntendedUse>,
         /// When the release expires: an instant, a last day, or a time from now such as 90d [default: never]
+        #[arg(long, value_name = "WHEN")]
+        until: Option<Until>,
+    },
+    /// Ask a record's originator for consent to use it in proceedings; another person must approve
+    #[command(after_long_help = "Examples:\n  comity release consent FR-E-8K3M9QXT2V4N6R7W --court 'Koblenz, 9/19'")]
+    Consent {
+        /// A partner's record that this node has
+        record: RecordId,
+        /// The court and the case. A new consent replaces an earlier one, so name all that you need
+        #[arg(long, value_name = "TEXT")]
+        court: String,
+        /// When your access ends: an instant, a last day, or a time from now such as 90d [default: as it does now]
         #[arg(long, value_name = "WHEN")]
         until: Option<Until>,
     },
@@ -94,7 +107,7 @@ pub(crate) enum StatusFilter {
     Granted,
     /// Refused by the originator
     Refused,
-    /// Granted, and expired
+    /// Granted, and expired or replaced by other terms
     Ended,
 }
 
@@ -115,14 +128,11 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
     let approval = match command {
         ReleaseCommand::List { status, selection } => return list(session, status, &selection).await,
         ReleaseCommand::Request { record, to, purpose, intended_use, until } => {
-            let new = NewReleaseRequest { record, to, purpose, intended_use, until: until.map(Until::instant) };
-            let approval = OnwardRelease::request(&node, new).await.map_err(|error| asked(record).refused(error))?;
-            ensure_use_was_accepted(&node, &approval, intended_use).await?;
-            if let Some(request) = approval.record() {
-                warn_if_hidden_from(session, &node, request, record.originator()).await;
-            }
-            until.iter().for_each(|until| session.output.note(&until.said()));
-            approval
+            request(session, &node, (record, to), Purpose { intended_use, text: purpose }, until).await?
+        }
+        ReleaseCommand::Consent { record, court, until } => {
+            let purpose = Purpose { intended_use: Some(IntendedUse::Proceedings), text: court };
+            request(session, &node, (record, node.member()), purpose, until).await?
         }
         ReleaseCommand::Grant { about, to, purpose, intended_use, until } => {
             let terms = ReleaseTerms { to, purpose, intended_use, until: until.map(Until::instant) };
@@ -137,6 +147,30 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
         }
     };
     approve::deferred(session, &node, approval, |_| false).await
+}
+
+async fn request(
+    session: &mut Session<'_>,
+    node: &Node,
+    (record, to): (RecordId, MemberId),
+    Purpose { intended_use, text: purpose }: Purpose,
+    until: Option<Until>,
+) -> Result<Approval, Failure> {
+    let new = NewReleaseRequest { record, to, purpose, intended_use, until: until.map(Until::instant) };
+    let approval = OnwardRelease::request(node, new).await.map_err(|error| {
+        let (reason, failure) = (error.reason().filter(|_| to == node.member()), asked(record).refused(error));
+        match reason {
+            Some(Reason::NeverInProceedings) => failure.next("ask its originator to change the marking"),
+            Some(Reason::FieldInvalid) => failure.next("comity release consent --help, which needs a node of 0.5.0"),
+            _ => failure,
+        }
+    })?;
+    ensure_use_was_accepted(node, &approval, intended_use).await?;
+    if let Some(request) = approval.record() {
+        warn_if_hidden_from(session, node, request, record.originator()).await;
+    }
+    until.iter().for_each(|until| session.output.note(&until.said()));
+    Ok(approval)
 }
 
 /// An older node ignores the use, and would release the record without it.

@@ -55,6 +55,12 @@ fn write(session: &mut Session<'_>, file: &Path, text: &str) {
 pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result<(), Failure> {
     let id = &approval.id;
     let seen = file(session, id).and_then(|file| fs::read_to_string(file).ok());
+    if seen.is_none() && approval.cautions.iter().any(super::warnings::is_condition) {
+        let message =
+            format!("approval {id}: read the conditions of the evidence's provider first; nothing was approved");
+        let failure = Failure::new(Exit::Conflict, message).because(Reason::ConditionsUnseen);
+        return Err(failure.next(format!("comity approve show {id}")));
+    }
     compare(id, seen, version(approval), approval.has_unknown_details())?;
     let endings = endings_file(session, id).and_then(|file| fs::read_to_string(file).ok());
     if endings.is_some_and(|shown| approval.consequences.ends_more_than(&shown)) {

@@ -15,6 +15,11 @@ pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<Attention>]) 
     }
 }
 
+/// Whether it is a condition of a provider of evidence.
+pub(crate) fn is_condition(caution: &Coded<Attention>) -> bool {
+    caution.code.as_ref().and_then(Attention::condition_of).is_some()
+}
+
 pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
     caution(session, &approval.cautions);
     for warning in &approval.warnings {

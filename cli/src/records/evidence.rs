@@ -1,6 +1,8 @@
 //! `comity evidence`: references to material that is kept outside the node.
 
+mod conditions;
 mod hashing;
+mod own;
 
 use std::path::{Path, PathBuf};
 
@@ -11,6 +13,7 @@ use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{CustodyEvent, Document, Evidence, LinkTarget, SourcesBody};
 use comity_core::{RecordId, RecordKind, VersionId};
 
+use self::own::own;
 use super::editing::{self, Replaced};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approve;
@@ -82,6 +85,9 @@ pub(crate) enum EvidenceCommand {
         /// The material
         material: PathBuf,
     },
+    /// Show, add or remove the conditions of the provider; they never leave this node, and approvers read them first
+    #[command(after_long_help = "Examples:\n  comity evidence conditions FR-E-8K3M9QXT2V4N6R7W --add 'Not to DE.'")]
+    Conditions(conditions::Options),
     /// Show one of this member's references, or the released part of a partner's
     Show {
         /// The reference
@@ -147,6 +153,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
             }
             super::create(session, &document, request_id).await
         }
+        EvidenceCommand::Conditions(options) => conditions::run(session, options).await,
         EvidenceCommand::Custody(custody) => hand_over(session, custody).await,
         EvidenceCommand::Edit { id, file, etag } => {
             let Versioned { version, document: described } = read_description(session, &file).await?;
@@ -214,17 +221,6 @@ fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
         Failure::error("the description is invalid").fields(&violations).next("comity evidence add --example")
     })?;
     Ok(document)
-}
-
-/// Fetches one of this member's references. A partner's is refused.
-async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, Record), Failure> {
-    ensure_kind(KIND, id)?;
-    let record = get(&session.node().await?, id).await?;
-    match record.own_document() {
-        Ok(Document::Evidence(evidence)) => Ok((evidence, record)),
-        _ => Err(Failure::error(format!("{id} is {}'s: only its originator keeps its custody", record.originator))
-            .next(format!("comity evidence show {id}"))),
-    }
 }
 
 async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Failure> {

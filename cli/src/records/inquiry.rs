@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use clap::Subcommand;
 use comity_client::answer::{InquiryState, InquiryStatus};
+use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use super::editing::{self, Replaced};
 use super::view::{RecordsView, title};
+use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
 use crate::approve;
 use crate::draft_file::{self, Versioned};
@@ -105,11 +107,13 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
         InquiryCommand::Add { example: true, .. } => session.output.line(draft_file::INQUIRY_EXAMPLE),
         InquiryCommand::Add { file, dry_run, request_id, .. } => {
             let document = read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;
+            warn_if_overdue(session, &document);
             if dry_run { show_dry_run(session, &document) } else { super::create(session, &document, request_id).await }
         }
         InquiryCommand::Edit { id, file, etag } => {
             ensure_kind(KIND, id)?;
             let Versioned { version, document } = read_document(session, KIND, &file).await?;
+            warn_if_overdue(session, &document);
             editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document).await
         }
         InquiryCommand::Share(options) => super::share(session, KIND, options).await,
@@ -170,6 +174,11 @@ async fn fitting_records(session: &mut Session<'_>, id: RecordId) -> Result<(), 
         table(style, &["TITLE", "ID", "MARKING", "SHARED WITH"], rows.collect())
     })?;
     session.output.note("Only entries, dates and countries were compared, among the records that you are cleared for.");
+    if id.originator() == node.member() {
+        session
+            .output
+            .note("A reply names no records, so this also has those that came from a party before its answer.");
+    }
     Ok(())
 }
 
@@ -181,6 +190,12 @@ async fn reply(session: &mut Session<'_>, id: RecordId, records: Option<&[Record
         }
         None => Asked::about(format!("request {id}"), "comity inquiry list"),
     };
-    let approval = InquiryStatus::reply(&node, (id, None), records).await.map_err(|error| asked.refused(error))?;
+    let approval = InquiryStatus::reply(&node, (id, None), records).await.map_err(|error| match error.reason() {
+        Some(Reason::NeverInProceedings) => asked.refused(error).next(format!(
+            "answer without it. To give it as a lead:  comity release grant RECORD --to {} --use lead --purpose TEXT",
+            id.originator()
+        )),
+        _ => asked.refused(error),
+    })?;
     approve::deferred(session, &node, approval, |_| false).await
 }

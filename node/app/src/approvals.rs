@@ -4,6 +4,7 @@ mod act;
 mod after_annulment;
 pub(crate) mod annulled;
 mod change;
+mod conditions;
 pub(crate) mod details;
 mod node_key;
 mod reading;
@@ -184,6 +185,7 @@ impl Approvals {
             self.pins.ensure_author_is_pinned(&waiting.approval)?;
             self.ensure_node_key_is_free(&waiting.action).await?;
         }
+        waiting.ensure_conditions_are_readable()?;
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending
             && let Some(seen) = seen

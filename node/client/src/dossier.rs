@@ -5,7 +5,7 @@ use comity_core::action::{Action, RecordAction};
 use comity_core::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
 use comity_core::document::IntendedUse;
-use comity_core::dossier::{Addressee, Omitted, WhyOmitted};
+use comity_core::dossier::{Addressee, DossierChange, Omitted, WhyOmitted};
 use comity_core::list::EntryId;
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -132,6 +132,9 @@ pub struct Dossier {
 #[derive(Debug, Clone, Serialize)]
 pub struct Change {
     pub code: String,
+    /// `None` if this version does not know the code.
+    #[serde(skip)]
+    pub known: Option<DossierChange>,
     pub message: String,
     /// The id of its task.
     pub task: String,
@@ -146,6 +149,7 @@ pub async fn list(node: &Node, entry: Option<&EntryId>) -> Result<Vec<Dossier>, 
         Ok((page.dossiers, page.next_page_token))
     });
     let change = |it: v1::DossierChange| Change {
+        known: Coded::read(it.code.clone(), String::new()).code,
         code: it.code.map(|it| it.code).unwrap_or_default(),
         message: it.message,
         task: it.task,

@@ -126,6 +126,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::SegmentsMissing => ["Your node is still fetching the history of the list. Try again later.", "Votre nœud récupère encore l’historique de la liste. Réessayez plus tard."],
         Reason::NodeKeyNeeded => ["The node’s key cannot be replaced while too few nodes confirm the list, because an annulment could then not be published. Approve this once they do. Your administrator can revoke a stolen key at once.", "La clé du nœud ne peut pas être remplacée tant que trop peu de nœuds confirment la liste, car une annulation ne pourrait alors pas être publiée. Approuvez dès qu’ils le font. Votre administrateur peut révoquer immédiatement une clé volée."],
         Reason::NothingAgreed => ["The members’ nodes have not confirmed any version of the list yet.", "Les nœuds des membres n’ont encore confirmé aucune version de la liste."],
+        Reason::ConditionsUnseen => [
+            "The evidence has a condition that you cannot read. A colleague with a higher clearance must decide.",
+            "La pièce est assortie d’une condition que vous ne pouvez pas lire. Un collègue habilité doit décider.",
+        ],
         Reason::Contradicts => ["This contradicts earlier decisions on which records are the same subject.", "Cette décision contredit des décisions antérieures sur l’identité des personnes ou entités."],
         Reason::HardlyFollows => ["This file is older than the last import, or differs too much from it.", "Ce fichier est plus ancien que la dernière importation, ou en diffère trop."],
         Reason::BoundReached => ["The limit in the coalition’s rules has been reached.", "La limite fixée par les règles de la coalition est atteinte."],

@@ -7,7 +7,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 
 use crate::page::Done;
-use crate::pages::approvals::attention::cautions;
+use crate::pages::approvals::attention::{cautions, marking};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -41,7 +41,8 @@ pub(crate) async fn deferred(
         });
         let sentences = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval), cautions.collect()];
         let message = sentences.concat().join(" ");
-        return Ok(Done::new(to, message).marked(&approval.banner));
+        let done = Done::new(to, message).marked(&approval.banner);
+        return Ok(Done { marking: done.marking.and(&marking(&approval.cautions)), ..done });
     };
     if !is_asked(&waiting.command) {
         return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(&waiting)])));

@@ -17,6 +17,7 @@ pub mod checkpoint;
 pub mod clearance;
 pub mod code;
 pub mod common_words;
+pub mod conditions;
 pub mod contact;
 mod count;
 pub mod csv;

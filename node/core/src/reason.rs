@@ -67,6 +67,8 @@ crate::words! {
         NotAMember = "NOT_A_MEMBER",
         NotAVoter = "NOT_A_VOTER",
         NotCleared = "NOT_CLEARED",
+        /// An approval has a provider's condition that the approver's client or clearance does not show.
+        ConditionsUnseen = "CONDITIONS_UNSEEN",
         NotFound = "NOT_FOUND",
         NotInElectorate = "NOT_IN_ELECTORATE",
         NotListed = "NOT_LISTED",

@@ -30,6 +30,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecordService/CreateRecord", OPERATORS, ["created a draft", "rédaction d’un projet"]).repeatable(),
     Rpc::for_people("RecordService/UpdateRecord", OPERATORS, ["saved a new version", "enregistrement d’une nouvelle version"]).repeatable(),
     Rpc::for_people("RecordService/AddCustodyEvent", OPERATORS, ["recorded a handover of its material", "consignation d’une remise de sa pièce"]).repeatable(),
+    Rpc::for_people("RecordService/ChangeConditions", OPERATORS,
+        ["changed its provider’s conditions", "modification des conditions du fournisseur"]).repeatable(),
     Rpc::for_people("RecordService/GetRecord", READERS, ["opened it", "ouverture"]),
     Rpc::for_people("RecordService/ListRecords", READERS, ["saw it in a list", "consultation dans une liste"]),
     Rpc::for_people("RecordService/ListTitles", READERS, ["read titles only", "lecture des seuls titres"]),

@@ -226,6 +226,9 @@ pub struct Caution {
     /// DELISTED_BEFORE (entry, ground), REMOVES (entry, removed), AMENDED_SINCE (entry, added, removed), NAMES_SUBJECT,
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
+    /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
+    /// CONDITION_HIDDEN (record, is_removed).
+    /// For a share or a grant: REPLACES_TERMS (record, party, purpose, intended_use, until).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     /// The same in English.
@@ -354,6 +357,9 @@ pub struct DecideApprovalRequest {
     /// Required to approve a set, even if it is empty, so that a client that cannot show the items cannot approve them.
     #[prost(message, optional, tag = "7")]
     pub set: ::core::option::Option<SetDecision>,
+    /// The client shows the cautions of an approval. Required to approve one with a provider's conditions.
+    #[prost(bool, tag = "8")]
+    pub shows_conditions: bool,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -1158,6 +1164,24 @@ pub struct UpdateRecordRequest {
     pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeConditionsRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The text of a new condition, at most 500 characters.
+    #[prost(string, tag = "2")]
+    pub add: ::prost::alloc::string::String,
+    /// Instead of `add`: the number of the condition to remove. It stays visible, with `reason`.
+    #[prost(uint32, tag = "3")]
+    pub remove: u32,
+    #[prost(string, tag = "4")]
+    pub reason: ::prost::alloc::string::String,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeConditionsResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AddCustodyEventRequest {
     /// The evidence reference.
     #[prost(string, tag = "1")]
@@ -1694,6 +1718,32 @@ pub mod record_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecordService", "AddCustodyEvent"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Adds or removes a condition of the provider of this member's evidence. Conditions never leave the node. They are
+        /// among the cautions of GetRecord, and of each approval that would release the record.
+        pub async fn change_conditions(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeConditionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangeConditionsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ChangeConditions",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ChangeConditions"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// One of this member's records, or as much of a partner's record as it released to this node.
         pub async fn get_record(
             &mut self,
@@ -2017,6 +2067,15 @@ pub mod record_service_server {
             tonic::Response<super::AddCustodyEventResponse>,
             tonic::Status,
         >;
+        /// Adds or removes a condition of the provider of this member's evidence. Conditions never leave the node. They are
+        /// among the cautions of GetRecord, and of each approval that would release the record.
+        async fn change_conditions(
+            &self,
+            request: tonic::Request<super::ChangeConditionsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ChangeConditionsResponse>,
+            tonic::Status,
+        >;
         /// One of this member's records, or as much of a partner's record as it released to this node.
         async fn get_record(
             &self,
@@ -2302,6 +2361,52 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddCustodyEventSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ChangeConditions" => {
+                    #[allow(non_camel_case_types)]
+                    struct ChangeConditionsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ChangeConditionsRequest>
+                    for ChangeConditionsSvc<T> {
+                        type Response = super::ChangeConditionsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangeConditionsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::change_conditions(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ChangeConditionsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

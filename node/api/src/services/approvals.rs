@@ -1,5 +1,6 @@
 //! `ApprovalService`.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
@@ -99,6 +100,9 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
         // The documents of a set come with its items, and are recorded then.
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
+        // Each page has the conditions of all records.
+        let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));
+        scope.touch_all(elsewhere.into_iter().map(|id| Touched::record(id, None).by("approval")));
         scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
         let attention = attention_count(&self.node, &caller.peer.id, &found).await?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
@@ -146,6 +150,10 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let approval = id.clone();
         let key = caller.peer.logged.key;
         let decide = move |node: Arc<Node>, author| async move {
+            if is_approved && !request.shows_conditions {
+                let waiting = node.approvals.approval(&author, &approval).await;
+                waiting.and_then(|waiting| waiting.ensure_no_conditions()).map_err(status::of)?;
+            }
             let seen = Some(request.etag.as_str()).filter(|etag| !etag.is_empty());
             let decided = node.approvals.decide_as_seen((&author, key), &approval, decided, seen).await;
             // The receiver is gone if the caller's deadline has passed.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use comity_app::{Node, RecordFilter, RecordView, Withdrawal};
 use comity_core::access::Touched;
+use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
 use comity_core::document::Stance;
 use comity_core::list::EntryId;
@@ -162,6 +163,26 @@ impl v1::record_service_server::RecordService for Records {
         Ok(Response::new(v1::AddCustodyEventResponse { result: Some(result) }))
     }
 
+    async fn change_conditions(
+        &self,
+        request: Request<v1::ChangeConditionsRequest>,
+    ) -> Result<Response<v1::ChangeConditionsResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::ChangeConditionsRequest { id, add, remove, reason, .. } = request.into_inner();
+        let id = record_id("id", &id, &scope)?;
+        let change = match remove {
+            0 => ConditionChange::Add(add),
+            number if add.is_empty() => ConditionChange::Remove(number, reason),
+            _ => return Err(status::field("add", FieldProblem::NotAllowed.explained("does not go with `remove`"))),
+        };
+        let change = move |node: Arc<Node>, author| async move {
+            node.records.change_conditions(&author, id, change).await.map_err(status::of)?;
+            Ok(v1::ChangeConditionsResponse {})
+        };
+        Ok(Response::new(call.answer_once(change).await?))
+    }
+
     async fn get_record(&self, request: Request<v1::GetRecordRequest>) -> Result<Response<v1::Record>, Status> {
         let (caller, scope) = context(&request)?;
         let id: RecordId = parse("id", &request.into_inner().id)?;
@@ -184,7 +205,8 @@ impl v1::record_service_server::RecordService for Records {
             RecordView::Own(own) => self.node.records.unknown_entries(&own.row.document),
             RecordView::Received(_) => Vec::new(),
         };
-        let cautions = convert::cautions(outdated.into_iter().chain(unknown));
+        let conditions = self.node.records.conditions(&caller.peer.id, id).await.map_err(status::of)?;
+        let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(unknown));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
         Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view, true) }))
     }

@@ -62,7 +62,7 @@ impl Approvals {
         let no_page = || FieldProblem::invalid(format!("the approval has {}", counted(pages.len(), "page")));
         let records = pages.get(index).ok_or_else(|| Violations::one("page", no_page()))?;
         let mut details = self.details(person, shown, records).await?;
-        let etag = if index == 0 { details.etag() } else { self.approval_etag(person, view).await? };
+        let etag = if index == 0 { view.etag(&details) } else { self.approval_etag(person, view).await? };
         // Not part of the etag: records are shared all the time, which must not block the approval of a policy.
         match (&view.action, shown.closed) {
             (Action::Policy(PolicyAction::Policy { party, text, .. }), None) => {
@@ -88,7 +88,7 @@ impl Approvals {
     /// The etag of the first page, whose `changed_since` covers all pages.
     pub(super) async fn approval_etag(&self, person: &SpiffeId, view: &ApprovalView) -> Result<String, AppError> {
         let first = pages(&view.action).into_iter().next().unwrap_or_default();
-        Ok(self.details(person, Shown::of(view), &first).await?.etag())
+        Ok(view.etag(&self.details(person, Shown::of(view), &first).await?))
     }
 
     /// The details with the documents of these records.

@@ -24,7 +24,7 @@ fn readers() -> [SpiffeId; 3] {
     [operator(), person("operator", "high"), person("operator", "low")]
 }
 
-async fn node() -> TestNode {
+pub(super) async fn node() -> TestNode {
     let (node, inside) = (TestNode::new().await, json!({"tier": "secret", "compartments": ["TIGER"]}));
     let people = json!({"desk-1": inside, "desk-2": inside, "low": {"tier": "restricted"}});
     let table = json!({"default": {"tier": "secret"}, "people": people}).to_string();

@@ -50,6 +50,11 @@ impl Approvals {
                 Action::Record(action) => self.records.cautions_of_share(reader, action).await?,
                 _ => Vec::new(),
             };
+            if let Action::Record(action) = &action {
+                let conditions = self.records.conditions_of(reader, action).await?;
+                warnings.cautions =
+                    [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
+            }
         }
         let set = self.set_view(&approval, &action).await?;
         Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })

@@ -88,7 +88,7 @@ impl Records {
 }
 
 /// The existing records that an action shares, and with whom.
-fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
+pub(super) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
     match action {
         RecordAction::Share { records, parties, .. } => (records.iter().map(|it| it.record).collect(), parties.clone()),
         RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => {

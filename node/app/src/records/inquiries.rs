@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::{Inquiry, LinkTarget, ReadBody};
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 use jiff::civil::Date;
 
 use crate::boxed::boxed;
@@ -80,13 +80,13 @@ impl Records {
     }
 
     /// The proposals and the evidence on a request's entries, the incidents of that evidence, and the incidents of its dates and countries
-    /// with their evidence. They are ordered by id.
+    /// with their evidence. For an own request, also what came with its answers. They are ordered by id.
     ///
     /// # Errors
     /// There is no such request that this person may see.
     #[boxed]
     pub async fn fitting_records(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
-        let (_, inquiry) = self.inquiry(person, id).await?;
+        let (request, inquiry) = self.inquiry(person, id).await?;
         let mut on_entries = BTreeSet::new();
         for entry in &inquiry.entries {
             on_entries.extend(self.related(person, &LinkTarget::Entry(entry.clone()), None).await?.targets);
@@ -106,7 +106,35 @@ impl Records {
                 record => found.extend(Some(record?).filter(|it| !it.is_taken_back())),
             }
         }
+        if let RecordView::Own(own) = request {
+            found.extend(self.with_answers(person, id, own.row.created).await?);
+        }
         found.sort_by_key(RecordView::id);
+        found.dedup_by_key(|it| it.id());
+        Ok(found)
+    }
+
+    /// The records that came from a party between a request and that party's answer, which names none.
+    async fn with_answers(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+        asked: Timestamp,
+    ) -> Result<Vec<RecordView>, AppError> {
+        /// The records of an answer can arrive so much later than the answer itself.
+        const DELAY_MAX_S: i64 = 600;
+        let is_answer = |it: &RecordView| matches!(it.body(), Some(ReadBody::InquiryReply(reply)) if reply.about == id && !reply.declined);
+        let answers = self.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
+        let came_with = |record: &RecordView, answer: &RecordView| {
+            let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };
+            record.record.originator() == answer.record.originator()
+                && record.received >= asked
+                && record.received.as_seconds() <= answer.received.as_seconds() + DELAY_MAX_S
+        };
+        let (fits, mut found) = (|it: &RecordView| answers.iter().any(|answer| came_with(it, answer)), Vec::new());
+        for kind in [RecordKind::Evidence, RecordKind::Incident, RecordKind::Proposal] {
+            found.extend(self.all_of(person, kind, &fits, Position::RECEIVED).await?);
+        }
         Ok(found)
     }
 

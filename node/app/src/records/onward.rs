@@ -59,7 +59,7 @@ pub enum OnwardState {
     Granted,
     /// The originator does not release it.
     Refused,
-    /// It was granted, and has expired.
+    /// It was granted, and has expired or was replaced by other terms.
     Ended,
 }
 
@@ -93,6 +93,7 @@ pub struct NewGrant {
 
 impl Records {
     /// Asks another's node, after another person's approval, that a record of its member be released to somebody else.
+    /// A request for this member itself asks for consent to use the record in proceedings.
     ///
     /// # Errors
     /// There is no copy that this person may see, the request is invalid, or the marking forbids its use.
@@ -103,7 +104,7 @@ impl Records {
         record: RecordId,
         to: MemberId,
         purpose: Purpose,
-        until: Option<Timestamp>,
+        mut until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
         let RecordView::Received(copy) = self.record(author, record).await? else {
             return Err(Violations::one(
@@ -112,7 +113,12 @@ impl Records {
             )
             .into());
         };
-        self.members.ensure_in_roster(to, "to")?;
+        if to == self.members.member() && purpose.intended_use == Some(IntendedUse::Proceedings) {
+            // The grant replaces the terms of the copy, and must not lift their end unasked.
+            until = until.or(copy.discover.terms.as_ref().and_then(|terms| terms.until));
+        } else {
+            self.members.ensure_in_roster(to, "to")?;
+        }
         let marking = answer_marking(record, &copy.discover.marking);
         ensure_use_allowed(record, &marking, purpose.intended_use)?;
         let document = Document::Request(Request { marking, about: record, to, purpose: purpose.to_text(), until });
@@ -353,7 +359,29 @@ impl Records {
             state: state_of(grant, now),
             place: (true, *place),
         }));
+        for view in views.iter_mut().filter(|view| view.state == OnwardState::Granted) {
+            if self.is_replaced(person, view).await? {
+                view.state = OnwardState::Ended;
+            }
+        }
         Ok(views)
+    }
+
+    /// Whether this node knows that the receiver of a grant has the record on other terms now.
+    async fn is_replaced(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
+        match self.record(person, granted.record).await {
+            Ok(RecordView::Own(own)) => Ok(own
+                .row
+                .shares
+                .get(&granted.to)
+                .is_some_and(|now| now.onward.as_ref().map(|it| it.grant) != granted.grant)),
+            Ok(RecordView::Received(copy)) => {
+                let now = copy.discover.terms.as_ref().map(|terms| (terms.purpose.as_ref(), terms.until));
+                Ok(granted.to == self.members.member() && now != Some((Some(&granted.purpose), granted.until)))
+            }
+            Err(AppError::NotFound(_)) => Ok(false),
+            Err(error) => Err(error),
+        }
     }
 
     /// The bodies of every record of a kind that a person may see.

@@ -85,7 +85,7 @@ pub struct Record {
     /// The entry that a proposal was drafted to amend. Not in lists.
     #[serde(skip)]
     pub amends: Option<EntryId>,
-    /// How the entry has changed since the amendment was drafted. Not in lists.
+    /// The provider's conditions on own evidence, and how the entry of an amendment has changed. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub cautions: Vec<Coded<Attention>>,
     /// Whether an approver struck this version of a proposal from a set.

@@ -1,11 +1,13 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
+use crate::document::IntendedUse;
 use crate::edtf::PartialDate;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::member::MemberId;
 use crate::reason::Reason;
 use crate::record::RecordId;
+use crate::timestamp::Timestamp;
 
 crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code.
@@ -87,6 +89,28 @@ crate::code::codes! {
         UnknownEntry = "UNKNOWN_ENTRY" { entry: EntryId },
         #[error("{record} had the number {entry} before this entry did, so it may be about somebody else")]
         LinkedBeforeListing = "LINKED_BEFORE_LISTING" { record: RecordId, entry: EntryId },
+        /// `banner` is the marking of the condition, which can be higher than that of its record is now.
+        #[error("condition {number} on {record} ({banner}): {text}")]
+        Condition = "CONDITION" { record: RecordId, number: u32, banner: String, text: String },
+        #[error("condition {number} on {record} ({banner}), REMOVED by {by} ({reason}): {text}")]
+        ConditionRemoved = "CONDITION_REMOVED" {
+            record: RecordId,
+            number: u32,
+            banner: String,
+            text: String,
+            by: String,
+            reason: String,
+        },
+        #[error("{record} {} a condition that you are not cleared to read", if *is_removed { "had" } else { "has" })]
+        ConditionHidden = "CONDITION_HIDDEN" { record: RecordId, is_removed: bool },
+        #[error("it replaces the terms on which {party} has {record}: {}", terms(purpose, *intended_use, *until))]
+        ReplacesTerms = "REPLACES_TERMS" {
+            record: RecordId,
+            party: MemberId,
+            purpose: String,
+            intended_use: Option<IntendedUse>,
+            until: Option<Timestamp>,
+        },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -111,6 +135,16 @@ crate::code::codes! {
 }
 
 impl Attention {
+    /// The evidence that it is about, if it is a provider's condition.
+    pub const fn condition_of(&self) -> Option<RecordId> {
+        match self {
+            Self::Condition { record, .. }
+            | Self::ConditionRemoved { record, .. }
+            | Self::ConditionHidden { record, .. } => Some(*record),
+            _ => None,
+        }
+    }
+
     /// Whether the item fails even if it is approved. It then has no command to sign.
     pub const fn prevents(&self) -> bool {
         matches!(self, Self::Changed | Self::BallotClosed { .. } | Self::VotedSince { .. } | Self::CannotBeDone { .. })
@@ -129,6 +163,12 @@ impl Attention {
                 | Self::KeptBefore { .. }
         )
     }
+}
+
+fn terms(purpose: &str, intended_use: Option<IntendedUse>, until: Option<Timestamp>) -> String {
+    let purpose = (!purpose.is_empty()).then(|| purpose.to_owned());
+    let parts = [purpose, intended_use.map(|it| it.in_words().to_owned()), until.map(|until| format!("until {until}"))];
+    listed(&Vec::from_iter(parts.into_iter().flatten()))
 }
 
 fn or_none(parts: &[String]) -> String {

@@ -96,6 +96,7 @@ pub const READS: &[Read] = &[
 const STEPS: &[&str] = &[
     "RecordService/CreateRecord",
     "RecordService/UpdateRecord",
+    "RecordService/ChangeConditions",
     "RecordService/WithdrawRecord",
     "RecordService/ShareRecords",
     "ApprovalService/DecideApproval",

@@ -219,6 +219,9 @@ impl Checks {
                     is_seen(&record.id, &record.versions[version].etag)
                         || (TITLE_WITHOUT_VERSION.contains(&rpc) && is_seen(&record.id, ""))
                 }
+                Canary::Condition { record, .. } => {
+                    seen.iter().any(|it| (it.0, &it.1, &*it.2, &it.3) == (member, &who, rpc, &model.records[record].id))
+                }
                 Canary::Refused => false,
                 // The text of a dossier without exhibits is on no record.
                 Canary::Statement { .. } if rpc.ends_with("/ExportDossier") => true,
@@ -252,7 +255,8 @@ fn has_what_is_due(model: &Model, person: Person, (read, subject): Question, ans
         ("RecordService/GetRecord", Some(n)) if !matches!(READS[read].about, About::Recall) => {
             let is_due = |canary: &usize| {
                 let canary = model.canaries[*canary];
-                matches!(canary, Canary::Field { record, .. } if record == n) && model.may_read(person, canary)
+                matches!(canary, Canary::Field { record, .. } | Canary::Condition { record, .. } if record == n)
+                    && model.may_read(person, canary)
             };
             is_answered == model.view_of(person, &model.records[n]).is_some()
                 && canaries_in(&answer.text()) == (0..model.canaries.len()).filter(is_due).collect()

@@ -24,6 +24,8 @@ pub struct Model {
 pub enum Canary {
     /// A field of a version, and the least view that has it.
     Field { record: usize, version: usize, view: View },
+    /// A provider's condition or the reason for its removal, written while the record had this version.
+    Condition { record: usize, version: usize },
     /// A reason that only the approval shows.
     Reason { approval: usize },
     /// The text of an action that takes effect outside its approval: see `Model::may_read`.

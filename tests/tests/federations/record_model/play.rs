@@ -175,7 +175,28 @@ impl Play {
         } else {
             self.forget_canaries(planted);
         }
-        self.search(author, "RecordService/CreateRecord", &answer)
+        self.search(author, "RecordService/CreateRecord", &answer)?;
+        if kind == Kind::Evidence && n < self.model.records.len() {
+            self.add_condition(n, author).await?;
+        }
+        Ok(())
+    }
+
+    /// Gives new evidence a condition, and removes every second one. Staff who may not know the record try it, too.
+    async fn add_condition(&mut self, record: usize, author: Person) -> Result<(), Fault> {
+        let removal = record.is_multiple_of(2).then_some((author, 1));
+        let others = STAFF.map(|name| (Person { name, ..author }, 0));
+        let hidden_from = others.into_iter().filter(|it| !self.model.may_know(it.0, &self.model.records[record]));
+        for (person, remove) in Vec::from_iter([(author, 0)].into_iter().chain(removal).chain(hidden_from)) {
+            let canary = if person == author { Canary::Condition { record, version: 0 } } else { Canary::Refused };
+            let (id, text) = (self.model.records[record].id.clone(), self.model.plant(canary));
+            let (add, reason) = if remove == 0 { (text, String::new()) } else { (String::new(), text) };
+            let request = v1::ChangeConditionsRequest { id, add, remove, reason, ..Default::default() };
+            let answer = Answer::of(self.ministries.node(person).records().change_conditions(request).await);
+            self.outcome(person, &format!("condition on {record}"), Verdict::of(person == author, true), &answer)?;
+            self.search(person, "RecordService/ChangeConditions", &answer)?;
+        }
+        Ok(())
     }
 
     async fn edit(&mut self, pick: Pick, edit: Edit, actor: Actor) -> Result<(), Fault> {
@@ -239,7 +260,13 @@ impl Play {
         } else {
             let approve = decision == Decision::Approve;
             let reason = if approve { String::new() } else { self.model.plant(Canary::Reason { approval: n }) };
-            let request = v1::DecideApprovalRequest { id: id.clone(), approve, reason, ..Default::default() };
+            let request = v1::DecideApprovalRequest {
+                id: id.clone(),
+                approve,
+                reason,
+                shows_conditions: true,
+                ..Default::default()
+            };
             ("ApprovalService/DecideApproval", approvals.decide_approval(request).await)
         };
         let answer = Answer::of(answer);

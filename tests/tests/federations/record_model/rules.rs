@@ -95,6 +95,11 @@ impl Model {
                 let record = &self.records[record];
                 version + 1 == record.versions.len() && self.view_of(person, record) >= Some(view)
             }
+            Canary::Condition { record, version } => {
+                let record = &self.records[record];
+                self.view_of(person, record) == Some(View::Whole)
+                    && self.clearance(person).covers(record.versions[version].marking.level)
+            }
             Canary::Reason { approval } => self.may_see_approval(person, &self.approvals[approval]),
             Canary::Statement { approval } => {
                 let approval = &self.approvals[approval];
@@ -140,7 +145,7 @@ impl Model {
                 exhibits.get(&record) == Some(&version) && view <= most
             }
             Canary::Statement { approval } => approval == dossier,
-            Canary::Reason { .. } | Canary::Refused => false,
+            Canary::Condition { .. } | Canary::Reason { .. } | Canary::Refused => false,
         }
     }
 

@@ -114,6 +114,10 @@ impl Caller<'_> {
                 let event = br#"{"from":"a","to":"b","at":"2026-01-01T00:00:00Z","hash_checked":false}"#.to_vec();
                 v1::AddCustodyEventRequest { id: record, event, ..Default::default() }.encode_to_vec()
             }
+            "RecordService/ChangeConditions" => {
+                v1::ChangeConditionsRequest { id: record, add: "Ask first.".into(), ..Default::default() }
+                    .encode_to_vec()
+            }
             "RecordService/GetRecord" => v1::GetRecordRequest { id: record }.encode_to_vec(),
             "RecordService/ListTitles" | "AuditService/ListAuditedTitles" => {
                 v1::ListTitlesRequest { ids: vec![record], ..Default::default() }.encode_to_vec()

@@ -41,6 +41,7 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         }
         let proposal = exchange(&setup, "FR", "CA").await;
         release_as_a_lead(&setup, &proposal, &release).await;
+        consent_to_use_in_court(&setup, &proposal).await;
         exchange(&setup, "AU", "DE").await;
         old.commands_work_at(&setup, "CA").await;
         old.take_part_in_a_set(&setup).await;
@@ -265,6 +266,16 @@ async fn release_as_a_lead(setup: &Setup, proposal: &str, release: &Release) {
     setup.approved("FR", Operator, &grant[..3]).await;
     let is_lead = |shown: &Value| shown["use"] == "lead" && shown["purpose"] == "an inquiry";
     setup.runner.until("the record", &setup.context("DE", Operator), &["proposal", "show", proposal], is_lead).await;
+}
+
+/// A new node asks an old originator for consent.
+async fn consent_to_use_in_court(setup: &Setup, proposal: &str) {
+    let asked = setup.approved("CA", Operator, &["release", "consent", proposal, "--court", "Toronto, 7/26"]).await;
+    let is_there = |listed: &Value| listed["releases"][0]["to"] == "CA";
+    setup.runner.until("the request", &setup.context("FR", Operator), &["release", "list"], is_there).await;
+    setup.approved("FR", Operator, &["release", "grant", asked["resource"].as_str().unwrap()]).await;
+    let is_given = |shown: &Value| shown["use"] == "proceedings" && shown["purpose"] == "Toronto, 7/26";
+    setup.runner.until("the consent", &setup.context("CA", Operator), &["proposal", "show", proposal], is_given).await;
 }
 
 /// A subject is listed by votes of members with both versions, and all of them agree on it.

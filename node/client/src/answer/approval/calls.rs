@@ -77,6 +77,7 @@ impl Approval {
         let request = v1::DecideApprovalRequest {
             id: id.to_string(),
             approve: true,
+            shows_conditions: true,
             reason: String::new(),
             signature: signature.map(signature_to_proto),
             etag: etag.to_owned(),
@@ -100,6 +101,7 @@ impl Approval {
         let request = v1::DecideApprovalRequest {
             id: id.to_string(),
             approve: true,
+            shows_conditions: true,
             etag: etag.to_owned(),
             request_id: node.request_id(),
             set: Some(v1::SetDecision { struck, signatures: signatures.iter().map(ItemSignature::to_proto).collect() }),

@@ -1,5 +1,6 @@
 //! The calls of `RecordService`, except those that share.
 
+use comity_core::conditions::ConditionChange;
 use comity_core::document::{CustodyEvent, Document, LinkTarget, Stance};
 use comity_core::list::EntryId;
 use comity_core::{RecordId, RecordKind, VersionId, canonical};
@@ -133,6 +134,18 @@ impl Record {
             Some(Answer::Approval(approval)) => RecordChange::pending(approval),
             None => Err(CallError::InvalidAnswer { field: "result" }),
         }
+    }
+
+    /// Adds or removes a condition of the provider of own evidence.
+    pub async fn change_conditions(node: &Node, id: RecordId, change: ConditionChange) -> Result<(), CallError> {
+        let request =
+            v1::ChangeConditionsRequest { id: id.to_string(), request_id: node.request_id(), ..Default::default() };
+        let request = match change {
+            ConditionChange::Add(add) => v1::ChangeConditionsRequest { add, ..request },
+            ConditionChange::Remove(remove, reason) => v1::ChangeConditionsRequest { remove, reason, ..request },
+        };
+        node.records().change_conditions(request).await?;
+        Ok(())
     }
 
     /// Withdraws a record. It needs approval if a ballot on it is open.

@@ -9,6 +9,9 @@ use comity_core::outcome::Outcome;
 
 use super::outcome;
 use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::pages::record_page;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -73,6 +76,15 @@ texts! { struct Words {
     not_done: "Not done", "Non exécuté";
     struck: "Struck out", "Écarté";
     unknown_state: "Unknown to this console", "Inconnu de cette console";
+    condition: "Condition of the evidence’s provider", "Condition du fournisseur de la pièce";
+    condition_removed: "Removed condition of the evidence’s provider",
+        "Condition du fournisseur de la pièce, supprimée";
+    condition_text: "“{}” – {}, {}", "« {} » – {}, {}";
+    removed_by: "{}. Removed by {}: {}", "{}. Supprimée par {} : {}";
+    not_cleared: "You are not cleared to read it – {}", "Votre habilitation ne permet pas de la lire – {}";
+    replaces_terms: "This replaces earlier terms", "Les conditions de communication antérieures sont remplacées";
+    earlier_terms: "{}, until now: {}", "{}, jusqu’ici : {}";
+    expiry: "expiry: {}", "expiration : {}";
 } }
 
 pub(super) fn name(language: Language, item: &SetItem) -> String {
@@ -126,6 +138,9 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::KeptBefore { .. }) => words.kept_before,
         Some(Attention::UnknownEntry { .. }) => words.unknown_entry,
         Some(Attention::LinkedBeforeListing { .. }) => words.linked_before,
+        Some(Attention::Condition { .. } | Attention::ConditionHidden { is_removed: false, .. }) => words.condition,
+        Some(Attention::ConditionRemoved { .. } | Attention::ConditionHidden { .. }) => words.condition_removed,
+        Some(Attention::ReplacesTerms { .. }) => words.replaces_terms,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -193,6 +208,12 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             language.with_detail(language.reason(*reason), message).into()
         }
         Some(
+            terms @ (Attention::Condition { record, .. }
+            | Attention::ConditionRemoved { record, .. }
+            | Attention::ConditionHidden { record, .. }
+            | Attention::ReplacesTerms { record, .. }),
+        ) => Cell::link(of_terms(language, terms, *record), record_page::address_of(*record).unwrap_or_default()),
+        Some(
             Attention::OtherAuthor { .. }
             | Attention::LeftOutBefore
             | Attention::Struck
@@ -211,6 +232,40 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         None => language.in_english(&attention.english).into(),
     })
+}
+
+/// The [`detail`] of a provider's condition, or of the terms on which a partner has a record.
+fn of_terms(language: Language, terms: &Attention, record: RecordId) -> String {
+    let (words, record) = (Words::of(language), record.to_string());
+    let quoted = |text, banner| fill(words.condition_text, &[text, &record, banner]);
+    match terms {
+        Attention::Condition { text, banner, .. } => quoted(text, banner),
+        Attention::ConditionRemoved { text, banner, by, reason, .. } => {
+            fill(words.removed_by, &[&quoted(text, banner), by, reason])
+        }
+        Attention::ReplacesTerms { party, purpose, intended_use, until, .. } => {
+            let mut parts = Vec::from_iter((!purpose.is_empty()).then(|| purpose.clone()));
+            parts.extend(intended_use.map(|it| language.term("use", it.as_str())));
+            parts.extend(until.map(|until| fill(words.expiry, &[&language.end(Some(until.to_jiff()))])));
+            fill(words.earlier_terms, &[language.member(party.as_str()), &parts.join(" – ")])
+        }
+        _ => fill(words.not_cleared, &[&record]),
+    }
+}
+
+/// The marking of the conditions among cautions, which can be higher than that of their records.
+pub(crate) fn marking(found: &[Coded<Attention>]) -> HighestMarking {
+    HighestMarking::of(found.iter().filter_map(|caution| match &caution.code {
+        Some(Attention::Condition { banner, .. } | Attention::ConditionRemoved { banner, .. }) => Some(banner.as_str()),
+        _ => None,
+    }))
+}
+
+impl PageContent {
+    /// Puts cautions above the content, and raises the page's marking to theirs.
+    pub(in crate::pages) fn warning_of(self, language: Language, found: &[Coded<Attention>]) -> Self {
+        Self { marking: self.marking.and(&marking(found)), ..self }.cautions(cautions(language, found))
+    }
 }
 
 /// Each [`kind`] with its [`detail`] as a note, and with the link of that.

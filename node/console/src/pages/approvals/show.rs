@@ -117,5 +117,5 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut content = PageContent::new(title, marking, &page)?;
     // The page of a policy has its status far below what it widens.
     content.heading.status = page.widening.map(|_| super::status::state(language, &approval));
-    Ok(content.cautions(super::attention::cautions(language, &approval.cautions)))
+    Ok(content.warning_of(language, &approval.cautions))
 }

@@ -1,0 +1,88 @@
+//! Stores the conditions of the providers of evidence, and shows them wherever it would be released.
+
+use comity_core::action::RecordAction;
+use comity_core::approval::Attention;
+use comity_core::conditions::{ConditionChange, Conditions};
+use comity_core::document::GrantDecision;
+use comity_core::{Cause, Marking, RecordId, RecordKind, SpiffeId, Violations, canonical};
+use comity_store::judgements::Judgement;
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::Records;
+use crate::records::notes::Note;
+
+/// Its key is the id of the evidence.
+impl Note for Conditions {
+    const KIND: &'static str = "conditions";
+}
+
+impl Records {
+    /// Adds or removes a condition. The record keeps its version, so no partner notices it.
+    ///
+    /// # Errors
+    /// There is no such evidence of this member, the change is invalid, or a colleague makes one at the same moment.
+    #[boxed]
+    pub async fn change_conditions(
+        &self,
+        author: &SpiffeId,
+        id: RecordId,
+        change: ConditionChange,
+    ) -> Result<(), AppError> {
+        let (row, matter) = (self.own_row(author, id).await?, id.to_string());
+        if id.kind() != RecordKind::Evidence {
+            return Err(Violations::one("id", Cause::RecordKind.explained("expected an evidence reference")).into());
+        }
+        // The position is read first, so that a colleague's change in between is a conflict.
+        let last = self.store.judgements().history(Conditions::KIND, &matter, None, 1).await;
+        let expected = last.map_err(InternalError::Store)?.first().map_or(0, |last| last.position);
+        let mut conditions = self.note::<Conditions>(id).await?.unwrap_or_default();
+        // A national wording may mean a higher tier, and its meaning can change.
+        let (marking, at) = (row.document.marking(), comity_system::now());
+        let tier = self.policies.equivalences.tier(id.originator(), marking, row.written);
+        let marking = Marking { tier, national: None, ..marking.clone() };
+        conditions.change(change, (author.name(), &marking), |it| self.may_read_condition(author, it))?;
+        let (document, author) = (canonical::to_vec(&conditions), author.clone());
+        let note = Judgement { position: 0, kind: Conditions::KIND, matter, document, author, at };
+        Ok(self.store.judgements().add(vec![note], Some(expected)).await?)
+    }
+
+    /// The conditions of a record. The caller has checked that the reader may see the record.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn conditions(&self, reader: &SpiffeId, id: RecordId) -> Result<Vec<Attention>, AppError> {
+        if id.kind() != RecordKind::Evidence {
+            return Ok(Vec::new());
+        }
+        let conditions = self.note::<Conditions>(id).await?.unwrap_or_default();
+        Ok(conditions.shown(id, |marking| self.may_read_condition(reader, marking)))
+    }
+
+    /// The conditions of all records that an action releases.
+    pub(crate) async fn conditions_of(
+        &self,
+        reader: &SpiffeId,
+        action: &RecordAction,
+    ) -> Result<Vec<Attention>, AppError> {
+        let released: Vec<RecordId> = match action {
+            RecordAction::Share { records, .. } => records.iter().map(|it| it.record).collect(),
+            RecordAction::Grant { grant, .. } => {
+                Vec::from_iter((grant.decision == GrantDecision::Granted).then_some(grant.about))
+            }
+            RecordAction::Reply(planned) => planned.all_records().map(|it| it.record).collect(),
+            RecordAction::Dossier(selection) => selection.exhibits.iter().map(|it| it.record).collect(),
+            RecordAction::Custody { record, .. } => vec![*record],
+        };
+        let mut all = Vec::new();
+        for record in released {
+            all.extend(self.conditions(reader, record).await?);
+        }
+        Ok(all)
+    }
+
+    fn may_read_condition(&self, person: &SpiffeId, marking: &Marking) -> bool {
+        self.policies.is_cleared(person, self.members.member(), marking, comity_system::now())
+    }
+}
