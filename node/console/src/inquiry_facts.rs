@@ -8,7 +8,7 @@ use crate::language::{Language, capitalised};
 use crate::parts::{Cell, Fact};
 use crate::texts::texts;
 
-texts! { struct Words {
+texts! { pub(crate) struct Words {
     asker: "Requested by", "Demandeur";
     case: "Case reference", "Référence de l’affaire";
     wanted: "What is wanted", "Objet de la demande";

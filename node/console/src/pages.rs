@@ -5,6 +5,7 @@ mod asked;
 mod audit;
 mod ballots;
 mod cases;
+mod dossiers;
 mod editor;
 mod evidence;
 mod gaps;

@@ -7,7 +7,7 @@ mod content;
 mod decide;
 mod decision;
 mod documents;
-mod dossier;
+pub(super) mod dossier;
 mod endings;
 mod items;
 mod measures;

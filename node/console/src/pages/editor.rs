@@ -1,4 +1,4 @@
-//! Edits a draft on short pages, each of which saves its own part. Proposals and incidents use it.
+//! Edits a draft on short pages, each of which saves its own part.
 
 pub(super) mod input;
 pub(super) mod lines;

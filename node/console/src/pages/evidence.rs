@@ -1,6 +1,7 @@
 //! References to evidence: registering, listing, editing, attaching and sharing them.
 
 mod attach;
+mod conditions;
 mod edit;
 mod form;
 mod new;
@@ -56,5 +57,12 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(attach::show(visit)),
         send: Some(|visit| Box::pin(attach::send(visit))),
+    },
+    Page {
+        path: "/evidence/{id}/conditions",
+        call: Rpc::named("RecordService/ChangeConditions"),
+        in_navigation: None,
+        show: |visit| Box::pin(conditions::show(visit)),
+        send: Some(|visit| Box::pin(conditions::send(visit))),
     },
 ];

@@ -1,6 +1,8 @@
 //! Requests for assistance: the list, and one request with the records that may fit.
 
 mod reply;
+pub(super) mod words;
+mod write;
 
 use comity_client::StatusCode;
 use comity_client::answer::{InquiryState, InquiryStatus, Record};
@@ -8,14 +10,17 @@ use comity_core::Role;
 use comity_core::document::ReadBody;
 use comity_core::rpc::Rpc;
 
+use self::words::Words;
+use super::proposals::share;
 use super::record_page::{self, RecordPage, page_of};
+use crate::fields::address;
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::fill;
 use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
@@ -31,7 +36,21 @@ pub(super) const PAGES: &[Page] = &[
         call: Rpc::named("InquiryService/ListFittingRecords"),
         in_navigation: None,
         show: |visit| Box::pin(show(visit)),
-        send: None,
+        send: Some(|visit| Box::pin(write::send(visit))),
+    },
+    Page {
+        path: "/inquiries/new",
+        call: Rpc::named("RecordService/CreateRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(write::show_new(visit)),
+        send: Some(|visit| Box::pin(write::create(visit))),
+    },
+    Page {
+        path: "/inquiries/{id}/edit",
+        call: Rpc::named("RecordService/UpdateRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(write::show(visit)),
+        send: Some(|visit| Box::pin(write::replace(visit))),
     },
     Page {
         path: "/inquiries/{id}/answer",
@@ -48,31 +67,6 @@ pub(super) const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(reply::send(visit, None))),
     },
 ];
-
-texts! { pub(super) struct Words {
-    title: "Requests for assistance", "Demandes d’assistance";
-    by_due: "Received and own requests, by due date", "Demandes reçues et émises, par échéance";
-    from: "From {}", "Émise par {}";
-    request: "Request", "Demande";
-    due: "Reply due by", "Échéance de la réponse";
-    draft: "Draft", "Brouillon";
-    replied: "Replies: {} of {}", "Réponses : {} sur {}";
-    not_sent: "Not sent", "Non transmise";
-    not_sent_note: "Your sharing policy does not allow it, the share has ended, or that node needs an upgrade.", "Votre politique de partage ne le permet pas, le partage a pris fin ou ce nœud doit être mis à jour.";
-    waiting: "Awaiting a reply", "En attente de réponse";
-    reply_not_sent: "Reply not delivered", "Réponse non transmise";
-    reply_not_sent_note: "Your reply was approved, but the requester cannot see it. Ask your policy officer whether replies are allowed.", "Votre réponse a été approuvée, mais le demandeur n’y a pas accès. Demandez à votre responsable des politiques de partage si les réponses sont autorisées.";
-    declined: "Declined", "Déclinée";
-    answered: "Answered", "Documents communiqués";
-    taken_back: "Your ministry has withdrawn this request.", "Votre ministère a retiré cette demande.";
-    fitting: "Records that may fit", "Documents susceptibles de correspondre";
-    fitting_note: "Nobody outside your ministry learns of this list. It has only records that you are cleared for, found by entry, date and country. Names are not compared.", "Nul n’a connaissance de cette liste hors de votre ministère. Elle ne contient que les documents auxquels votre habilitation donne accès, trouvés par inscription, date et pays. Les noms ne sont pas comparés.";
-    originator: "Originator", "Émetteur";
-    marking: "Marking", "Marquage";
-    answer: "Answer with records", "Répondre par des documents";
-    decline: "Decline", "Décliner";
-    withdraw: "Withdraw the request", "Retirer la demande";
-} }
 
 async fn all(visit: &Visit) -> Result<Vec<InquiryStatus>, Problem> {
     match InquiryStatus::list(visit.node(), None).await {
@@ -102,7 +96,10 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let columns = [words.request, record_page::Words::of(language).status, words.due];
     let listings = vec![visit.listing(Table::new(language, words.by_due, &columns, rows.collect()))];
     let marking = HighestMarking::of(inquiries.iter().map(|it| it.record.banner.as_str()));
-    PageContent::new(words.title, marking, &RecordPage { listings, ..RecordPage::default() })
+    let links = Vec::from_iter(
+        (visit.person.role == Role::Operator).then(|| Cell::link(write::title(language), "/inquiries/new")),
+    );
+    PageContent::new(words.title, marking, &RecordPage { listings, links, ..RecordPage::default() })
 }
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -113,32 +110,48 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let Some(ReadBody::Inquiry(inquiry)) = record.body() else { return Err(Problem::Missing) };
     let asked = status.pop().map(|it| it.asked).unwrap_or_default();
     let mut about = inquiry_facts(language, record.originator, &inquiry, node.row().voting);
-    about.extend(asked.iter().map(|(party, state)| Fact::new(language.member(party.as_str()), tag(language, *state))));
+    let is_own = record.originator == visit.person.member;
+    for (party, state) in &asked {
+        let (name, count) =
+            (language.member(party.as_str()), fitting.iter().filter(|it| it.originator == *party).count());
+        let to = format!("{}#listing", address(&visit.path, [("tag", name)]));
+        let from_it = (is_own && count > 0).then(|| Cell::link(fill(words.from_it, &[&count.to_string()]), to));
+        about.extend(Fact::several(name, [tag(language, *state)].into_iter().chain(from_it)));
+    }
     let answer = Cell::link(words.answer, format!("/inquiries/{id}/answer"));
     let links = match asked.get(&visit.person.member).map(|state| *state == InquiryState::Waiting) {
         _ if visit.person.role != Role::Operator || record.is_withdrawn_or_recalled() => Vec::new(),
         Some(true) => vec![answer, Cell::link(words.decline, format!("/inquiries/{id}/decline"))],
         Some(false) => vec![answer],
-        None => vec![Cell::link(words.withdraw, format!("/records/{id}/withdraw"))],
+        None => vec![
+            Cell::link(words.edit, format!("/inquiries/{id}/edit")),
+            Cell::link(words.withdraw, format!("/records/{id}/withdraw")),
+        ],
     };
     let rows = fitting.iter().map(|it| {
         let title = Some(language.record_title(it)).filter(|title| !title.is_empty());
         vec![
             Cell::link(title.unwrap_or_else(|| it.id.to_string()), page_of(it))
                 .note(language.term("record", it.kind.as_str())),
-            language.member(it.originator.as_str()).into(),
+            Cell::tag(language.member(it.originator.as_str()), Tone::Neutral),
             Cell::marking(&it.banner),
         ]
     });
     let columns = [record_page::Words::of(language).record, words.originator, words.marking];
-    let page = RecordPage {
+    let can_send = is_own && !links.is_empty();
+    let mut page = RecordPage {
         warning: if record.is_withdrawn_or_recalled() { words.taken_back } else { "" }.to_owned(),
         about,
         listings: vec![visit.listing(Table::new(language, words.fitting, &columns, rows.collect()))],
-        note: words.fitting_note.to_owned(),
+        note: if is_own { words.own_note } else { words.fitting_note }.to_owned(),
         links,
         ..RecordPage::default()
     };
+    if can_send && inquiry.marking.releasable_to.is_empty() {
+        words.nobody.clone_into(&mut page.warning);
+    } else if can_send && inquiry.marking.releasable_to.iter().any(|party| !record.shared_with.contains(party)) {
+        page.form = Box::pin(share::offer(visit, &record, &inquiry.marking, &[])).await?;
+    }
     let marking = HighestMarking::of(fitting.iter().chain([&record]).map(|it| it.banner.as_str()));
     let content = PageContent::new(capitalised(&language.record_title(&record)), marking, &page)?;
     Box::pin(content.breadcrumbs(vec![(words.title.to_owned(), "/inquiries".to_owned())]).with_undecided(visit, id))

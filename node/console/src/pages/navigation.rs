@@ -17,6 +17,7 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
     super::scope::PAGES,
     requests::PAGES,
     super::inquiries::PAGES,
+    super::dossiers::PAGES,
     super::screening::PAGES,
     recalls::PAGES,
     releases::PAGES,

@@ -1,5 +1,6 @@
 //! What can be done with a record of any kind: withdraw or recall an own one; retain a partner's, or request its onward release.
 
+mod consent;
 mod recall;
 mod release;
 mod retain;
@@ -7,6 +8,8 @@ mod withdraw;
 
 use comity_client::answer::{Record, RecordState};
 use comity_core::Role;
+use comity_core::document::IntendedUse;
+use comity_core::marking::Handling;
 use comity_core::rpc::Rpc;
 
 use crate::page::Page;
@@ -43,6 +46,13 @@ pub(super) const PAGES: &[Page] = &[
         show: |visit| Box::pin(retain::show(visit)),
         send: Some(|visit| Box::pin(retain::send(visit))),
     },
+    Page {
+        path: "/records/{id}/consent",
+        call: Rpc::named("ReleaseService/RequestRelease"),
+        in_navigation: None,
+        show: |visit| Box::pin(consent::show(visit)),
+        send: Some(|visit| Box::pin(consent::send(visit))),
+    },
 ];
 
 texts! { struct Words {
@@ -68,8 +78,14 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
             (record.state != RecordState::Draft || !record.all_shares.is_empty()).then_some((words.recall, "recall")),
         ],
     };
+    let needs_consent = record.state == RecordState::Received
+        && record.marking().is_some_and(|it| match it.handling {
+            Handling::Free => record.intended_use == Some(IntendedUse::Lead),
+            handling => IntendedUse::Proceedings.is_allowed_by(handling),
+        });
     actions
         .into_iter()
+        .chain([needs_consent.then(|| (consent::title(visit.language), "consent"))])
         .flatten()
         .map(|(text, page)| Cell::link(text, format!("/records/{}/{page}", record.id)))
         .collect()

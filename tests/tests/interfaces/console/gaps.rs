@@ -3,50 +3,19 @@
 use std::fs;
 
 use comity_core::Role::{Approver, Operator};
-use comity_testkit::{Need, need, wait_until};
-use comity_tests::browser::Browser;
+use comity_testkit::{Need, need};
 use serde_json::Value;
 
-use crate::console::browser::{act_as, assert_accessible, axe, look, path, text};
-use crate::console::visitor::Visitor;
+use crate::console::browser::{path, text};
+use crate::console::desk::{CONFIRM, Desk};
 use crate::support::Setup;
 
 const GAPS: &str = "/proposals/gaps";
-const CONFIRM: &str = "main .confirm button";
-
-/// The operator of a federation of one, with a browser.
-struct Desk {
-    setup: Setup,
-    visitor: Visitor,
-    browser: Browser,
-}
 
 impl Desk {
-    async fn start() -> Self {
-        let setup = Setup::start(&["US"], "quorum(1/1)").await;
-        let (visitor, mut browser) = (Visitor::at(&setup).await, Browser::start().unwrap());
-        browser.set_scripts(false).unwrap();
-        browser.open(&visitor.link).unwrap();
-        browser.arrive_at("/people").unwrap();
-        act_as(&mut browser, &visitor, "us-operator-desk-1");
-        Self { setup, visitor, browser }
-    }
-
-    fn open(&mut self, path: &str) -> &mut Self {
-        self.browser.open(&format!("http://{}{path}", self.visitor.address)).unwrap();
-        self
-    }
-
-    #[track_caller]
-    fn click(&mut self, selector: &str) -> &mut Self {
-        assert!(self.browser.click(selector).is_ok(), "{selector} in {}", text(&mut self.browser));
-        self
-    }
-
-    /// Follows the first link whose address begins like this.
-    #[track_caller]
-    fn follow(&mut self, address: &str) -> &mut Self {
-        self.click(&format!("main a[href^='{address}']"))
+    /// The operator of a federation of one.
+    async fn alone() -> Self {
+        Self::start(Setup::start(&["US"], "quorum(1/1)").await, "us-operator-desk-1").await
     }
 
     /// Follows a link from the page of gaps, and goes on with all that the next page offers.
@@ -55,43 +24,12 @@ impl Desk {
         self.open(GAPS).follow(address).click("button[value='all']")
     }
 
-    fn fill(&mut self, selector: &str, text: &str) -> &mut Self {
-        self.browser.fill(selector, text).unwrap();
-        self
-    }
-
-    #[track_caller]
-    fn says(&mut self, words: &str) -> &mut Self {
-        let page = text(&mut self.browser);
-        assert!(page.contains(words), "{words} in {page}");
-        self
-    }
-
-    /// Checks the accessibility of the open page in both languages.
-    fn look(&mut self, name: &str) -> &mut Self {
-        let at = self.browser.find("location.pathname + location.search").unwrap();
-        look(&mut self.browser, &axe(), &self.visitor.address, at.as_str().unwrap(), name);
-        self
-    }
-
-    /// Checks the accessibility of the answer to a form.
-    fn look_at_answer(&mut self, name: &str) -> &mut Self {
-        assert_accessible(&mut self.browser, &axe(), name);
-        self
-    }
-
     /// The approver approves the open set, which must have so many items.
     async fn approve(&mut self, items: usize) {
         let approval = path(&mut self.browser);
-        act_as(&mut self.browser, &self.visitor, "us-approver-desk-2");
+        self.act_as("us-approver-desk-2");
         self.open(&format!("{approval}/items")).open(&approval).fill("input[value='yes']", "").click(CONFIRM);
-        let done = format!("Done: {items}. Not done: 0.");
-        wait_until(&done, async || {
-            let page = text(&mut self.open(&approval).browser);
-            if page.contains(&done) { Ok(()) } else { Err(page) }
-        })
-        .await;
-        act_as(&mut self.browser, &self.visitor, "us-operator-desk-1");
+        self.until(&approval, &format!("Done: {items}. Not done: 0.")).await.act_as("us-operator-desk-1");
     }
 
     async fn run(&self, arguments: &[&str]) -> Value {
@@ -139,7 +77,7 @@ impl Desk {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs chromium, axe-core"]
 async fn the_scope_matches_and_each_kind_of_gap_are_handled_in_the_browser() {
-    let (mut desk, own) = (Desk::start().await, ("us-own", "US"));
+    let (mut desk, own) = (Desk::alone().await, ("us-own", "US"));
     let mut people = vec![
         ["1", "TOLAN VERIK", "1961-03-14", "CHEM"],
         ["2", "MIRA ORLANTE", "1970-05-02", "CHEM"],
@@ -200,7 +138,7 @@ async fn the_scope_matches_and_each_kind_of_gap_are_handled_in_the_browser() {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "thorough; needs chromium, axe-core, outside test data"]
 async fn a_correction_and_201_removals_from_a_real_list_are_handled_in_the_browser() {
-    let (mut desk, lists) = (Desk::start().await, need(Need::Data("data/lists")));
+    let (mut desk, lists) = (Desk::alone().await, need(Need::Data("data/lists")));
     let ofac = format!("{lists}/us-ofac-sdn-2021-07");
     desk.run(&["import", "ofac-csv", &ofac]).await;
     desk.run(&["import", "uk-ofsi-csv", &format!("{lists}/uk/ofsi-sanctionsconlist-2018-04-13.csv")]).await;

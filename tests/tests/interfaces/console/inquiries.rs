@@ -22,7 +22,7 @@ async fn incident(setup: &Setup, member: &str, title: &str, date: &str) -> Strin
     add(setup, member, "incident", &json!({"title": title, "marking": marking, "date": date, "place": "A"})).await
 }
 
-async fn evidence(setup: &Setup, member: &str, title: &str, mut marking: Value, links: &[&str]) -> String {
+pub(super) async fn evidence(setup: &Setup, member: &str, title: &str, mut marking: Value, links: &[&str]) -> String {
     marking["releasable_to"] = json!(["OPCW"]);
     let document = json!({
         "title": title, "marking": marking, "material": "audio", "holder": "The service", "sha256": "ab".repeat(32), "bytes": 1,
@@ -112,7 +112,7 @@ async fn france_answers(setup: &Setup, visitor: &Visitor, id: &str, entry: &str)
     let secret = evidence(setup, "FR", "Source", json!({"tier": "secret"}), &[entry, &earlier]).await;
     let lead = evidence(setup, "FR", "Lead", json!({"tier": "restricted", "handling": "never"}), &[]).await;
     assert_eq!(fitting(setup, "FR", id).await, ["Attack", "Earlier", "Source", "Tape", "proposal"]);
-    for (record, words) in [(&secret, "would see nothing"), (&lead, "never be used")] {
+    for (record, words) in [(&secret, "would see nothing"), (&lead, "never be used"), (&lead, "release grant")] {
         setup.refused(Exit::Conflict, "FR", Operator, &["inquiry", "answer", id, &tape, record], &[words]).await;
     }
 

@@ -33,7 +33,7 @@ pub(super) async fn approve(setup: &Setup, member: &str) {
     setup.ok(member, Approver, &["approve", "yes", &pending(setup, member).await]).await;
 }
 
-async fn permit(setup: &Setup, member: &str, party: &str) {
+pub(super) async fn permit(setup: &Setup, member: &str, party: &str) {
     permit_if(setup, member, party, "resource.tier <= 4").await;
 }
 

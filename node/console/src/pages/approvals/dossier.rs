@@ -10,7 +10,7 @@ use crate::language::Language;
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::texts::{fill, texts};
 
-texts! { struct Words {
+texts! { pub(in crate::pages) struct Words {
     authority: "Authority", "Autorité destinataire";
     case: "Its case reference", "Référence de la procédure";
     intended_use: "Use", "Usage";

@@ -2,6 +2,7 @@
 //! show.
 
 use comity_core::edtf::DateRange;
+use comity_core::list::EntryId;
 use comity_core::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
 use unicode_script::{Script, UnicodeScript as _};
 
@@ -15,6 +16,8 @@ texts! { struct Words {
     too_many: "There are {} lines. Enter no more than {}.", "Ce champ compte {} lignes. Saisissez-en {} au plus.";
     or: " or ", " ou ";
     kind: "start with the type and a colon, as in the example.", "commencez par le type, suivi d’un deux-points, comme dans l’exemple.";
+    entry: "enter the number of an entry, such as CW-2026-0001.",
+        "saisissez le numéro d’une inscription, par exemple CW-2026-0001.";
 } }
 
 /// An item that is written on one line.
@@ -60,6 +63,16 @@ impl Line for String {
 
     fn read(_: Language, line: &str) -> Result<Self, String> {
         Ok(line.to_owned())
+    }
+}
+
+impl Line for EntryId {
+    fn write(&self, _: Language) -> String {
+        self.to_string()
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        line.to_uppercase().parse().map_err(|_| Words::of(language).entry.to_owned())
     }
 }
 

@@ -40,12 +40,16 @@ pub(super) const BACK: &str = "back";
 pub(crate) const TIER: &str = "marking.tier";
 const HANDLINGS: [Handling; 3] = [Handling::Free, Handling::WithConsent, Handling::Never];
 
-/// The link to the marking of an own proposal, incident or evidence reference, or the reason why it cannot be changed.
+/// The link to the marking of an own record that the console can edit, or the reason why it cannot be changed.
 /// Saving it returns to the address `back`.
 pub(crate) fn link(language: Language, record: &Record, back: &str) -> Cell {
     let words = Words::of(language);
-    let kinds =
-        [(RecordKind::Proposal, "proposals"), (RecordKind::Incident, "incidents"), (RecordKind::Evidence, "evidence")];
+    let kinds = [
+        (RecordKind::Proposal, "proposals"),
+        (RecordKind::Incident, "incidents"),
+        (RecordKind::Evidence, "evidence"),
+        (RecordKind::Inquiry, "inquiries"),
+    ];
     match kinds.into_iter().find(|(kind, _)| *kind == record.kind) {
         Some((_, list)) if is_editable(record) => {
             Cell::link(words.change, address(&format!("/{list}/{}/edit", record.id), [("page", PAGE), (BACK, back)]))

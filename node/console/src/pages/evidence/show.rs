@@ -5,8 +5,8 @@ use comity_client::answer::Record;
 use comity_core::document::{Document, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
-use super::attach;
 use super::targets::{self, Target};
+use super::{attach, conditions};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -70,7 +70,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let has_custody = own.is_some() && visit.person.role == Role::Operator;
     let custody = has_custody.then(|| Cell::link(words.custody, format!("/evidence/{}/handover", record.id)));
-    let changes = [(words.edit, "edit"), (attach::Words::of(language).title, "attach")];
+    let changes = [
+        (words.edit, "edit"),
+        (attach::Words::of(language).title, "attach"),
+        (conditions::title(language), "conditions"),
+    ];
     let changes = changes.map(|(text, page)| Cell::link(text, format!("/evidence/{}/{page}", record.id)));
     let changes = changes.into_iter().filter(|_| share.is_some());
     let targets = Target::of(visit, record.links()).await?;
@@ -91,7 +95,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let title = if title.is_empty() { words.no_title } else { &title };
     let content =
         PageContent::new(title, marking, &page)?.caption(words.caption).status(related::status(language, &record));
-    Box::pin(content.with_undecided(visit, record.id)).await
+    Box::pin(content.warning_of(language, &record.cautions).with_undecided(visit, record.id)).await
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -40,6 +40,7 @@ texts! { struct Words {
     request: "Register a delisting request", "Enregistrer une demande de radiation";
     keep: "Record a review", "Consigner un réexamen";
     end: "End a national measure", "Lever une mesure nationale";
+    dossier: "Dossier for a prosecutor", "Dossier pour une autorité de poursuite";
 } }
 
 #[derive(Template)]
@@ -94,6 +95,7 @@ fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         return Vec::new();
     }
     let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(visit.person.member).next().is_some());
+    let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
     let actions = [
         (is_listed, words.attach, format!("/list/{id}/measure")),
         (has_measure, words.end, format!("/list/{id}/end")),
@@ -101,8 +103,8 @@ fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         (is_listed, words.amend, format!("/proposals/new?entry={id}")),
         (is_listed, words.delist, format!("/list/{id}/delist")),
         (is_listed, words.request, format!("/requests/register/{id}")),
+        (takes_evidence, words.dossier, format!("/list/{id}/dossier")),
     ];
-    let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
     let evidence = takes_evidence.then(|| add_evidence(visit.language, &LinkTarget::Entry(id.clone())));
     let offered = actions.into_iter().filter(|(is_offered, ..)| *is_offered);
     offered.map(|(_, text, to)| Cell::button(text, to)).chain(evidence).collect()

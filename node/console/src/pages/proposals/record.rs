@@ -1,6 +1,7 @@
 //! Reads the record that an address names, and describes who has it and on which terms.
 
 use comity_client::answer::Record;
+use comity_core::document::IntendedUse;
 use comity_core::marking::Handling;
 use comity_core::proposal::Proposal;
 use comity_core::{MemberId, Role, VersionId};
@@ -61,12 +62,20 @@ pub(in crate::pages) fn terms(language: Language, record: &Record) -> Vec<Fact> 
     let Some(marking) = record.marking().filter(|_| record.document.is_none()) else { return Vec::new() };
     let words = Terms::of(language);
     let handling = match marking.handling {
-        Handling::WithConsent => words.with_consent.to_owned(),
-        handling => language.term("handling", handling.as_str()),
+        Handling::WithConsent if record.intended_use == Some(IntendedUse::Proceedings) => {
+            Cell::tag(words.consent, Tone::Calm).note(words.only_below)
+        }
+        Handling::WithConsent => words.with_consent.into(),
+        handling => language.term("handling", handling.as_str()).into(),
     };
     let used = record.intended_use.map(|it| language.term("use", it.as_str())).unwrap_or_default();
     let purpose = (!record.purpose.is_empty()).then(|| Cell::from(&record.purpose).note(used));
-    [Fact::new(words.in_court, handling)].into_iter().chain(Fact::several(words.released_for, purpose)).collect()
+    let ends = record.until.map(|until| Fact::new(words.ends, language.end(Some(until))));
+    [Fact::new(words.in_court, handling)]
+        .into_iter()
+        .chain(Fact::several(words.released_for, purpose))
+        .chain(ends)
+        .collect()
 }
 
 texts! { struct Terms {
@@ -78,4 +87,7 @@ texts! { struct Terms {
     not_allowed: "has no access: your ministry’s sharing policy does not allow it", "aucun accès : la politique de partage de votre ministère ne le permet pas";
     annulled: "has no access: the entry was annulled", "aucun accès : l’inscription a été annulée";
     held_back: "has no access until its node is upgraded", "aucun accès avant la mise à jour de son nœud";
+    consent: "Consent given", "Accord donné";
+    only_below: "only for the purpose below", "uniquement pour la finalité ci-dessous";
+    ends: "Your access ends", "Fin de votre accès";
 } }

@@ -15,7 +15,7 @@ use crate::time_zone;
 use crate::visit::Visit;
 use crate::{roster, signatures};
 
-texts! { struct Words {
+texts! { pub(super) struct Words {
     title: "Request onward release", "Demander la transmission à un tiers";
     lead: "You cannot forward this record yourself. The decision rests with {}, whose node sends the record to the third party if the request is granted.", "Vous ne pouvez pas transmettre ce document vous-même. La décision appartient {}, dont le nœud envoie le document au tiers en cas d’accord.";
     nobody: "The coalition has no other active member to which it could be released.", "La coalition ne compte aucun autre membre actif auquel le transmettre.";
@@ -34,7 +34,7 @@ texts! { struct Words {
     sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
 } }
 
-async fn received(visit: &Visit) -> Result<Record, Problem> {
+pub(super) async fn received(visit: &Visit) -> Result<Record, Problem> {
     Some(for_operator(visit).await?).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
 }
 
@@ -95,7 +95,12 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// The end of a typed last day. `None` if none was typed.
-fn end_of(language: Language, text: &str, now: Timestamp, zone: TimeZone) -> Result<Option<Timestamp>, &'static str> {
+pub(super) fn end_of(
+    language: Language,
+    text: &str,
+    now: Timestamp,
+    zone: TimeZone,
+) -> Result<Option<Timestamp>, &'static str> {
     if text.is_empty() {
         return Ok(None);
     }

@@ -41,6 +41,7 @@ texts! { pub(super) struct Words {
     withdraw: "Withdraw the request", "Retirer la demande";
     unseen: "Your ministry’s decision was approved, but {} cannot see it. Ask your policy officer whether the sharing policy for that partner allows “Replies and requests”.", "La décision de votre ministère a été approuvée, mais elle n’est pas accessible pour {}. Demandez à votre responsable des politiques de partage si la politique applicable à ce partenaire autorise les « Réponses et demandes ».";
     again: "Make a new request", "Présenter une nouvelle demande";
+    consent: "Consent to use “{}” in court", "Accord pour l’usage en justice de « {} »";
 } }
 
 /// The id is that of the request or of its answer.
@@ -50,6 +51,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let releases = Box::pin(Releases::get(visit, |it| it.request == Some(id) || it.grant == Some(id))).await?;
     let release = releases.all.first().ok_or(Problem::Missing)?;
     let (status, is_own_record) = (releases.status(release), release.record.originator() == visit.person.member);
+    let is_consent = release.to == release.requested_by;
     let mut page = RecordPage {
         lead: status.explanation(language).into(),
         warning: Box::pin(unseen_decision(visit, release, status)).await?,
@@ -73,12 +75,14 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Status::NotSent | Status::Withdrawn | Status::Refused | Status::Expired
             if !is_own_record && releases.is_held(release.record) =>
         {
-            page.links.push(Cell::link(words.again, format!("/records/{}/release", release.record)));
+            let form = if is_consent { "consent" } else { "release" };
+            page.links.push(Cell::link(words.again, format!("/records/{}/{form}", release.record)));
         }
         _ => {}
     }
     let name = name_of(language, &releases.titles, release.record);
-    let title = fill(words.title, &[&name, &language.to_state(release.to.as_str())]);
+    let title =
+        fill(if is_consent { words.consent } else { words.title }, &[&name, &language.to_state(release.to.as_str())]);
     let content = PageContent::new(title, HighestMarking::of(releases.titles.banners()), &page)?;
     let content = content.status(status.tag(language)).breadcrumbs(vec![(words.section.into(), "/releases".into())]);
     if status != Status::AwaitingApproval {

@@ -39,8 +39,9 @@ texts! { struct Words {
     granted_lead: "The recipient gets the record directly from the originator, as far as the originator’s sharing policy allows.", "Le destinataire reçoit le document directement de l’émetteur, dans la mesure où la politique de partage de celui-ci le permet.";
     refused: "Refused", "Refusée";
     refused_lead: "The originator has refused the onward release.", "L’émetteur a refusé la transmission à un tiers.";
-    expired: "Expired", "Expirée";
-    expired_lead: "The onward release was granted for a limited period, which has ended.", "La transmission avait été accordée pour une durée limitée, qui a pris fin.";
+    expired: "Ended", "Terminée";
+    expired_lead: "It was granted, but its period has ended or later terms have replaced it.",
+        "Elle avait été accordée, mais sa durée a pris fin ou de nouvelles conditions l’ont remplacée.";
 } }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -111,7 +111,11 @@ impl Describing<'_> {
             }
             TaskKind::TellAuthority { approval, authority, case, change } => {
                 let to = if is_many { self.items() } else { format!("/approvals/{approval}") };
-                let note = if is_many { fill(words.authority_many, &[count]) } else { self.dossier_change(change) };
+                let note = if is_many {
+                    fill(words.authority_many, &[count])
+                } else {
+                    dossier_change(language, change, self.task.names.first())
+                };
                 self.say(words.authority, &[authority, case], to).note(note)
             }
             TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
@@ -159,15 +163,16 @@ impl Describing<'_> {
                     .note(requests::NotSent { is_refusal: *is_refusal, is_held_back: *is_held_back }.in_words(language))
             }
             TaskKind::AnswerInquiry { inquiry, is_reply_blocked } => {
-                let shared = inquiries::Words::of(language);
+                let shared = inquiries::words::Words::of(language);
                 let title = language.title_of(&Title::Inquiry { case: name.to_owned() });
                 let from = fill(shared.from, &[&the(inquiry.originator())]);
                 let note = if *is_reply_blocked { shared.reply_not_sent_note } else { &from };
                 self.say(words.inquiry, &[&title], format!("/inquiries/{inquiry}")).note(note)
             }
             TaskKind::AnswerRelease { request, to, purpose } => {
+                let text = if *to == request.originator() { words.consent } else { words.release };
                 let (by, to) = (language.of_state(request.originator().as_str()), language.to_state(to.as_str()));
-                let sentence = self.say(words.release, &[&by, name, &to], format!("/releases/{request}"));
+                let sentence = self.say(text, &[&by, name, &to], format!("/releases/{request}"));
                 sentence.note(purpose).button(words.reply_to_request)
             }
             TaskKind::AnswerQuestion { proposal, asker, received } => {
@@ -239,27 +244,6 @@ impl Describing<'_> {
             .button(words.respond)
     }
 
-    fn dossier_change(&self, change: &DossierChange) -> String {
-        let words = self.words;
-        match change {
-            DossierChange::Amended { entry } => fill(words.dossier_amended, &[&entry.to_string()]),
-            DossierChange::Delisted { entry, .. } => fill(words.dossier_delisted, &[&entry.to_string()]),
-            DossierChange::Annulled { entry } => fill(words.dossier_annulled, &[&entry.to_string()]),
-            DossierChange::Merged { entry, into } => {
-                fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()])
-            }
-            DossierChange::NetworkAnnulled { entry } => fill(words.dossier_network, &[&entry.to_string()]),
-            DossierChange::MeasureAttached { measure } | DossierChange::MeasureEnded { measure } => {
-                fill(words.dossier_measure, &[measure])
-            }
-            DossierChange::ExhibitChanged { exhibit, .. } => fill(words.exhibit_changed, &[&exhibit.to_string()]),
-            DossierChange::ExhibitWithdrawn { exhibit, .. } => fill(words.exhibit_withdrawn, &[&exhibit.to_string()]),
-            DossierChange::NewEvidence { record } => {
-                fill(words.new_evidence, &[self.task.names.first().unwrap_or(&record.to_string())])
-            }
-        }
-    }
-
     fn motion(&self, motion: &Motion) -> String {
         motion::in_words(self.language, motion, self.task.names.first().map_or("", String::as_str))
     }
@@ -313,5 +297,23 @@ impl Describing<'_> {
             Language::English => self.language.the(member.as_str()),
             Language::French => self.language.to_state(member.as_str()),
         }
+    }
+}
+
+/// What has changed since a dossier was written. `title` is that of new evidence, if it is known.
+pub(in crate::pages) fn dossier_change(language: Language, change: &DossierChange, title: Option<&String>) -> String {
+    let words = Words::of(language);
+    match change {
+        DossierChange::Amended { entry } => fill(words.dossier_amended, &[&entry.to_string()]),
+        DossierChange::Delisted { entry, .. } => fill(words.dossier_delisted, &[&entry.to_string()]),
+        DossierChange::Annulled { entry } => fill(words.dossier_annulled, &[&entry.to_string()]),
+        DossierChange::Merged { entry, into } => fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()]),
+        DossierChange::NetworkAnnulled { entry } => fill(words.dossier_network, &[&entry.to_string()]),
+        DossierChange::MeasureAttached { measure } | DossierChange::MeasureEnded { measure } => {
+            fill(words.dossier_measure, &[measure])
+        }
+        DossierChange::ExhibitChanged { exhibit, .. } => fill(words.exhibit_changed, &[&exhibit.to_string()]),
+        DossierChange::ExhibitWithdrawn { exhibit, .. } => fill(words.exhibit_withdrawn, &[&exhibit.to_string()]),
+        DossierChange::NewEvidence { record } => fill(words.new_evidence, &[title.unwrap_or(&record.to_string())]),
     }
 }

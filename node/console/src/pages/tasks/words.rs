@@ -152,4 +152,6 @@ texts! { pub(super) struct Words {
     older_key: "An older key of yours was used after a newer one ({}). This is harmless only if both are your own",
         "Une de vos anciennes clés a servi après une plus récente ({}). C’est anodin si les deux sont les vôtres";
     certificate: "Renew {}", "Renouveler {}";
+    consent: "Answer the request {} for consent to use “{}” in court",
+        "Répondre à la demande {} d’utiliser « {} » en justice";
 } }

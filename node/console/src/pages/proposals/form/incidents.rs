@@ -40,13 +40,7 @@ pub(crate) async fn recorded(visit: &Visit) -> Result<Vec<Record>, Problem> {
 pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
     let mut groups = context.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
-        let (labels, finding) = (occurrence::Words::of(language), mention.and_then(|it| it.finding.as_deref()));
-        let mut inputs = occurrence::inputs(language, &format!("{at}."), mention);
-        inputs.push(
-            Input::text(&format!("{at}.finding"), labels.finding, 2, finding.unwrap_or_default())
-                .hint(labels.finding_hint),
-        );
-        inputs
+        occurrence::cited(language, at, mention)
     });
     if !context.incidents.is_empty() {
         let incidents = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));

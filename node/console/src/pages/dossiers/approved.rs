@@ -1,0 +1,77 @@
+//! The dossiers that were approved, and what has changed since each was given.
+
+use comity_client::dossier::{self, Change, Dossier};
+
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::pages::approvals;
+use crate::pages::record_page::{self, RecordPage};
+use crate::pages::tasks::sentence::dossier_change;
+use crate::parts::{Cell, Table, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    title: "Dossiers for prosecutors", "Dossiers pour les autorités de poursuite";
+    lead: "A dossier gives an authority your ministry’s evidence on one entry. Request it on the entry’s page.",
+        "Un dossier remet à une autorité les pièces de votre ministère relatives à une inscription. Demandez-le sur \
+        la page de celle-ci.";
+    caption: "Approved dossiers", "Dossiers approuvés";
+    entry: "Entry", "Inscription";
+    exhibits: "exhibits: {}, {}", "pièces : {}, {}";
+    given: "Given", "Remis";
+    not_written: "Not written", "Non exporté";
+    approved: "approved on {}", "approuvé le {}";
+    next: "What to do", "À faire";
+    how: "Its requester runs this within 14 days of the approval, on the computer that has the material.",
+        "L’auteur de la demande lance cette commande dans les 14 jours suivant l’approbation, sur l’ordinateur qui \
+        contient les pièces.";
+    tell: "Tell the authority what has changed", "Informer l’autorité des changements";
+} }
+
+pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+    let (words, dossiers) = (Words::of(visit.language), dossier::list(visit.node(), None).await?);
+    let listings = vec![visit.listing(table(visit.language, &dossiers))];
+    let page = RecordPage { lead: words.lead.to_owned(), listings, ..RecordPage::default() };
+    PageContent::new(words.title, HighestMarking::of(dossiers.iter().map(|it| it.banner.as_str())), &page)
+}
+
+/// The newest first.
+pub(super) fn table(language: Language, dossiers: &[Dossier]) -> Table {
+    let (words, labels) = (Words::of(language), approvals::dossier::Words::of(language));
+    let rows = dossiers.iter().rev().map(|it| {
+        let status = match it.is_given {
+            true => Cell::tag(words.given, Tone::Calm).note(language.time(it.write_time)),
+            false => Cell::tag(words.not_written, Tone::Waiting)
+                .note(fill(words.approved, &[&language.time(it.approve_time)])),
+        };
+        let exhibits = fill(words.exhibits, &[&it.exhibits.to_string(), &language.term("use", &it.intended_use)]);
+        vec![
+            Cell::link(&it.authority, format!("/approvals/{}", it.approval)).note(&it.case),
+            Cell::link(it.entry.to_string(), format!("/list/{}", it.entry)).note(exhibits),
+            status,
+            Cell::marking(&it.banner),
+            next_step(language, it),
+        ]
+    });
+    let columns = [labels.authority, words.entry, record_page::Words::of(language).status, labels.marking, words.next];
+    Table::new(language, words.caption, &columns, rows.collect())
+}
+
+fn next_step(language: Language, dossier: &Dossier) -> Cell {
+    let words = Words::of(language);
+    if !dossier.is_given {
+        return Cell::from(format!("comity dossier write {} NEW-FOLDER --material FOLDER", dossier.approval))
+            .note(words.how);
+    }
+    let in_words = |change: &Change| match &change.known {
+        Some(known) => dossier_change(language, known, None),
+        None => language.in_english(&change.message),
+    };
+    match Vec::from_iter(dossier.changes.iter().filter(|change| !change.is_told).map(in_words)) {
+        untold if untold.is_empty() => Cell::default(),
+        untold => Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(" ")),
+    }
+}

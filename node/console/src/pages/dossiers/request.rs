@@ -1,0 +1,124 @@
+//! The request for a dossier on an entry, below the earlier dossiers on it.
+
+use comity_client::answer::{Entry, Record, RecordFilter};
+use comity_client::dossier::{self, Choices};
+use comity_core::document::{IntendedUse, LinkTarget};
+use comity_core::dossier::{Addressee, Selection};
+use comity_core::list::EntryId;
+use comity_core::{RecordId, RecordKind, Role};
+
+use crate::language::capitalised;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::editor::reader::Reader;
+use crate::pages::record_page::{self, RecordPage};
+use crate::pages::{approvals, list};
+use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Request a dossier on {}", "Demander un dossier sur {}";
+    lead: "The dossier has the entry, all of your ministry’s evidence on it that you are cleared for, and the \
+        attacks that this links to. Partners’ records stay out.",
+        "Le dossier comprend l’inscription, toutes les pièces de votre ministère qui s’y rapportent et auxquelles \
+        vous avez accès, ainsi que les attaques auxquelles elles renvoient. Les documents des partenaires en sont \
+        exclus.";
+    no_authority: "Enter the authority that gets the dossier.", "Indiquez l’autorité destinataire du dossier.";
+    no_case: "Enter the authority’s reference for the case.", "Saisissez la référence de la procédure.";
+    use_hint: "Records that may never be used in court stay out of a dossier for proceedings.",
+        "Les pièces dont l’usage en justice est interdit sont exclues d’un dossier destiné à une procédure.";
+    add: "Add evidence on these attacks that is not linked to the entry (optional)",
+        "Ajouter des pièces sur ces attaques, sans lien avec l’inscription (facultatif)";
+    sources: "Include the sources of these records (optional)", "Joindre les sources de ces documents (facultatif)";
+    leave_out: "Leave out these records (optional)", "Écarter ces documents (facultatif)";
+    reason: "Why are they left out?", "Pourquoi sont-ils écartés ?";
+    reason_hint: "Only your ministry reads this.", "Seul votre ministère lit ce motif.";
+    no_reason: "Enter why these records are left out.", "Indiquez pourquoi ces documents sont écartés.";
+    sentence: "no sharing policy applies: you and the approver alone decide. After the approval, this page shows the \
+        command with which you write the dossier.",
+        "aucune politique de partage ne s’applique : la décision n’appartient qu’à vous et à l’approbateur. Après \
+        l’approbation, cette page indique la commande qui exporte le dossier.";
+} }
+
+/// This ministry's records of a kind that belong to an entry or an attack.
+async fn own(visit: &Visit, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
+    let filter = RecordFilter { about: Some(about), ..RecordFilter::of_kind(kind) };
+    let (mut found, _) = Record::list(visit.node(), &filter, Selection::RECORDS_MAX + Selection::LEFT_OUT_MAX).await?;
+    found.retain(|it| it.originator == visit.person.member && !it.is_withdrawn_or_recalled());
+    Ok(found)
+}
+
+/// The records that would go in, and the other evidence on their attacks.
+async fn records(visit: &Visit, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
+    let (mut exhibits, mut others) =
+        (own(visit, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
+    for attack in own(visit, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
+        let mut found = own(visit, RecordKind::Evidence, LinkTarget::Record(attack.id)).await?;
+        found.retain(|new| exhibits.iter().chain(&others).all(|known| known.id != new.id));
+        others.extend(found);
+        exhibits.push(attack);
+    }
+    Ok([exhibits, others])
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let (language, words, labels) =
+        (visit.language, Words::of(visit.language), approvals::dossier::Words::of(visit.language));
+    let entry = Entry::get(visit.node(), &visit.parsed_id("id")?).await?;
+    let (earlier, [exhibits, others]) =
+        (dossier::list(visit.node(), Some(&entry.id)).await?, Box::pin(records(visit, &entry.id)).await?);
+    let all = [exhibits.as_slice(), &others].concat();
+    let ticks = |name, legend, hint: &str, records: &[Record]| {
+        let choices =
+            records.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)).note(&it.banner));
+        (!records.is_empty()).then(|| Item::from(visit.choices(name, legend, choices.collect()).hint(hint).many()))
+    };
+    let uses = IntendedUse::ALL.map(|it| Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str()))));
+    let items = [
+        Some(visit.field("authority", labels.authority).into()),
+        Some(visit.field("case", labels.case).into()),
+        Some(visit.choices("intended_use", labels.intended_use, uses.into()).hint(words.use_hint).into()),
+        ticks("add", words.add, "", &others),
+        ticks("with_sources", words.sources, labels.sources, &all),
+        ticks("leave_out", words.leave_out, "", &exhibits),
+        (!exhibits.is_empty()).then(|| visit.field("reason", words.reason).hint(words.reason_hint).into()),
+    ];
+    let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
+    let page = RecordPage {
+        lead: words.lead.to_owned(),
+        listings: Vec::from_iter(
+            (!earlier.is_empty()).then(|| visit.listing(super::approved::table(language, &earlier))),
+        ),
+        form: Some(CompleteForm::new(visit.form(), items.into_iter().flatten().collect(), confirm)),
+        ..RecordPage::default()
+    };
+    let marking = HighestMarking::of(all.iter().map(|it| &*it.banner).chain(earlier.iter().map(|it| &*it.banner)));
+    let page = PageContent::new(fill(words.title, &[&entry.subject]), marking, &page)?;
+    page.breadcrumbs(list::breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (words, mut reader) = (Words::of(visit.language), Reader::new(visit.language, visit.typed.clone()));
+    let ids = |name| {
+        visit.typed.all(name).map(str::parse).collect::<Result<Vec<RecordId>, _>>().map_err(|_| Problem::OldForm)
+    };
+    let to = Addressee {
+        authority: reader.required("authority", words.no_authority),
+        case: reader.required("case", words.no_case),
+    };
+    let (mut intended_use, left_out) = (IntendedUse::Lead, ids("leave_out")?);
+    reader.choice("intended_use", &IntendedUse::ALL, IntendedUse::as_str, &mut intended_use);
+    let reason = if left_out.is_empty() { String::new() } else { reader.required("reason", words.no_reason) };
+    reader.check()?;
+    let leave_out = left_out.into_iter().map(|record| (record, reason.clone())).collect();
+    let choices = Choices { with_sources: ids("with_sources")?, add: ids("add")?, leave_out };
+    let approval = dossier::request(visit.node(), &visit.parsed_id("id")?, to, intended_use, choices).await?;
+    // That page names every exhibit, and the evidence that stays out.
+    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+}

@@ -1,0 +1,64 @@
+//! The request for an originator's consent to use its record in proceedings.
+
+use comity_client::answer::{NewReleaseRequest, OnwardRelease};
+use comity_core::document::IntendedUse;
+use jiff::Timestamp;
+
+use super::release::{self, end_of, received};
+use crate::language::Language;
+use crate::page::{Done, PageContent};
+use crate::pages::proposals::record::terms;
+use crate::pages::record_page::{self, RecordPage};
+use crate::parts::{CompleteForm, Confirm};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+use crate::{signatures, time_zone};
+
+texts! { struct Words {
+    title: "Ask for consent to use it in court", "Demander l’accord pour un usage en justice";
+    lead: "If the originator consents, the record’s page shows that with its terms. They replace your present terms.",
+        "Si l’émetteur donne son accord, la page du document l’indique avec ses conditions. Celles-ci remplacent vos \
+        conditions actuelles.";
+    court: "Court and case", "Juridiction et affaire";
+    court_hint: "Name all proceedings in which you need it, also those for which you have consent already.",
+        "Indiquez toutes les procédures concernées, y compris celles pour lesquelles vous avez déjà un accord.";
+    no_court: "Enter the court and the case.", "Indiquez la juridiction et l’affaire.";
+    until_hint: "For example, 31 March 2030. Leave it blank to keep your access as long as it is now.",
+        "Par exemple : 31 mars 2030. Laissez ce champ vide pour conserver la durée actuelle de votre accès.";
+} }
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, common) = (visit.language, Words::of(visit.language), release::Words::of(visit.language));
+    let record = received(visit).await?;
+    let items = vec![
+        visit.field("purpose", words.court).hint(words.court_hint).rows(2).into(),
+        visit.field("until", common.until).hint(words.until_hint).into(),
+    ];
+    let sentence = fill(common.sentence, &[&language.to_state(record.originator.as_str())]);
+    let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
+    let (about, form) = (terms(language, &record), Some(CompleteForm::new(visit.form(), items, confirm)));
+    RecordPage { lead: words.lead.to_owned(), about, form, ..RecordPage::default() }
+        .below(visit, words.title, &record)
+        .await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    if visit.typed("purpose").is_empty() {
+        return Err(Problem::field("purpose", Words::of(visit.language).no_court));
+    }
+    let until = end_of(visit.language, visit.typed("until"), Timestamp::now(), time_zone::local());
+    let new = NewReleaseRequest {
+        record: visit.parsed_id("id")?,
+        to: visit.person.member,
+        purpose: visit.typed("purpose").to_owned(),
+        intended_use: Some(IntendedUse::Proceedings),
+        until: until.map_err(|why| Problem::field("until", why))?,
+    };
+    let approval = OnwardRelease::request(visit.node(), new).await?;
+    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+}
