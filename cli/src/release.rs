@@ -107,7 +107,7 @@ pub(crate) enum StatusFilter {
     Granted,
     /// Refused by the originator
     Refused,
-    /// Granted, and expired or replaced by other terms
+    /// Granted, and expired, taken back or replaced by other terms
     Ended,
 }
 

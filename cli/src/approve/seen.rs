@@ -24,7 +24,9 @@ fn file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
 /// Identifies what was shown. A node of the first release sends no etag.
 fn version(approval: &Approval) -> Option<String> {
     if !approval.etag.is_empty() {
-        return Some(approval.etag.clone());
+        // An older client stores the same etag without showing the conditions.
+        let has_conditions = approval.cautions.iter().any(super::warnings::is_condition);
+        return Some(approval.etag.clone() + if has_conditions { " with conditions" } else { "" });
     }
     let unknown = approval.details_json.as_ref().filter(|_| approval.has_unknown_details())?;
     Some(Hex32(comity_core::sha256(unknown.to_string().as_bytes())).to_string())

@@ -54,6 +54,10 @@ impl v1::release_service_server::ReleaseService for Releases {
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
         let asked = call.ask_once(self.node.records.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
+        // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
+        if !asked.warnings.cautions.is_empty() {
+            scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
+        }
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }

@@ -59,7 +59,7 @@ pub enum OnwardState {
     Granted,
     /// The originator does not release it.
     Refused,
-    /// It was granted, and has expired or was replaced by other terms.
+    /// It was granted, and has expired, was taken back or was replaced by other terms.
     Ended,
 }
 
@@ -176,6 +176,12 @@ impl Records {
         self.members.ensure_in_roster(to, "to")?;
         if new.decision == GrantDecision::Granted {
             ensure_use_allowed(record, row.document.marking(), intended_use)?;
+            // INVARIANT: a consent gives nobody access. A grant would, also beyond the marking.
+            let holds = row.shares.get(&to).is_some_and(|it| it.until.is_none_or(|end| end > comity_system::now()));
+            if to == new.about.originator() && !holds {
+                let problem = format!("{to} asks for consent, but {record} is not shared with it: refuse, or share it");
+                return Err(AppError::Precondition { reason: Reason::NotReleasable, problem });
+            }
             self.ensure_releasable_onward(record, to, until).await?;
         }
         let asked = request.as_ref().map(|_| new.about);
@@ -360,26 +366,25 @@ impl Records {
             place: (true, *place),
         }));
         for view in views.iter_mut().filter(|view| view.state == OnwardState::Granted) {
-            if self.is_replaced(person, view).await? {
+            if self.has_ended(person, view).await? {
                 view.state = OnwardState::Ended;
             }
         }
         Ok(views)
     }
 
-    /// Whether this node knows that the receiver of a grant has the record on other terms now.
-    async fn is_replaced(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
+    /// Whether this node knows that the receiver of a grant no longer has the record on its terms.
+    async fn has_ended(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
         match self.record(person, granted.record).await {
-            Ok(RecordView::Own(own)) => Ok(own
-                .row
-                .shares
-                .get(&granted.to)
-                .is_some_and(|now| now.onward.as_ref().map(|it| it.grant) != granted.grant)),
+            Ok(RecordView::Own(own)) => {
+                let in_force = own.row.shares.get(&granted.to).and_then(|now| Some(now.onward.as_ref()?.grant));
+                Ok(in_force != granted.grant || ensure_not_taken_back(&own.row).is_err())
+            }
             Ok(RecordView::Received(copy)) => {
                 let now = copy.discover.terms.as_ref().map(|terms| (terms.purpose.as_ref(), terms.until));
                 Ok(granted.to == self.members.member() && now != Some((Some(&granted.purpose), granted.until)))
             }
-            Err(AppError::NotFound(_)) => Ok(false),
+            Err(AppError::NotFound(_)) => Ok(granted.to == self.members.member()),
             Err(error) => Err(error),
         }
     }

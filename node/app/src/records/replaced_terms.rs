@@ -9,14 +9,14 @@ use crate::records::annulled::shared_by;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Records {
-    /// The grants in force that an action replaces, and for a grant also the end of a share.
+    /// The purposes and ends in force that an action replaces.
     pub(crate) async fn replaced_terms(&self, action: &RecordAction) -> Result<Vec<Attention>, AppError> {
         let ((records, parties), mut replaced) = (shared_by(action), Vec::new());
-        let (is_grant, now) = (matches!(action, RecordAction::Grant { .. }), comity_system::now());
+        let now = comity_system::now();
         for step in records.chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
                 let shares = row.shares.into_iter().filter(|(party, share)| {
-                    let has_terms = share.onward.is_some() || (is_grant && share.until.is_some());
+                    let has_terms = share.onward.is_some() || share.until.is_some();
                     parties.contains(party) && has_terms && share.until.is_none_or(|until| until > now)
                 });
                 replaced.extend(shares.map(|(party, share)| {

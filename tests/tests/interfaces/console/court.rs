@@ -75,6 +75,18 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
     desk.act_as(ASKER).until(&release, "later terms have replaced it").await;
     let listed = desk.setup.process("OPCW", Operator, &["evidence", "list", "--about", &entry]).output().unwrap();
     assert!(String::from_utf8_lossy(&listed.stderr).contains("a recipient has no list"));
+
+    // An edit takes the record from the asker. That revives no consent, and a new one does not bring it back.
+    let again = desk.setup.approved("OPCW", Operator, &["release", "consent", &tape, "--court", "Paris"]).await;
+    let again = again["resource"].as_str().unwrap();
+    let edited = json!({"title": "The tape", "material": "audio", "marking": {"tier": "restricted"}});
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, edited.to_string()).unwrap();
+    desk.act_as(FRANCE).until(&format!("/releases/{again}"), "Paris").await;
+    desk.setup.ok("FR", Operator, &["evidence", "edit", &tape, "-f", file.path().to_str().unwrap()]).await;
+    desk.open(&release).says("the access has ended");
+    let granted = desk.setup.process("FR", Operator, &["release", "grant", again]).output().unwrap();
+    assert!(String::from_utf8_lossy(&granted.stderr).contains("is not shared with it"), "{granted:?}");
 }
 
 /// Writes, corrects and sends the request. Returns the address of its page.

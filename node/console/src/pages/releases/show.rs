@@ -81,8 +81,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         _ => {}
     }
     let name = name_of(language, &releases.titles, release.record);
+    // The originator may have granted it as a lead only.
+    let is_for_court = is_consent && release.intended_use == Some(IntendedUse::Proceedings);
     let title =
-        fill(if is_consent { words.consent } else { words.title }, &[&name, &language.to_state(release.to.as_str())]);
+        fill(if is_for_court { words.consent } else { words.title }, &[&name, &language.to_state(release.to.as_str())]);
     let content = PageContent::new(title, HighestMarking::of(releases.titles.banners()), &page)?;
     let content = content.status(status.tag(language)).breadcrumbs(vec![(words.section.into(), "/releases".into())]);
     if status != Status::AwaitingApproval {

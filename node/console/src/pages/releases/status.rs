@@ -40,8 +40,8 @@ texts! { struct Words {
     refused: "Refused", "Refusée";
     refused_lead: "The originator has refused the onward release.", "L’émetteur a refusé la transmission à un tiers.";
     expired: "Ended", "Terminée";
-    expired_lead: "It was granted, but its period has ended or later terms have replaced it.",
-        "Elle avait été accordée, mais sa durée a pris fin ou de nouvelles conditions l’ont remplacée.";
+    expired_lead: "It was granted, but the access has ended or later terms have replaced it.",
+        "Elle avait été accordée, mais l’accès a pris fin ou de nouvelles conditions l’ont remplacée.";
 } }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
