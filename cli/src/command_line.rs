@@ -159,10 +159,12 @@ pub(crate) async fn run(
     output: &mut Output,
     demonstration: Demonstration,
 ) -> Result<(), Failure> {
-    if matches!(command_line.options.output, Format::Jsonl | Format::Csv)
+    if matches!(command_line.options.output, Format::Jsonl | Format::Csv | Format::Html)
         && !matches!(&command_line.noun, Noun::Screen(options) if options.has_rows())
     {
-        return Err(Failure::usage("only a screening is written as jsonl or csv").next("repeat this with -o json"));
+        return Err(
+            Failure::usage("only a screening is written as html, jsonl or csv").next("repeat this with -o json")
+        );
     }
     let mut session = Session::new(command_line.options, output);
     let session = &mut session;

@@ -31,6 +31,9 @@ pub enum Format {
     /// Only for `comity screen`.
     #[value(hide = true)]
     Csv,
+    /// Only for `comity screen`: a report to print.
+    #[value(hide = true)]
+    Html,
 }
 
 /// A command's stdout and stderr, and whether they are terminals.
@@ -166,7 +169,7 @@ impl Output {
         readable: impl FnOnce(&Style) -> String,
     ) -> Result<(), Failure> {
         let text = match self.format {
-            Format::Table | Format::Csv => readable(&self.style()),
+            Format::Table | Format::Csv | Format::Html => readable(&self.style()),
             Format::Json | Format::Jsonl => json(data)?,
             Format::Yaml => yaml(data)?,
         };
@@ -180,7 +183,7 @@ impl Output {
         readable: impl FnOnce() -> String,
     ) -> Result<(), Failure> {
         let text = match self.format {
-            Format::Table | Format::Csv => readable(),
+            Format::Table | Format::Csv | Format::Html => readable(),
             Format::Json | Format::Jsonl => json_line(data)?,
             Format::Yaml => format!("---\n{}", yaml(data)?),
         };

@@ -314,7 +314,7 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
 /// Prints a document that can be edited and read back.
 pub(crate) fn print_draft(session: &mut Session<'_>, document: &impl Serialize) -> Result<(), Failure> {
     match session.output.format() {
-        Format::Table | Format::Csv => {
+        Format::Table | Format::Csv | Format::Html => {
             let yaml = crate::output::yaml(document)?;
             session.output.line(&yaml)
         }

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::alert::Alert;
 use crate::customer_field::CustomerField;
-use crate::dismissals::Dismissal;
+use crate::decisions::Decision;
 use crate::lists::Entry;
 use crate::party::{Party, Role};
 
@@ -79,9 +79,22 @@ pub struct ListHit<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alert: Option<Alert>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub dismissal: Option<Dismissal>,
+    pub dismissal: Option<Decision>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub confirmation: Option<Decision>,
+    /// Only in a screening that is compared with an earlier one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status: Option<AlertStatus>,
     #[serde(skip)]
     pub(crate) subject: &'a Subject,
+}
+
+/// Whether an earlier screening has reported a hit as it is now.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertStatus {
+    New,
+    StillOpen,
 }
 
 /// Why a customer was not checked.

@@ -16,6 +16,7 @@ use crate::party::Party;
 const PREFIX: &str = "comity-screening-key-";
 
 /// A key for HMAC-SHA-256.
+#[derive(Clone)]
 pub struct ReceiptKey(Hmac<Sha256>);
 
 /// A text is not that of a key file.

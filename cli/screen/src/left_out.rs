@@ -33,8 +33,8 @@ pub enum FilePart {
     },
 }
 
-impl fmt::Display for LeftOut {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl LeftOut {
+    pub(crate) fn place(&self) -> String {
         let place = match &self.part {
             FilePart::Sheet => None,
             FilePart::Rows { first, last } if first == last => Some(format!("row {first}")),
@@ -43,6 +43,12 @@ impl fmt::Display for LeftOut {
             FilePart::Column { column, header } => Some(format!("column {column} ({header})")),
         };
         let places = place.into_iter().chain(self.sheet.as_ref().map(|sheet| format!("sheet {sheet}")));
+        Vec::from_iter(places).join(" of ")
+    }
+}
+
+impl fmt::Display for LeftOut {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let cause = match (&self.part, self.chosen) {
             (FilePart::Column { .. }, true) => "as --map says",
             (_, true) => "as --sheet says",
@@ -50,6 +56,6 @@ impl fmt::Display for LeftOut {
             (FilePart::Sheet, false) => "where no column of names was found: use --map, or --sheet for the others",
             (FilePart::Rows { .. }, false) => "where no column of names was found: add a header, or delete a title",
         };
-        write!(f, "{}, {cause}", places.collect::<Vec<_>>().join(" of "))
+        write!(f, "{}, {cause}", self.place())
     }
 }

@@ -7,11 +7,13 @@ mod alert;
 mod answer;
 mod customer_field;
 mod customers;
-mod dismissals;
+mod decisions;
+pub mod html;
 mod key;
 mod left_out;
 mod list_version;
 mod lists;
+mod own_list;
 mod party;
 mod receipt;
 mod screening;
@@ -20,15 +22,18 @@ mod words;
 pub mod yente;
 
 pub use self::alert::{Alert, InvalidAlert};
-pub use self::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
+pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
-pub use self::dismissals::{Dismissal, Dismissals, DismissalsError};
+pub use self::decisions::{Decision, DecisionKind, Decisions, DecisionsError};
 pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
 pub use self::list_version::{Content, FileTimes, ListVersion};
-pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListInfo, Proof, StateMeasure};
+pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListInfo, Proof, StateMeasure};
 pub use self::party::{InvalidField, Party, PartyField, Role};
-pub use self::receipt::{Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, has_receipts};
+pub use self::receipt::{
+    Baseline, Changes, Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, WrittenReceipt,
+    has_receipts,
+};
 pub use self::screening::{LOWEST_MIN_SCORE, Screening};
 pub use self::typed::birth_dates;

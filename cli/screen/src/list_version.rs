@@ -10,7 +10,7 @@ use std::{fmt, io};
 use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_import::{Format, ImportError};
+use comity_import::ImportError;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
@@ -34,7 +34,8 @@ pub enum Content {
 }
 
 impl Content {
-    pub(crate) fn of_files(format: Format, files: &[PathBuf]) -> Result<Self, ImportError> {
+    /// Hashes files that were just read. They had these times `before`.
+    pub(crate) fn of_files(format: impl ToString, files: &[PathBuf], before: &FileTimes) -> Result<Self, ImportError> {
         let digest = |file: &PathBuf| {
             let mut hasher = Sha256::new();
             let read = File::open(file).and_then(|mut file| io::copy(&mut file, &mut hasher));
@@ -42,6 +43,10 @@ impl Content {
                 .map_err(|source| ImportError::Read { file: file.clone(), source })
         };
         let sha256 = files.iter().filter(|file| file.is_file()).map(digest).collect::<Result<_, _>>()?;
+        if let Some(file) = files.first().filter(|_| FileTimes::of(files) != *before) {
+            let source = io::Error::other("it changed while it was read");
+            return Err(ImportError::Read { file: file.clone(), source });
+        }
         Ok(Self::Files { format: format.to_string(), sha256 })
     }
 

@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
@@ -44,6 +44,9 @@ pub struct ListInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<&'static str>,
     pub content: Content,
+    /// What was not read of a firm's own list.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// The rows of each list that it is made of, if it is a consolidated one.
     #[serde(skip)]
     sources: BTreeMap<String, u64>,
@@ -88,15 +91,23 @@ pub struct StateMeasure {
     pub legal_act: Option<String>,
 }
 
-/// An official list as `FORMAT:PATH`.
+/// What the file of a list is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ListFormat {
+    Official(Format),
+    /// A firm's own list, with the columns of a file of customers.
+    Spreadsheet,
+}
+
+/// A list as `FORMAT:PATH`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListFile {
-    pub format: Format,
+    pub format: ListFormat,
     pub path: PathBuf,
 }
 
 #[derive(Debug, thiserror::Error)]
-#[error("expected FORMAT:PATH, such as un-xml:consolidated.xml. As the format, {0}")]
+#[error("expected FORMAT:PATH, such as un-xml:un.xml or spreadsheet:own.xlsx. As an official format, {0}")]
 pub struct InvalidListFile(#[from] UnknownFormat);
 
 impl FromStr for ListFile {
@@ -104,12 +115,31 @@ impl FromStr for ListFile {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let (format, path) = text.split_once(':').ok_or(UnknownFormat)?;
-        Ok(Self { format: format.trim().to_lowercase().parse()?, path: path.into() })
+        let format = match format.trim().to_lowercase().as_str() {
+            Self::SPREADSHEET => ListFormat::Spreadsheet,
+            official => ListFormat::Official(official.parse()?),
+        };
+        Ok(Self { format, path: path.into() })
+    }
+}
+
+impl ListFile {
+    pub(crate) const SPREADSHEET: &str = "spreadsheet";
+
+    /// All files that are read for it.
+    pub fn files(&self) -> Vec<PathBuf> {
+        match self.format {
+            ListFormat::Official(format) => format.files_at(&self.path),
+            ListFormat::Spreadsheet => vec![self.path.clone()],
+        }
     }
 }
 
 impl ListInfo {
-    fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
+    /// The name of a firm's own list.
+    pub(crate) const OWN: &str = "own";
+
+    pub(crate) fn new(list: &str, date: Option<PartialDate>, entries: usize, content: Content, now: Timestamp) -> Self {
         let (list, taken_out, sources) = (list.to_owned(), TakenOut::default(), BTreeMap::new());
         let mut info = Self {
             list,
@@ -121,6 +151,7 @@ impl ListInfo {
             taken_out,
             ended: None,
             content,
+            notes: Vec::new(),
             sources,
         };
         info.update_age(now);
@@ -178,8 +209,8 @@ impl List {
     ///
     /// # Errors
     /// Those of [`comity_import::read`].
-    pub fn official(ListFile { format, path }: &ListFile, now: Timestamp) -> Result<Self, ImportError> {
-        let files = std::slice::from_ref(path);
+    pub(crate) fn official(format: Format, path: &Path, now: Timestamp) -> Result<Self, ImportError> {
+        let files = &[path.to_owned()];
         let all_files = format.files_at(path);
         let before = FileTimes::of(&all_files);
         let name = format.list_in(files);
@@ -187,19 +218,15 @@ impl List {
         let mut entries = Vec::new();
         // Not the clock: a receipt is verified as of its own day.
         let hints = Hints { as_of: now.to_jiff().strftime("%F").to_string().parse().ok(), ..Hints::default() };
-        let tally = comity_import::read_with(&hints, *format, slug, files, &Progress::default(), &mut |designation| {
-            let entry = Entry::official(&designation, *format, now);
+        let tally = comity_import::read_with(&hints, format, slug, files, &Progress::default(), &mut |designation| {
+            let entry = Entry::official(&designation, format, now);
             let mut subject = designation.subject;
             subject.notes.retain(|note| note == Designation::KIND_NOT_SAID);
             subject.notes.shrink_to_fit();
             entries.push((entry, subject));
             Ok(())
         })?;
-        let content = Content::of_files(*format, &all_files)?;
-        if FileTimes::of(&all_files) != before {
-            let source = std::io::Error::other("it changed while it was read");
-            return Err(ImportError::Read { file: path.clone(), source });
-        }
+        let content = Content::of_files(format, &all_files, &before)?;
         let info = ListInfo::new(name, tally.published, entries.len(), content, now);
         let Tally { left_out, taken_out, sources, .. } = tally;
         Ok(Self { info: ListInfo { left_out, taken_out, ended: format.ended(), sources, ..info }, entries })
@@ -250,7 +277,7 @@ fn day_of(time: Timestamp) -> Option<PartialDate> {
     time.to_jiff().strftime("%F").to_string().parse().ok()
 }
 
-fn digest(text: &impl Serialize) -> Hex32 {
+pub(crate) fn digest(text: &impl Serialize) -> Hex32 {
     Hex32(comity_core::sha256(&canonical::to_vec(text)))
 }
 
@@ -271,7 +298,7 @@ mod tests {
             let properties = json!({"name": ["Tolan Verikadze"]});
             let entity = json!({"id": "e", "schema": schema, "target": true, "properties": properties});
             std::fs::write(&path, entity.to_string()).unwrap();
-            let list = List::official(&format!("ftm:{}", path.display()).parse().unwrap(), Timestamp::MAX).unwrap();
+            let list = List::read(&format!("ftm:{}", path.display()).parse().unwrap(), Timestamp::MAX).unwrap();
             let digest = list.entries[0].0.other_text;
             let (name, kind) = ("Mr Verikadse Tolan".to_owned(), Some(SubjectKind::Person));
             let screening = Screening::new(vec![list], DEFAULT_MIN_SCORE, Timestamp::MAX);

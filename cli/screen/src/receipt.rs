@@ -3,10 +3,12 @@
 //!
 //! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
 
+mod baseline;
 mod lines;
 mod reader;
 mod writer;
 
+pub use self::baseline::{Baseline, Changes};
 pub use self::lines::{FileSettings, Run};
 pub use self::reader::{Difference, InvalidReceipt, Receipt};
-pub use self::writer::{ReceiptWriter, has_receipts};
+pub use self::writer::{ReceiptWriter, WrittenReceipt, has_receipts};

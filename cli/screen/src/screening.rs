@@ -44,6 +44,11 @@ impl Screening {
         &self.lists
     }
 
+    /// The lowest score of a hit.
+    pub fn min_score(&self) -> u8 {
+        self.min_score
+    }
+
     pub(crate) fn entry(&self, position: usize) -> Option<(&Entry, &Subject)> {
         self.entries.get(position).zip(self.screener.subject(position))
     }
@@ -102,7 +107,19 @@ impl Screening {
     fn list_hit(&self, party: PartyName, hit: Hit) -> Option<ListHit<'_>> {
         let ((entry, subject), score) = (self.entry(hit.subject)?, f64::from(hit.score) / 100.0);
         let Hit { name: matched_name, verdict, reasons, .. } = hit;
-        Some(ListHit { entry, party, matched_name, verdict, score, reasons, alert: None, dismissal: None, subject })
+        Some(ListHit {
+            entry,
+            party,
+            matched_name,
+            verdict,
+            score,
+            reasons,
+            alert: None,
+            dismissal: None,
+            confirmation: None,
+            status: None,
+            subject,
+        })
     }
 
     /// Screens rows of a file on all processors, and keeps their order.

@@ -6,7 +6,7 @@ use comity_core::subject::{Name, Slug};
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
-use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
+use crate::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
 use crate::lists::{Entry, ListInfo};
 
 impl ListInfo {
@@ -20,21 +20,22 @@ impl ListInfo {
 
     /// Why somebody who is listed today may be missing from it.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let list = &self.list;
+        let (list, is_official) = (&self.list, self.list != ListInfo::OWN);
         let warnings = [
             self.is_old.then(|| match self.fresh_on() {
                 Some(_) => format!("{} is more than {FRESH_DAYS} days old: fetch it again", self.in_words()),
                 None => format!("{list} was cosigned in the future, so its age is unknown: check this machine's clock"),
             }),
-            self.date.is_none().then(|| format!("{list} has no date in its file: make sure that it is the newest")),
+            (is_official && self.date.is_none())
+                .then(|| format!("{list} has no date in its file: make sure that it is the newest")),
             self.ended.map(|ended| format!("{list}: {ended}")),
-            (self.left_out > 0).then(|| {
+            (is_official && self.left_out > 0).then(|| {
                 let records = comity_core::counted(self.left_out, "record");
                 format!("{list}: {records} could not be read, and nobody was compared with these: download it again")
             }),
         ];
-        let taken_out = self.taken_out.notes("read, too", "read, too");
-        warnings.into_iter().flatten().chain(taken_out.into_iter().map(move |note| format!("{list}: {note}")))
+        let notes = self.taken_out.notes("read, too", "read, too").into_iter().chain(self.notes.clone());
+        warnings.into_iter().flatten().chain(notes.map(move |note| format!("{list}: {note}")))
     }
 }
 
@@ -61,6 +62,16 @@ impl Unchecked {
     }
 }
 
+impl AlertStatus {
+    /// `new` or `still open`.
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::New => "new",
+            Self::StillOpen => "still open",
+        }
+    }
+}
+
 impl ListHit<'_> {
     /// `certain`, `possible`, `former entry` or `dismissed`.
     pub fn verdict_in_words(&self) -> &'static str {
@@ -70,6 +81,13 @@ impl ListHit<'_> {
             Verdict::Certain => "certain",
             Verdict::Possible | Verdict::None => "possible",
         }
+    }
+
+    /// Its status, whether it is confirmed, and its verdict.
+    pub fn standing_in_words(&self) -> String {
+        let (status, confirmed) =
+            (self.status.map(AlertStatus::in_words), self.confirmation.as_ref().map(|_| "confirmed"));
+        Vec::from_iter(status.into_iter().chain(confirmed).chain([self.verdict_in_words()])).join(", ")
     }
 
     /// Which party it is about, and what speaks for and against it.
@@ -131,7 +149,7 @@ impl Entry {
     }
 }
 
-fn spaced(code: &Slug) -> String {
+pub(crate) fn spaced(code: &Slug) -> String {
     code.as_str().replace('_', " ")
 }
 

@@ -42,6 +42,11 @@ impl Service {
         Self { screening, by_id }
     }
 
+    /// Its lists.
+    pub fn screening(&self) -> &Screening {
+        &self.screening
+    }
+
     /// The answer of the health routes.
     pub fn status(&self, warnings: &[String]) -> Value {
         json!({"status": "ok", "matcher": MATCHER_VERSION, "lists": self.screening.lists(), "warnings": warnings})

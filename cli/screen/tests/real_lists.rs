@@ -33,7 +33,7 @@ fn the_built_in_counts_of_words_are_those_of_five_lists() {
         AU,
     ];
     let lists: Vec<List> =
-        files(&folder, &lists).iter().map(|file| List::official(file, Timestamp::MAX).unwrap()).collect();
+        files(&folder, &lists).iter().map(|file| List::read(file, Timestamp::MAX).unwrap()).collect();
     for (name, of_people) in [("people", true), ("organizations", false)] {
         let mut counts = WordCounts::default();
         for list in &lists {
@@ -55,7 +55,7 @@ fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
     let cases = need(Need::Data("data/screening/cases.csv"));
     let folder = need(Need::Data("data/lists"));
     let screening = |lists| {
-        let lists = map_in_parallel(&files(&folder, lists), |file| List::official(file, Timestamp::MAX)).unwrap();
+        let lists = map_in_parallel(&files(&folder, lists), |file| List::read(file, Timestamp::MAX)).unwrap();
         Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX)
     };
     let runs = BTreeMap::from([("us", screening(&[US])), ("au", screening(&[AU])), ("all", screening(&[US, UN, AU]))]);
@@ -96,7 +96,7 @@ fn listed_names_are_found_in_the_texts_of_payments() {
     let cases = need(Need::Data("data/screening/cases.csv"));
     let cases = Grid::read(Path::new(&cases), &Hints::default(), &|header| header == "name").unwrap();
     let files = files(&need(Need::Data("data/lists")), &[US, UN, AU]);
-    let lists = map_in_parallel(&files, |file| List::official(file, Timestamp::MAX)).unwrap();
+    let lists = map_in_parallel(&files, |file| List::read(file, Timestamp::MAX)).unwrap();
     let screening = Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX);
     let mut results = BTreeMap::<&str, Vec<bool>>::new();
     for (row, text) in cases.rows.iter().zip(TEXTS.iter().cycle()) {

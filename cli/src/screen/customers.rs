@@ -1,5 +1,6 @@
 //! The customers of a screening: one in the options, or a file of them.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
@@ -110,6 +111,33 @@ pub(super) enum Customers {
 }
 
 impl CustomerOptions {
+    /// One customer, from the filled fields of the page's form.
+    pub(super) fn of_form(typed: &BTreeMap<String, String>) -> Result<Self, Failure> {
+        let text = |field| typed.get(field).map(String::as_str);
+        let wrong = |label| move |problem| Failure::usage(format!("{label}: {problem}."));
+        let one = NameOptions {
+            id: typed.get("id").cloned(),
+            kind: text("kind").map(spreadsheet::subject_kind).transpose().map_err(Failure::usage)?,
+            birth_date: text("birth_date").map(birth_dates).transpose().map_err(wrong("Date of birth"))?,
+            country: Vec::from_iter(text("country").map(country).transpose().map_err(wrong("Country"))?),
+            identifier: Vec::from_iter(typed.get("identifier").cloned()),
+        };
+        let name = text("name").ok_or_else(|| Failure::usage("Enter a name, or choose a file."))?;
+        Ok(Self { name: Some(name.to_owned()), text: None, customers: None, one })
+    }
+
+    /// The name of the file, or all that is given of the one customer.
+    pub(super) fn in_words(&self) -> String {
+        let file = self.customers.as_deref().and_then(Path::file_name).map(|name| name.display().to_string());
+        let NameOptions { id, kind, birth_date, country, identifier } = self.one.clone();
+        let mut parts = Vec::from_iter(id.into_iter().chain(file).chain(self.name.clone()).chain(self.text.clone()));
+        parts.extend(kind.map(|kind| kind.as_str().to_owned()));
+        parts.extend(birth_date.iter().flat_map(|dates| &dates.0).map(DateRange::in_words));
+        parts.extend(country.iter().map(|country| country.0.to_string()).chain(identifier));
+        // The left-to-right mark keeps a number apart from an Arabic name before it.
+        format!("\u{200e}{}", parts.join("\u{200e}; "))
+    }
+
     pub(super) fn open(&self, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
         if let Some(path) = &self.customers {
             return open_file(path, settings, output);
@@ -130,7 +158,7 @@ impl CustomerOptions {
     }
 }
 
-fn open_file(path: &Path, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
+pub(super) fn open_file(path: &Path, settings: &FileSettings, output: &mut Output) -> Result<Customers, Failure> {
     let FileSettings { map, sheet, further_sheets, dates, encoding } = settings;
     let sheets: Vec<String> = sheet.iter().chain(further_sheets).cloned().collect();
     let map = map.clone().map(Into::into).unwrap_or_default();

@@ -9,7 +9,7 @@ use comity_core::Timestamp;
 use comity_core::export::Known;
 use comity_core::genesis::Genesis;
 use comity_import::ImportError;
-use comity_screen::{List, ListFile};
+use comity_screen::{CustomersError, List, ListFile, ListFormat};
 use comity_system::parallel::map_in_parallel;
 
 use crate::failure::Failure;
@@ -17,6 +17,9 @@ use crate::known_voters::ComparedOption;
 use crate::list::ProvenEntries;
 use crate::output::in_shell;
 use crate::session::Session;
+
+/// What to do with a spreadsheet that cannot be read, where no option can explain it.
+pub(super) const SPREADSHEET_ADVICE: &str = "save it as XLSX or CSV UTF-8, with the header “Name” above the names";
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("lists").required(true).multiple(true)))]
@@ -29,9 +32,9 @@ pub(super) struct ListOptions {
     genesis: Option<PathBuf>,
     #[command(flatten)]
     compared: ComparedOption,
-    /// An official list as it was downloaded, such as un-xml:consolidated.xml; may be repeated
+    /// An official list as it was downloaded, such as un-xml:un.xml, or your own as spreadsheet:PATH; may be repeated
     #[arg(long, value_name = "FORMAT:PATH", group = "lists")]
-    pub(super) list: Vec<ListFile>,
+    list: Vec<ListFile>,
 }
 
 /// A published folder with what it is proven by.
@@ -56,6 +59,14 @@ impl ListOptions {
         Ok(Some(Folder { dir, genesis, genesis_file, compared: self.compared.clone() }))
     }
 
+    pub(super) fn files(&self) -> Result<&[ListFile], Failure> {
+        if self.list.iter().filter(|file| file.format == ListFormat::Spreadsheet).count() > 1 {
+            return Err(Failure::usage("only one list can be a spreadsheet, so that its ids mean one record each")
+                .next("make your own lists the sheets of one workbook"));
+        }
+        Ok(&self.list)
+    }
+
     /// The agreed list is the first. `accept` gets its folder once that is proven.
     pub(super) fn read(
         &self,
@@ -70,13 +81,17 @@ impl ListOptions {
             entries.warning(&folder.dir).iter().for_each(|warning| session.output.note(&format!("warning: {warning}")));
             agreed = Some(List::agreed(entries.proven(), now));
         }
-        Ok(agreed.into_iter().chain(map_in_parallel(&self.list, |file| official(file, now))?).collect())
+        Ok(agreed.into_iter().chain(map_in_parallel(self.files()?, |file| read(file, now))?).collect())
     }
 }
 
-pub(super) fn official(file: &ListFile, now: Timestamp) -> Result<List, Failure> {
-    List::official(file, now).map_err(|error| {
+pub(super) fn read(file: &ListFile, now: Timestamp) -> Result<List, Failure> {
+    List::read(file, now).map_err(|error| {
+        let CustomersError::Read(error) = error else {
+            return Failure::error(format!("{}: {error}", file.path.display())).next(SPREADSHEET_ADVICE);
+        };
         let next = match &error {
+            _ if file.format == ListFormat::Spreadsheet => SPREADSHEET_ADVICE.to_owned(),
             ImportError::OtherFormat { file, found: Some(found), .. } => {
                 format!("repeat this with --list {}", in_shell(&format!("{found}:{}", file.display())))
             }

@@ -20,7 +20,7 @@ const RETRY_AFTER: Duration = Duration::from_secs(30);
 #[derive(Clone)]
 pub(super) enum Source {
     Folder(Folder, OlderOption),
-    Official(ListFile),
+    File(ListFile),
 }
 
 pub(super) struct WatchedList {
@@ -83,7 +83,7 @@ impl Source {
     fn look(&self, now: Timestamp) -> Seen {
         let files = match self {
             Self::Folder(Folder { dir, .. }, _) => vec![dir.join(INDEX), dir.join("proof.json")],
-            Self::Official(file) => file.format.files_at(&file.path),
+            Self::File(file) => file.files(),
         };
         Seen { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
     }
@@ -111,9 +111,9 @@ impl Source {
                 accept_as_current(session, &dir, &entries, older)?;
                 off_thread(move || (List::agreed(entries.proven(), now), entries.warning(&dir))).await
             }
-            Self::Official(file) => {
+            Self::File(file) => {
                 let path = file.path.clone();
-                let list = off_thread(move || lists::official(&file, now)).await??;
+                let list = off_thread(move || lists::read(&file, now)).await??;
                 if let Some(LostSource { name, rows, before }) = served.and_then(|served| list.lost_source(served)) {
                     return Err(refused(
                         &path,

@@ -6,7 +6,7 @@ use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Path, RawQuery, Request, State};
 use axum::http::uri::Authority;
-use axum::http::{StatusCode, header};
+use axum::http::{HeaderMap, StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use tokio::sync::watch;
 
 /// What is served at the moment.
+#[derive(Clone)]
 pub(super) struct Served {
     pub(super) service: Arc<Service>,
     pub(super) warnings: Vec<String>,
@@ -44,16 +45,18 @@ pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Route
 
 /// A web page can reach a loopback address under its own name (DNS rebinding). That name is then the `Host`.
 async fn check_host(State(hosts): State<Arc<[String]>>, request: Request, next: Next) -> Response {
-    let asked = request.headers().get(header::HOST).and_then(|host| host.to_str().ok()?.parse::<Authority>().ok());
-    let is_it = |host: &String| {
-        asked
-            .as_ref()
-            .is_some_and(|asked| [asked.as_str(), asked.host()].iter().any(|it| it.eq_ignore_ascii_case(host)))
-    };
-    if hosts.is_empty() || hosts.iter().any(is_it) {
+    if hosts.is_empty() || host(request.headers()).is_some_and(|asked| is_among(&asked, &hosts)) {
         return next.run(request).await;
     }
     answer(StatusCode::MISDIRECTED_REQUEST, &json!({"detail": "the header Host is none of those in --allow-host"}))
+}
+
+pub(super) fn host(headers: &HeaderMap) -> Option<Authority> {
+    headers.get(header::HOST)?.to_str().ok()?.parse().ok()
+}
+
+pub(super) fn is_among(asked: &Authority, hosts: &[String]) -> bool {
+    hosts.iter().any(|host| [asked.as_str(), asked.host()].iter().any(|it| it.eq_ignore_ascii_case(host)))
 }
 
 async fn catalog(State(served): Current) -> Response {

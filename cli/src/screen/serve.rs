@@ -1,16 +1,18 @@
-//! `comity screen --serve`: answers the programs of this machine, and follows renewed lists.
+//! `comity screen --serve`: answers the browsers and programs of this machine, and follows renewed lists.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_screen::Screening;
 use comity_screen::yente::Service;
+use comity_screen::{FileSettings, Screening};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
 use super::lists::ListOptions;
+use super::page;
+use super::receipts::Receipts;
 use super::renewal::{Source, WatchedList, off_thread};
 use super::routes::{Served, router};
 use crate::failure::Failure;
@@ -26,6 +28,7 @@ pub(super) async fn run(
     options: &ListOptions,
     older: OlderOption,
     min_score: u8,
+    receipts: Option<Receipts>,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
     if !address.ip().is_loopback() {
@@ -40,17 +43,22 @@ pub(super) async fn run(
         Source::Folder(folder, older)
     });
     let mut lists = Vec::new();
-    for source in folder.into_iter().chain(options.list.iter().cloned().map(Source::Official)) {
+    for source in folder.into_iter().chain(options.files()?.iter().cloned().map(Source::File)) {
         lists.push(WatchedList::open(source, session).await?);
     }
     let served = watch::Sender::new(Served { service: index(&lists, min_score).await?, warnings: Vec::new() });
     warn(&lists, &served, session);
+    if let Some(receipts) = &receipts {
+        // An unfinished receipt leaves no file, and shows that one can be written.
+        receipts.begin(served.borrow().service.screening(), None, (comity_system::now(), FileSettings::default()))?;
+    }
+    let routes = router(served.subscribe(), hosts).merge(page::router(served.subscribe(), hosts, receipts));
     let listener = TcpListener::bind(address).await.map_err(failed)?;
     let url = format!("http://{}", listener.local_addr().map_err(failed)?);
     session.output.show(&BTreeMap::from([("address", &url)]), |_| format!("Serving at {url}. Ctrl-C stops it."))?;
     session.output.flush()?;
     tokio::select! {
-        ended = axum::serve(listener, router(served.subscribe(), hosts)).into_future() => ended.map_err(failed),
+        ended = axum::serve(listener, routes).into_future() => ended.map_err(failed),
         ended = follow(lists, min_score, &served, session) => ended,
         _ = tokio::signal::ctrl_c() => Ok(()),
     }

@@ -1,4 +1,7 @@
+mod daily;
 mod older_lists;
+mod own_list;
+mod page;
 mod receipts;
 mod service;
 

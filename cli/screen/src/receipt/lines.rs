@@ -52,7 +52,7 @@ pub struct FileSettings {
 pub(super) struct CustomerLine {
     pub(super) customer: Hex32,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    not_checked: bool,
+    pub(super) not_checked: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) hits: Vec<HitLine>,
 }
@@ -64,6 +64,12 @@ pub(super) struct HitLine {
     certain: bool,
     score: u8,
     pub(super) dismissed: bool,
+    /// A keyed hash of the entry's measures, with the alert, so that two hits on one entry do not look alike.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) measures: Option<Hex32>,
+    /// How often a dismissal was taken back.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) undone: Option<u32>,
 }
 
 impl CustomerLine {
@@ -75,8 +81,15 @@ impl CustomerLine {
             certain: hit.verdict == Verdict::Certain,
             score: (hit.score * 100.0).round() as u8,
             dismissed: false,
+            measures: Some(key.hash("measures", &(alert, &hit.entry.measures))),
+            undone: None,
         });
         Self { customer, not_checked: answer.not_checked.is_some(), hits: hits.collect() }
+    }
+
+    /// What a repeated screening must find again.
+    pub(super) fn result(&self) -> impl PartialEq + use<> {
+        (self.not_checked, Vec::from_iter(self.hits.iter().map(|hit| (hit.alert, hit.certain, hit.score))))
     }
 
     /// The codes of its hits.
@@ -102,9 +115,13 @@ impl Seal {
         self.0.update(b"\n");
     }
 
+    pub(super) fn sha256(&self) -> Hex32 {
+        Hex32(self.0.clone().finalize().into())
+    }
+
     /// The keyed hash, and the last line with it.
-    pub(super) fn finish(self, key: &ReceiptKey) -> (Hex32, String) {
-        let seal = key.hash("receipt", &Hex32(self.0.finalize().into()));
+    pub(super) fn finish(&self, key: &ReceiptKey) -> (Hex32, String) {
+        let seal = key.hash("receipt", &self.sha256());
         (seal, format!("{{\"seal\":\"{seal}\"}}"))
     }
 }

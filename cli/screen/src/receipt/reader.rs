@@ -97,23 +97,31 @@ impl Receipt {
         self.run.matcher < MATCHER_VERSION
     }
 
+    pub(super) fn next_customer(&mut self) -> Result<Option<CustomerLine>, InvalidReceipt> {
+        let Some(unread) = self.unread.checked_sub(1) else { return Ok(None) };
+        self.unread = unread;
+        let line = next_line(&mut self.file)?.and_then(|line| canonical::from_slice(&line).ok());
+        line.map(Some).ok_or(InvalidReceipt::Edited)
+    }
+
     /// Compares the next customer.
     pub fn compare(&mut self, answer: &Answer<'_>) -> Result<Option<Difference>, InvalidReceipt> {
-        while self.unread > 0 && self.ahead.len() < if self.is_older() { AHEAD_LINES } else { 1 } {
-            let line = next_line(&mut self.file)?.and_then(|line| canonical::from_slice(&line).ok());
-            self.ahead.push_back(line.ok_or(InvalidReceipt::Edited)?);
-            self.unread -= 1;
+        while self.ahead.len() < if self.is_older() { AHEAD_LINES } else { 1 } {
+            let Some(line) = self.next_customer()? else { break };
+            self.ahead.push_back(line);
         }
         let repeated = CustomerLine::of(&self.key, answer);
         let found = self.ahead.iter().position(|line| line.customer == repeated.customer);
-        let Some(mut recorded) = found.and_then(|at| self.ahead.drain(..=at).next_back()) else {
+        let Some(recorded) = found.and_then(|at| self.ahead.drain(..=at).next_back()) else {
             return Ok(Some(if self.ahead.is_empty() { Difference::Added } else { Difference::Customer }));
         };
         self.compared += 1;
-        for hit in &mut recorded.hits {
-            self.dismissed += u64::from(std::mem::take(&mut hit.dismissed));
-        }
-        let is_same = if self.is_older() { recorded.alerts() == repeated.alerts() } else { recorded == repeated };
+        self.dismissed += recorded.hits.iter().filter(|hit| hit.dismissed).count() as u64;
+        let is_same = if self.is_older() {
+            recorded.alerts() == repeated.alerts()
+        } else {
+            recorded.result() == repeated.result()
+        };
         Ok((!is_same).then_some(Difference::Result))
     }
 }
@@ -130,7 +138,7 @@ mod tests {
     use comity_core::Timestamp;
 
     use super::*;
-    use crate::{CustomerRow, Dismissals, FileSettings, ReceiptWriter, Screening};
+    use crate::{CustomerRow, Decisions, FileSettings, ReceiptWriter, Screening};
 
     fn key() -> ReceiptKey {
         ReceiptKey::file_text([7; 32]).parse().unwrap()
@@ -139,12 +147,11 @@ mod tests {
     #[test]
     fn edits_are_found_even_if_the_holder_of_the_key_seals_them() {
         let (folder, screening) = (tempfile::tempdir().unwrap(), Screening::new(Vec::new(), 80, Timestamp::MAX));
-        let dismissals = Dismissals::read(folder.path()).unwrap();
-        let mut writer =
-            ReceiptWriter::begin(folder.path(), key(), dismissals, &screening, FileSettings::default()).unwrap();
+        let (decisions, run) = (Decisions::default(), (Timestamp::MAX, FileSettings::default()));
+        let mut writer = ReceiptWriter::begin(folder.path(), key(), decisions, None, &screening, run).unwrap();
         let mut answer = screening.answer(CustomerRow::from(comity_names::Customer::default()));
         writer.add(&mut answer).unwrap();
-        let path = writer.finish(&BTreeSet::new()).unwrap();
+        let path = writer.finish(&BTreeSet::new()).unwrap().path;
         let text = std::fs::read_to_string(&path).unwrap();
         let compare = |bytes: &[u8]| {
             std::fs::write(&path, bytes).unwrap();

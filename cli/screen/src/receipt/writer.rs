@@ -5,14 +5,16 @@ use std::fs;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
+use comity_core::canonical::Hex32;
 use comity_core::{Timestamp, canonical};
 use comity_names::{MATCHER_VERSION, Verdict};
 use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;
 
+use super::baseline::{Baseline, Changes};
 use super::lines::{CustomerLine, FORMAT, FileSettings, LeftOutLine, Run, Seal};
 use crate::answer::Answer;
-use crate::dismissals::Dismissals;
+use crate::decisions::{DecisionKind, Decisions};
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 use crate::screening::Screening;
@@ -22,11 +24,22 @@ const NAME_START: &str = "receipt-";
 /// A receipt that leaves no file unless it is finished.
 pub struct ReceiptWriter {
     folder: PathBuf,
-    at: Timestamp,
+    run: Run,
     key: ReceiptKey,
-    dismissals: Dismissals,
+    decisions: Decisions,
+    baseline: Option<Baseline>,
     file: BufWriter<NewFile>,
     seal: Seal,
+}
+
+/// A finished receipt.
+pub struct WrittenReceipt {
+    /// The synced file.
+    pub path: PathBuf,
+    /// The hash of that file.
+    pub sha256: Hex32,
+    /// Set if the screening was compared with an earlier one.
+    pub changes: Option<Changes>,
 }
 
 impl ReceiptWriter {
@@ -34,13 +47,14 @@ impl ReceiptWriter {
     pub fn begin(
         folder: &Path,
         key: ReceiptKey,
-        dismissals: Dismissals,
+        decisions: Decisions,
+        baseline: Option<Baseline>,
         screening: &Screening,
-        file: FileSettings,
+        (at, file): (Timestamp, FileSettings),
     ) -> io::Result<Self> {
         let run = Run {
             format: FORMAT.to_owned(),
-            at: screening.now,
+            at,
             program: env!("CARGO_PKG_VERSION").to_owned(),
             matcher: MATCHER_VERSION,
             min_score: screening.min_score,
@@ -50,37 +64,55 @@ impl ReceiptWriter {
         };
         fs::create_dir_all(folder)?;
         let file = BufWriter::new(NewFile::beside(&folder.join("unfinished"), ORDINARY)?);
-        let mut writer = Self { folder: folder.to_owned(), at: run.at, key, dismissals, file, seal: Seal::default() };
+        let mut writer =
+            Self { folder: folder.to_owned(), run: run.clone(), key, decisions, baseline, file, seal: Seal::default() };
         writer.write(&run)?;
         Ok(writer)
     }
 
-    /// Records an answer, gives its hits their codes, and moves the dismissed ones out of them.
+    /// Where the receipt will be.
+    pub fn folder(&self) -> &Path {
+        &self.folder
+    }
+
+    /// Whether hits can have a status or a confirmation.
+    pub fn tracks_alerts(&self) -> bool {
+        self.baseline.is_some() || self.decisions.has_confirmations()
+    }
+
+    /// Records an answer, gives its hits their codes, decisions and status, and moves the dismissed ones out of them.
     pub fn add(&mut self, answer: &mut Answer<'_>) -> io::Result<()> {
         let mut line = CustomerLine::of(&self.key, answer);
         // INVARIANT: only a customer with an id has dismissals. Otherwise one namesake would clear the listed person, too.
         if answer.has_id {
             for (hit, recorded) in answer.hits.iter_mut().zip(&mut line.hits) {
-                (hit.alert, hit.dismissal) = (Some(recorded.alert), self.dismissals.get(recorded.alert).cloned());
+                let decision = |kind| self.decisions.get(kind, recorded.alert).cloned();
+                (hit.alert, hit.confirmation) = (Some(recorded.alert), decision(DecisionKind::Confirmation));
+                // 0.4.0 dismisses an alert without knowing that it is confirmed.
+                hit.dismissal = decision(DecisionKind::Dismissal).filter(|_| hit.confirmation.is_none());
                 recorded.dismissed = hit.dismissal.is_some();
+                recorded.undone = self.decisions.undone_dismissals(recorded.alert);
             }
-            answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
-            answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
         }
+        self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &line));
+        answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
+        answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
         self.write(&line)
     }
 
-    /// Returns the path of the synced file.
-    pub fn finish(mut self, left_out: &BTreeSet<LeftOut>) -> io::Result<PathBuf> {
+    /// Seals the receipt, and gives it its name.
+    pub fn finish(mut self, left_out: &BTreeSet<LeftOut>) -> io::Result<WrittenReceipt> {
         if !left_out.is_empty() {
             self.write(&LeftOutLine { left_out: left_out.clone() })?;
         }
         let (seal, line) = self.seal.finish(&self.key);
         writeln!(self.file, "{line}")?;
-        let time = self.at.to_jiff().strftime("%Y%m%dT%H%M%SZ");
+        let time = self.run.at.to_jiff().strftime("%Y%m%dT%H%M%SZ");
         let path = self.folder.join(format!("{NAME_START}{time}-{:.12}.jsonl", seal.to_string()));
         self.file.into_inner().map_err(io::IntoInnerError::into_error)?.keep(&path)?;
-        Ok(path)
+        self.seal.add(line.as_bytes());
+        let changes = self.baseline.map(|baseline| baseline.finish(&self.run, &self.decisions));
+        Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes })
     }
 
     fn write(&mut self, line: &impl Serialize) -> io::Result<()> {

@@ -2,15 +2,15 @@
 
 use super::*;
 
-const RECEIPTS: &str = "--receipts ~/receipts --key ~/key";
-const UN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/import/samples/un-xml/consolidated.xml");
+pub(super) const RECEIPTS: &str = "--receipts ~/receipts --key ~/key";
+pub(super) const UN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/import/samples/un-xml/consolidated.xml");
 
-async fn with_receipt(home: &TempDir, customers: &str, options: &str) -> (Exit, Value) {
+pub(super) async fn with_receipt(home: &TempDir, customers: &str, options: &str) -> (Exit, Value) {
     let (exit, said) = screen(home, customers, &format!("{RECEIPTS} -o json {options}")).await;
     (exit, serde_json::from_str(&said.out()).unwrap_or_else(|_| panic!("{}", said.err())))
 }
 
-async fn verify(home: &TempDir, results: &Value, customers: &str, options: &str) -> (Exit, String) {
+pub(super) async fn verify(home: &TempDir, results: &Value, customers: &str, options: &str) -> (Exit, String) {
     fs::write(home.path().join("then.csv"), customers).unwrap();
     let receipt = results["receipt"].as_str().unwrap();
     let (exit, said) = comity(home, &format!("verify {receipt} --customers ~/then.csv {FOLDER} {options}")).await;

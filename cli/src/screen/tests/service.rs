@@ -6,7 +6,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use super::*;
 
 /// Runs a test with the address of a service, and with what the service prints.
-async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &Captured)) {
+pub(super) async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &Captured)) {
     let (mut output, said) = Output::captured();
     let tested = async {
         let shown: Value = wait_until("the address", async || serde_json::from_str(&said.out())).await;
@@ -19,12 +19,18 @@ async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &Ca
     }
 }
 
-async fn ask(address: &str, request: &str, body: &str) -> (u16, Value) {
+/// Returns the status and the body of the answer.
+pub(super) async fn exchange(address: &str, request: &str, headers: &str, body: &str) -> (u16, String) {
     let (mut stream, mut answer) = (tokio::net::TcpStream::connect(address).await.unwrap(), String::new());
-    let request = format!("{request} HTTP/1.0\r\nHost: {address}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    let request = format!("{request} HTTP/1.0\r\n{headers}\r\nContent-Length: {}\r\n\r\n{body}", body.len());
     stream.write_all(request.as_bytes()).await.unwrap();
     stream.read_to_string(&mut answer).await.unwrap();
-    (answer[9..12].parse().unwrap(), serde_json::from_str(answer.split_once("\r\n\r\n").unwrap().1).unwrap())
+    (answer[9..12].parse().unwrap(), answer.split_once("\r\n\r\n").unwrap().1.to_owned())
+}
+
+async fn ask(address: &str, request: &str, body: &str) -> (u16, Value) {
+    let (status, answer) = exchange(address, request, &format!("Host: {address}"), body).await;
+    (status, serde_json::from_str(&answer).unwrap())
 }
 
 fn query(schema: &str, properties: Value) -> String {

@@ -51,7 +51,7 @@ async fn a_customer_is_read_in_one_way_by_file_option_service_and_console() {
     let file = setup.file("list.json", &json!({"id": "s", "schema": "Person", "properties": properties}).to_string());
     setup.ok("FR", Operator, &["import", "ftm", &file]).await;
     let list = format!("ftm:{file}");
-    let read = List::official(&list.parse().unwrap(), comity_system::now()).unwrap();
+    let read = List::read(&list.parse().unwrap(), comity_system::now()).unwrap();
     let service = Service::new(Screening::new(vec![read], 80, comity_system::now()));
 
     let fields = [

@@ -33,7 +33,7 @@ const PARTIES: [&str; 11] = [
 static SCREENING: LazyLock<Screening> = LazyLock::new(|| {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, LISTED.trim()).unwrap();
-    let list = List::official(&format!("ftm:{}", file.path().display()).parse().unwrap(), Timestamp::MAX).unwrap();
+    let list = List::read(&format!("ftm:{}", file.path().display()).parse().unwrap(), Timestamp::MAX).unwrap();
     Screening::new(vec![list], comity_names::DEFAULT_MIN_SCORE, Timestamp::MAX)
 });
 

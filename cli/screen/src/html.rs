@@ -1,0 +1,142 @@
+//! The report of a screening as one page, and the form that asks for one. Neither loads or runs anything.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use askama::Template;
+use comity_core::Timestamp;
+use comity_core::edtf::DateRange;
+use comity_core::subject::{CountryCode, Identifier, SubjectKind, state_name};
+
+use crate::answer::{AlertStatus, Answer, ListHit};
+use crate::lists::ListInfo;
+use crate::receipt::WrittenReceipt;
+use crate::words::spaced;
+
+/// The most values of one field that are shown.
+const VALUES_MAX: usize = 12;
+
+/// The parts of a report that are about single customers.
+#[derive(Default)]
+pub struct Findings {
+    /// The hits to review, as HTML.
+    new: String,
+    still_open: String,
+    /// The customer, and what is said of it.
+    not_checked: Vec<(String, String)>,
+    dismissed: Vec<(String, String)>,
+    duties: BTreeSet<String>,
+}
+
+#[derive(Template)]
+#[template(path = "report.html")]
+pub struct ReportPage<'a> {
+    pub at: Timestamp,
+    /// The name of the file, or of the one customer.
+    pub screened: &'a str,
+    pub outcome: &'a str,
+    pub summary: &'a [String],
+    pub warnings: &'a [String],
+    pub lists: &'a [ListInfo],
+    pub min_score: u8,
+    pub receipt: Option<&'a WrittenReceipt>,
+    pub findings: &'a Findings,
+}
+
+#[derive(Template)]
+#[template(path = "form.html")]
+pub struct FormPage<'a> {
+    /// Why the last form was refused, and what it had.
+    pub problem: Option<&'a str>,
+    pub typed: &'a BTreeMap<String, String>,
+    pub warnings: &'a [String],
+    pub lists: &'a [ListInfo],
+    pub file_max_mb: usize,
+    pub has_receipts: bool,
+}
+
+#[derive(Template)]
+#[template(path = "hit.html")]
+struct HitSection<'a> {
+    answer: &'a Answer<'a>,
+    hit: &'a ListHit<'a>,
+}
+
+/// A field with the values of the customer and of the entry.
+type Comparison = (&'static str, [Vec<String>; 2]);
+
+impl Findings {
+    pub fn add(&mut self, answer: &Answer<'_>) -> askama::Result<()> {
+        for hit in &answer.hits {
+            let part = if hit.status == Some(AlertStatus::StillOpen) { &mut self.still_open } else { &mut self.new };
+            HitSection { answer, hit }.render_into(part)?;
+            self.duties.extend(hit.entry.duties());
+        }
+        let customer = || format!("{}: {}", answer.id, answer.name);
+        self.not_checked.extend(answer.not_checked_in_words().map(|cause| (customer(), cause)));
+        for (entry, why) in answer.dismissed.iter().filter_map(|hit| Some((hit.entry, hit.dismissal.as_ref()?))) {
+            let said = format!("Alert {} on {}:{}: {}", why.alert, entry.list, entry.record, why.in_words());
+            self.dismissed.push((customer(), said));
+        }
+        Ok(())
+    }
+}
+
+impl FormPage<'_> {
+    fn value(&self, field: &str) -> &str {
+        self.typed.get(field).map_or("", String::as_str)
+    }
+}
+
+impl HitSection<'_> {
+    fn comparisons(&self) -> Vec<Comparison> {
+        let Some(party) = self.answer.parties.get(self.hit.party.position) else { return Vec::new() };
+        let (customer, listed, primary) = (&party.customer, self.hit.subject, &self.hit.entry.primary_name);
+        let matched = self.hit.matched_name.as_ref().unwrap_or(primary);
+        let other_names = listed.names.iter().map(|it| it.full.clone()).filter(|it| it != matched).collect();
+        let kind = |kind: Option<SubjectKind>| Vec::from_iter(kind.map(|it| it.as_str().replace('_', " ")));
+        let is_kind_said = !listed.notes.iter().any(|it| it == comity_core::designation::Designation::KIND_NOT_SAID);
+        let dates = |dates: &[DateRange]| dates.iter().map(DateRange::in_words).collect();
+        let country = |code: &CountryCode| state_name(code.as_str()).unwrap_or(code.as_str()).to_owned();
+        let countries = listed.nationalities.iter().chain(listed.addresses.iter().flat_map(|it| &it.country));
+        let countries = BTreeSet::from_iter(countries.map(country)).into_iter().collect();
+        let number = |it: &Identifier| format!("{} {}", spaced(&it.kind), it.value);
+        let mut all = vec![
+            ("Name", [vec![customer.name.clone()], vec![matched.clone()]]),
+            ("Other names", [customer.aliases.clone(), other_names]),
+            ("Kind", [kind(customer.kind), kind(is_kind_said.then_some(listed.kind))]),
+            ("Date of birth", [dates(&customer.birth_dates), dates(&listed.birth_dates)]),
+            ("Place of birth", [Vec::new(), listed.birth_places.clone()]),
+            ("Country", [customer.countries.iter().map(country).collect(), countries]),
+            ("Numbers", [customer.identifiers.clone(), listed.identifiers.iter().map(number).collect()]),
+            ("Position", [Vec::new(), listed.positions.clone()]),
+        ];
+        all.retain(|(_, sides)| sides.iter().any(|values| !values.is_empty()));
+        for values in all.iter_mut().flat_map(|(_, sides)| sides).filter(|values| values.len() > VALUES_MAX) {
+            let more = values.drain(VALUES_MAX..).count();
+            values.push(format!("and {more} more"));
+        }
+        all
+    }
+
+    fn legal_acts(&self) -> BTreeSet<String> {
+        let acts = self.hit.entry.measures.iter().filter_map(|it| Some((it.state, it.legal_act.as_ref()?)));
+        acts.map(|(state, act)| state.map_or_else(|| act.clone(), |state| format!("{state}: {act}"))).collect()
+    }
+}
+
+/// A page in ASCII, because Windows PowerShell recodes what is redirected into a file.
+pub fn render(page: &impl Template) -> askama::Result<String> {
+    let mut ascii = String::new();
+    for character in page.render()?.chars() {
+        match character {
+            ' '..='~' | '\n' => ascii.push(character),
+            // These would reverse the text that follows a name.
+            '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => {}
+            _ if character.is_control() => ascii.push(' '),
+            _ => ascii.push_str(&format!("&#{};", u32::from(character))),
+        }
+    }
+    Ok(ascii)
+}

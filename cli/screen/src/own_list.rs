@@ -1,0 +1,120 @@
+//! Reads a firm's own list, with the reader of its customers.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::designation::Designation;
+use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Slug, Subject, SubjectKind};
+use comity_core::{Timestamp, counted};
+use comity_import::spreadsheet::{ColumnMap, SpreadsheetError};
+use comity_import::{Hints, ImportError, Progress};
+use comity_names::{Customer, DEFAULT_MIN_SCORE, NotChecked, Screener};
+
+use crate::answer::Unchecked;
+use crate::customers::{CustomerFile, CustomerRow, CustomersError};
+use crate::left_out::FilePart;
+use crate::list_version::{Content, FileTimes};
+use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
+
+impl List {
+    /// Reads an official list, or a firm's own.
+    ///
+    /// # Errors
+    /// Those of [`comity_import::read`], or a spreadsheet has no names.
+    pub fn read(file: &ListFile, now: Timestamp) -> Result<Self, CustomersError> {
+        match file.format {
+            ListFormat::Official(format) => Ok(Self::official(format, &file.path, now)?),
+            ListFormat::Spreadsheet => own(file, now),
+        }
+    }
+}
+
+fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
+    let before = FileTimes::of(&file.files());
+    let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &Hints::default(), &Progress::default())?;
+    let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
+    let without_lists = Screener::new(Vec::new());
+    for row in rows.by_ref() {
+        let CustomerRow { id, sheet, row, parties, unread, doubt } = row?.customer();
+        let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
+        let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
+        unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.as_str())));
+        for mut listed in parties.into_iter().map(|party| party.customer).filter(|it| !it.is_text) {
+            let cause = without_lists.screen(&listed, DEFAULT_MIN_SCORE).not_checked;
+            let cause = cause.filter(|it| *it != NotChecked::OneWord || listed.kind == Some(SubjectKind::Person));
+            if let Some(cause) = doubt.or(cause.map(Unchecked::Name)) {
+                note(cause.in_words());
+                left_out += 1;
+            }
+            listed.remove_false_dates(now);
+            // INVARIANT: a date that may be somebody else's excludes no customer.
+            listed.birth_dates.retain(|_| doubt.is_none() && !listed.shares_dates);
+            if cause != Some(NotChecked::TooLong) && !(listed.name.is_empty() && listed.identifiers.is_empty()) {
+                subjects.push((id.clone(), subject(listed)?));
+            }
+        }
+    }
+    if subjects.is_empty() {
+        return Err(SpreadsheetError::NoRows.into());
+    }
+    let (summary, entries) = (rows.finish(), entries(subjects)?);
+    let content = Content::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
+    let mut info = ListInfo::new(ListInfo::OWN, None, entries.len(), content, now);
+    info.left_out =
+        left_out + summary.left_out.iter().filter(|it| !matches!(it.part, FilePart::Column { .. })).count() as u64;
+    let problems = problems.into_iter().map(|(problem, (count, row, sheet))| {
+        format!("{}, first row {}{sheet}: {problem}", counted(count, "row"), row.unwrap_or_default())
+    });
+    let unread =
+        summary.left_out.iter().map(|it| format!("not read: {}. Names need a header such as `name`", it.place()));
+    info.notes = problems.chain(unread).collect();
+    Ok(List { info, entries })
+}
+
+/// A record without an id of its own gets one from its data, so that sorting the file changes no alert.
+fn entries(subjects: Vec<(Option<String>, Subject)>) -> Result<Vec<(Entry, Subject)>, ImportError> {
+    let (list, mut ids) = (slug(ListInfo::OWN)?, BTreeSet::new());
+    let repeated =
+        BTreeSet::from_iter(subjects.iter().filter_map(|it| it.0.clone()).filter(|id| !ids.insert(id.clone())));
+    let by_record = BTreeMap::from_iter(subjects.into_iter().map(|(id, subject)| match id {
+        Some(id) if !repeated.contains(&id) => (id, subject),
+        id => (format!("{}{:.16}", id.map(|id| id + "-").unwrap_or_default(), digest(&subject).to_string()), subject),
+    }));
+    let entry = |record, subject: &Subject| Entry {
+        list: list.clone(),
+        record,
+        primary_name: subject.primary_name().to_owned(),
+        former: false,
+        measures: vec![StateMeasure { state: None, imposes: Vec::new(), begins: None, legal_act: None }],
+        merged: Vec::new(),
+        other_text: digest(&()),
+    };
+    Ok(by_record.into_iter().map(|(record, subject)| (entry(record, &subject), subject)).collect())
+}
+
+fn subject(listed: Customer) -> Result<Subject, ImportError> {
+    let Customer { name, aliases, kind, mut birth_dates, countries, identifiers, .. } = listed;
+    let (kind, number) = (kind.or((!birth_dates.is_empty()).then_some(SubjectKind::Person)), slug("identifier")?);
+    // The two readings of 04/03/1961 must not make a hit certain.
+    if birth_dates.len() > 1 {
+        for date in birth_dates.iter_mut().filter(|it| it.span().0 == it.span().1) {
+            *date = PartialDate::new(date.from.year(), None, None, false).map_or(*date, DateRange::single);
+        }
+        birth_dates.dedup();
+    }
+    let named = |full, kind| Name { full, kind, quality: NameQuality::Strong, script: None, language: None };
+    let aliases = aliases.into_iter().map(|alias| named(alias, NameKind::Alias));
+    let identifier = |value| Identifier { kind: number.clone(), value, country: None, scheme: None };
+    Ok(Subject {
+        names: [named(name, NameKind::Primary)].into_iter().chain(aliases).collect(),
+        birth_dates,
+        identifiers: identifiers.into_iter().map(identifier).collect(),
+        addresses: countries.into_iter().map(|it| Address { country: Some(it), ..Address::default() }).collect(),
+        notes: Vec::from_iter(kind.is_none().then(|| Designation::KIND_NOT_SAID.to_owned())),
+        ..Subject::new(kind.unwrap_or(SubjectKind::Organization))
+    })
+}
+
+fn slug(code: &str) -> Result<Slug, ImportError> {
+    code.parse().map_err(|_| ImportError::Files { expected: "a known code", found: code.to_owned() })
+}

@@ -1,0 +1,43 @@
+//! `--list spreadsheet:PATH`.
+
+use super::receipts::{verify, with_receipt};
+use super::*;
+
+const LIST: &str = "--list spreadsheet:~/own.csv";
+
+fn write(home: &TempDir, rows: &[&str]) {
+    fs::write(home.path().join("own.csv"), format!("Ref;Full name;DOB;Passport\n{}\n", rows.join("\n"))).unwrap();
+}
+
+#[tokio::test]
+async fn its_rows_are_found_with_or_without_a_kind_and_keep_their_alerts_when_sorted() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let mut rows =
+        ["F1;Tolan Verikadze;;N4478821", ";Zarvand Solvents;;", "F2;Rim Sarvoni;04/03/1970;", "F2;Ilka Pemberly;;"];
+    let customers = "id,name,kind,dob,passport\na,Verikadse Tolan,person,,N4478821\n\
+        b,Zarvand Solvents Ltd,organization,,\nc,Rim Sarvoni,,1970-04-03,\nd,Ilka Pemberly,,,\ne,Rim Sarvoni,,1999,\n";
+    write(&home, &rows);
+    let results = with_receipt(&home, customers, LIST).await.1;
+    let verdicts: Value = results["customers"].as_array().unwrap().iter().map(|it| it["verdict"].clone()).collect();
+    assert_eq!(verdicts, json!(["certain", "possible", "possible", "possible", "none"]));
+    assert_eq!(results["customers"][0]["hits"][0]["record"], "F1");
+    assert_eq!(verify(&home, &results, customers, &format!("--key ~/key {LIST}")).await.0, Exit::Ok);
+    rows.reverse();
+    write(&home, &rows);
+    assert_eq!(with_receipt(&home, customers, LIST).await.1["customers"], results["customers"]);
+}
+
+#[tokio::test]
+async fn a_row_that_can_match_nobody_is_named_and_an_empty_list_is_refused() {
+    let home = published();
+    for (rows, expected, words) in [
+        (&["F1;Tolan Verikadze;;", "F2;Zarvand;;"][..], Exit::Ok, ""),
+        (&["F1;Tolan Verikadze;;", "F2;J#rgen M#ller;;"], Exit::Incomplete, "own: 1 row, first row 3"),
+        (&[], Exit::Error, "own.csv"),
+    ] {
+        write(&home, rows);
+        let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("--strict {LIST}")).await;
+        assert!(exit == expected && said.err().contains(words), "{}", said.err());
+    }
+}

@@ -1,0 +1,59 @@
+//! The page of `--serve`.
+
+use super::daily::{TWO, decide, first_day};
+use super::receipts::RECEIPTS;
+use super::service::{exchange, serving};
+use super::*;
+
+const OWN: &str = "Host: localhost:8\r\nOrigin: http://localhost:8";
+
+async fn post(address: &str, headers: &str, fields: &[(&str, &str)]) -> (u16, String) {
+    let part = |(name, value): &(&str, &str)| {
+        format!("--B\r\nContent-Disposition: form-data; name=\"{name}\"; filename=\"ours.csv\"\r\n\r\n{value}\r\n")
+    };
+    let body = fields.iter().map(part).collect::<String>() + "--B--\r\n";
+    exchange(address, "POST /", &format!("{headers}\r\nContent-Type: multipart/form-data; boundary=B"), &body).await
+}
+
+#[tokio::test]
+async fn another_host_name_and_another_sites_form_are_refused() {
+    serving(&published(), "", async |address, _| {
+        for (host, expected) in [("[::1]:8", 200), (address, 200), ("localhost.bank.example", 421), ("", 421)] {
+            assert_eq!(exchange(address, "GET /", &format!("Host: {host}"), "").await.0, expected, "{host}");
+        }
+        for (headers, expected) in [
+            (OWN, 200),
+            ("Host: localhost:8", 403),
+            ("Host: localhost:8\r\nOrigin: null", 403),
+            ("Host: localhost:8\r\nOrigin: http://localhost:9", 403),
+            (&format!("{OWN}\r\nSec-Fetch-Site: cross-site"), 403),
+            ("Host: bank.example\r\nOrigin: http://bank.example", 421),
+        ] {
+            assert_eq!(post(address, headers, &[("name", "Ada Tern")]).await.0, expected, "{headers}");
+        }
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn a_form_gets_a_report_with_the_decisions_of_the_moment_or_the_cause_of_its_refusal() {
+    let home = published();
+    let hit = first_day(&home).await.1;
+    serving(&home, RECEIPTS, async |address, _| {
+        assert!(post(address, OWN, &[("customers", TWO)]).await.1.contains("1 customer to review"));
+        decide(&home, "dismiss", &hit).await;
+        for (fields, expected, words) in [
+            (&[("customers", TWO)][..], 200, "1 dismissed"),
+            (&[("name", "Oskar Dravenne"), ("birth_date", "4 March 1961"), ("id", "K1")], 200, "1 dismissed"),
+            (&[("name", "Ada Tern"), ("country", "")], 200, "SHA-256"),
+            (&[("name", "Ada Tern"), ("country", "Atlantis")], 422, "value=\"Atlantis\""),
+            (&[("customers", "a,b\n1,2\n")], 422, "ours.csv"),
+            (&[("customers", TWO), ("customers", TWO)], 400, "Nobody was screened"),
+            (&[("customers", &"a".repeat((10 << 20) + 1))], 413, "more than 10 MB"),
+        ] {
+            let (status, page) = post(address, OWN, fields).await;
+            assert!(status == expected && page.contains(words), "{words}: {page}");
+        }
+    })
+    .await;
+}
