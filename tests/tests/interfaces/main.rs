@@ -9,5 +9,6 @@ mod manual;
 mod matrix;
 mod recovery;
 mod released;
+mod screening_page;
 #[path = "../support/mod.rs"]
 mod support;

@@ -2,7 +2,7 @@
 
 mod acknowledge;
 mod approvers;
-mod browser;
+pub mod browser;
 mod cases;
 mod consequences;
 mod conversation;
