@@ -60,10 +60,11 @@ pub(super) fn run(options: &ScreenOptions) -> Result<(Vec<Row>, Vec<String>), Pr
     let folder = tempfile::tempdir()?;
     let file = folder.path().join("customers.csv");
     write_customers(&file, 1)?;
-    let ready = screen("ready", &file, 1)?;
+    let ready = screen("ready", &file, 1, &[])?;
     let sample = write_customers(&file, options.customers as usize)?;
     note(&format!("screen: {} customers", options.customers));
-    let all = screen("customers", &file, options.customers.into())?;
+    let all = screen("customers", &file, options.customers.into(), &[])?;
+    let since = since(folder.path(), &file, options.customers.into())?;
     let cpu_us = all.cpu_us_op - ready.cpu_us_op / all.operations as f64;
 
     let listed = listed_names()?;
@@ -84,7 +85,7 @@ pub(super) fn run(options: &ScreenOptions) -> Result<(Vec<Row>, Vec<String>), Pr
         None => "rapidfuzz was not measured: pip install rapidfuzz numpy, or use --python".to_owned(),
     });
     lines.push(service::measure(command()?, &sample)?);
-    Ok((vec![ready, all], lines))
+    Ok((vec![ready, all, since], lines))
 }
 
 /// One in fifty is listed. The others get their first word from another customer of their culture. Returns the first names.
@@ -122,9 +123,19 @@ fn command() -> Result<Command, Problem> {
     Ok(command)
 }
 
-fn screen(case: &str, customers: &Path, operations: u64) -> Result<Row, Problem> {
+/// The second of two runs with receipts, which is compared with the first.
+fn since(folder: &Path, customers: &Path, operations: u64) -> Result<Row, Problem> {
+    let (key, receipts) = (folder.join("key"), folder.join("receipts"));
+    Command::new(std::env::current_exe()?).args([COMMAND, "screen", "key"]).arg(&key).output()?;
+    let mut options = vec![format!("--key={}", key.display()), format!("--receipts={}", receipts.display())];
+    screen("receipt", customers, operations, &options)?;
+    options.push(format!("--since={}", receipts.read_dir()?.next().ok_or("no receipt")??.path().display()));
+    screen("since", customers, operations, &options)
+}
+
+fn screen(case: &str, customers: &Path, operations: u64, more: &[String]) -> Result<Row, Problem> {
     let mut command = command()?;
-    command.args(["-o", "jsonl", "--customers"]).arg(customers);
+    command.args(["-o", "jsonl", "--customers"]).arg(customers).args(more);
     let (begin, before, mut rss_mb) = (Instant::now(), children_cpu_seconds(), 0.0);
     let mut child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
     while child.try_wait()?.is_none() {
