@@ -128,10 +128,6 @@ impl Decisions {
         Ok(lines)
     }
 
-    pub fn has_confirmations(&self) -> bool {
-        self.in_force.keys().any(|(kind, _)| *kind == DecisionKind::Confirmation)
-    }
-
     pub(crate) fn get(&self, kind: DecisionKind, alert: Alert) -> Option<&Decision> {
         self.in_force.get(&(kind, alert))
     }

@@ -6,8 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
 use comity_core::Timestamp;
+use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{CountryCode, Identifier, SubjectKind, state_name};
+use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};
 use crate::lists::ListInfo;
@@ -26,6 +28,7 @@ pub struct Findings {
     /// The customer, and what is said of it.
     not_checked: Vec<(String, String)>,
     dismissed: Vec<(String, String)>,
+    namesakes: Vec<(String, String)>,
     duties: BTreeSet<String>,
 }
 
@@ -75,6 +78,7 @@ impl Findings {
         }
         let customer = || format!("{}: {}", answer.id, answer.name);
         self.not_checked.extend(answer.not_checked_in_words().map(|cause| (customer(), cause)));
+        self.namesakes.extend(answer.namesakes_in_words().map(|words| (customer(), words)));
         for (entry, why) in answer.dismissed.iter().filter_map(|hit| Some((hit.entry, hit.dismissal.as_ref()?))) {
             let said = format!("Alert {} on {}:{}: {}", why.alert, entry.list, entry.record, why.in_words());
             self.dismissed.push((customer(), said));
@@ -96,7 +100,7 @@ impl HitSection<'_> {
         let matched = self.hit.matched_name.as_ref().unwrap_or(primary);
         let other_names = listed.names.iter().map(|it| it.full.clone()).filter(|it| it != matched).collect();
         let kind = |kind: Option<SubjectKind>| Vec::from_iter(kind.map(|it| it.as_str().replace('_', " ")));
-        let is_kind_said = !listed.notes.iter().any(|it| it == comity_core::designation::Designation::KIND_NOT_SAID);
+        let is_kind_said = !listed.notes.iter().any(|it| it == Designation::KIND_NOT_SAID || it == ANY_KIND);
         let dates = |dates: &[DateRange]| dates.iter().map(DateRange::in_words).collect();
         let country = |code: &CountryCode| state_name(code.as_str()).unwrap_or(code.as_str()).to_owned();
         let countries = listed.nationalities.iter().chain(listed.addresses.iter().flat_map(|it| &it.country));

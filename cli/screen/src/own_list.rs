@@ -2,17 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Slug, Subject, SubjectKind};
 use comity_core::{Timestamp, counted};
 use comity_import::spreadsheet::{ColumnMap, SpreadsheetError};
 use comity_import::{Hints, ImportError, Progress};
-use comity_names::{Customer, DEFAULT_MIN_SCORE, NotChecked, Screener};
+use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, Screener, joint_parties};
 
 use crate::answer::Unchecked;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
-use crate::left_out::FilePart;
 use crate::list_version::{Content, FileTimes};
 use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
 
@@ -39,17 +37,29 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
         unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.as_str())));
-        for mut listed in parties.into_iter().map(|party| party.customer).filter(|it| !it.is_text) {
-            let cause = without_lists.screen(&listed, DEFAULT_MIN_SCORE).not_checked;
-            let cause = cause.filter(|it| *it != NotChecked::OneWord || listed.kind == Some(SubjectKind::Person));
+        for mut listed in parties.into_iter().map(|party| party.customer) {
+            if listed.is_text {
+                note("names in a text are not read".to_owned());
+                left_out += 1;
+                continue;
+            }
+            listed.remove_false_dates(now);
+            let as_kind =
+                |kind| without_lists.screen(&Customer { kind, ..listed.clone() }, DEFAULT_MIN_SCORE).not_checked;
+            let cause = as_kind(likely_kind(&listed));
             if let Some(cause) = doubt.or(cause.map(Unchecked::Name)) {
                 note(cause.in_words());
                 left_out += 1;
+            } else if listed.kind.is_none() && as_kind(Some(SubjectKind::Person)) == Some(NotChecked::OneWord) {
+                note(Unchecked::Name(NotChecked::OneWord).in_words());
             }
-            listed.remove_false_dates(now);
+            let mut joint = joint_parties(&listed);
             // INVARIANT: a date that may be somebody else's excludes no customer.
-            listed.birth_dates.retain(|_| doubt.is_none() && !listed.shares_dates);
-            if cause != Some(NotChecked::TooLong) && !(listed.name.is_empty() && listed.identifiers.is_empty()) {
+            listed.birth_dates.retain(|_| doubt.is_none() && !listed.shares_dates && joint.is_empty());
+            joint.retain(|party| !listed.aliases.contains(party));
+            listed.aliases.extend(joint);
+            let is_empty = listed.name.is_empty() && listed.aliases.is_empty() && listed.identifiers.is_empty();
+            if cause != Some(NotChecked::TooLong) && !is_empty {
                 subjects.push((id.clone(), subject(listed)?));
             }
         }
@@ -60,8 +70,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let (summary, entries) = (rows.finish(), entries(subjects)?);
     let content = Content::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
     let mut info = ListInfo::new(ListInfo::OWN, None, entries.len(), content, now);
-    info.left_out =
-        left_out + summary.left_out.iter().filter(|it| !matches!(it.part, FilePart::Column { .. })).count() as u64;
+    info.left_out = left_out + summary.left_out.len() as u64;
     let problems = problems.into_iter().map(|(problem, (count, row, sheet))| {
         format!("{}, first row {}{sheet}: {problem}", counted(count, "row"), row.unwrap_or_default())
     });
@@ -92,9 +101,13 @@ fn entries(subjects: Vec<(Option<String>, Subject)>) -> Result<Vec<(Entry, Subje
     Ok(by_record.into_iter().map(|(record, subject)| (entry(record, &subject), subject)).collect())
 }
 
+fn likely_kind(listed: &Customer) -> Option<SubjectKind> {
+    listed.kind.or((!listed.birth_dates.is_empty()).then_some(SubjectKind::Person))
+}
+
 fn subject(listed: Customer) -> Result<Subject, ImportError> {
+    let (likely, number) = (likely_kind(&listed), slug("identifier")?);
     let Customer { name, aliases, kind, mut birth_dates, countries, identifiers, .. } = listed;
-    let (kind, number) = (kind.or((!birth_dates.is_empty()).then_some(SubjectKind::Person)), slug("identifier")?);
     // The two readings of 04/03/1961 must not make a hit certain.
     if birth_dates.len() > 1 {
         for date in birth_dates.iter_mut().filter(|it| it.span().0 == it.span().1) {
@@ -110,8 +123,8 @@ fn subject(listed: Customer) -> Result<Subject, ImportError> {
         birth_dates,
         identifiers: identifiers.into_iter().map(identifier).collect(),
         addresses: countries.into_iter().map(|it| Address { country: Some(it), ..Address::default() }).collect(),
-        notes: Vec::from_iter(kind.is_none().then(|| Designation::KIND_NOT_SAID.to_owned())),
-        ..Subject::new(kind.unwrap_or(SubjectKind::Organization))
+        notes: Vec::from_iter(kind.is_none().then(|| ANY_KIND.to_owned())),
+        ..Subject::new(likely.unwrap_or(SubjectKind::Organization))
     })
 }
 

@@ -22,7 +22,8 @@ pub(super) struct DecideOptions {
     #[arg(long, value_name = "TEXT", value_parser = text)]
     reason: String,
     /// Who has decided it
-    #[arg(long, value_name = "NAME", value_parser = text, env = if cfg!(windows) { "USERNAME" } else { "USER" }, hide_env_values = true)]
+    #[arg(long, value_name = "NAME", value_parser = text)]
+    #[arg(env = if cfg!(windows) { "USERNAME" } else { "USER" }, hide_env_values = true)]
     by: String,
     /// Take the decisions back, so that these are undecided hits again
     #[arg(long)]

@@ -20,7 +20,7 @@ use crate::page::{one_line, table};
 const HEADINGS: [&str; 7] = ["CUSTOMER", "VERDICT", "SCORE", "ENTRY", "LISTED NAME", "REASONS", "MEASURES"];
 const CSV_HEADER: [&str; 10] =
     ["id", "customer", "verdict", "score", "entry", "listed_name", "reasons", "measures", "requires", "primary_name"];
-/// The further columns with a receipt. The last two appear only once they are used, for programs that count columns.
+/// The further columns with a receipt. The last two appear only with `--since`, for programs that count columns.
 const CSV_REVIEW: [&str; 4] = ["alert", "dismissal", "confirmation", "status"];
 /// After so many rows a new table begins, because a table is in memory until its last row.
 const TABLE_ROWS: usize = 1_000;
@@ -82,7 +82,7 @@ impl<'a> Report<'a> {
     ) -> Result<Self, Failure> {
         heading.warnings.iter().for_each(|warning| output.note(&format!("warning: {}", one_line(warning))));
         let (lists, min_score) = (screening.lists(), f64::from(screening.min_score()) / 100.0);
-        let review_columns = receipt.map_or(0, |it| if it.tracks_alerts() { CSV_REVIEW.len() } else { 2 });
+        let review_columns = receipt.map_or(0, |it| if it.has_baseline() { CSV_REVIEW.len() } else { 2 });
         let settings = Settings { lists, matcher: MATCHER_VERSION, min_score, owners_checked: false };
         let start = match output.format() {
             Format::Table | Format::Html | Format::Jsonl => String::new(),

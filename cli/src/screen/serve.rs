@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_screen::yente::Service;
-use comity_screen::{FileSettings, Screening};
+use comity_screen::{FileSettings, ListFormat, Screening};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
@@ -52,7 +52,11 @@ pub(super) async fn run(
         // An unfinished receipt leaves no file, and shows that one can be written.
         receipts.begin(served.borrow().service.screening(), None, (comity_system::now(), FileSettings::default()))?;
     }
-    let routes = router(served.subscribe(), hosts).merge(page::router(served.subscribe(), hosts, receipts));
+    // Unlike the others, a firm's own list is not public.
+    let has_own_list = options.files()?.iter().any(|file| file.format == ListFormat::Spreadsheet);
+    let local = ["localhost".to_owned(), "[::1]".to_owned(), address.ip().to_string()];
+    let routes = router(served.subscribe(), if hosts.is_empty() && has_own_list { &local } else { hosts })
+        .merge(page::router(served.subscribe(), hosts, receipts));
     let listener = TcpListener::bind(address).await.map_err(failed)?;
     let url = format!("http://{}", listener.local_addr().map_err(failed)?);
     session.output.show(&BTreeMap::from([("address", &url)]), |_| format!("Serving at {url}. Ctrl-C stops it."))?;

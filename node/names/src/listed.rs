@@ -63,6 +63,9 @@ pub(crate) struct Names<'a> {
     by_letters: &'a Table,
 }
 
+/// The note of a subject whose names are compared as those of every kind.
+pub const ANY_KIND: &str = "It may be a person, an organisation, a ship or an aircraft.";
+
 impl NameIndex {
     /// Adds the next subject.
     pub fn add(&mut self, subject: &Subject) {
@@ -73,8 +76,14 @@ impl NameIndex {
             self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
         }
         let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
-        self.without_kind.extend(may_be_person.then_some(self.subjects as usize));
+        let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);
+        self.without_kind.extend((may_be_person || is_of_any_kind).then_some(self.subjects as usize));
         for (name, position) in subject.names.iter().zip(0..) {
+            for class in Class::ALL.into_iter().filter(|class| is_of_any_kind && *class != Class::of(subject.kind)) {
+                if class != Class::Person || may_be_of_person(&name.full) {
+                    self.add_text(class, &name.full, position, true);
+                }
+            }
             let plain = remarks::names_in(&name.full);
             plain.iter().for_each(|plain| self.add_text(Class::of(subject.kind), plain, position, true));
             for text in plain.iter().chain([&name.full]).filter(|text| may_be_person && may_be_of_person(text)) {
@@ -174,7 +183,7 @@ impl<'a> Names<'a> {
 }
 
 /// Read as a person's, a company's name could lack its rare words at little cost.
-fn may_be_of_person(text: &str) -> bool {
+pub(crate) fn may_be_of_person(text: &str) -> bool {
     let name = Name::new(tokens(text), Class::Organization);
     let is_of_firms =
         |term: &&Term| term.word.letters.len() > 2 && !Class::Person.counts().is_frequent(&term.word.letters);

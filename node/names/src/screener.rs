@@ -11,7 +11,7 @@ use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{has_wrong_encoding, is_garbled};
 use crate::holders::{self, Asked};
 use crate::letters::{Script, tokens};
-use crate::listed::{NameIndex, Place};
+use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::name::{Class, Name, WORDS_MAX};
 use crate::verdict::{Finding, NotChecked, Reason};
 use crate::{inside, minor_words, number};
@@ -72,6 +72,16 @@ impl Screener {
     pub fn screen(&self, customer: &Customer, min_score: u8) -> Finding {
         self.index.leads(customer, min_score).finding(customer, |at| self.subjects.get(at))
     }
+}
+
+/// Each party of a name such as `Hans & Grete Vollmer`. Empty if it names one.
+pub fn joint_parties(customer: &Customer) -> Vec<String> {
+    let is_party = |it: &Asked<'_>| match it.class {
+        Some(class) => customer.kind.is_none_or(|kind| Class::of(kind) == class) && may_be_of_person(&it.text),
+        None => true,
+    };
+    let parties = holders::other_names(customer).into_iter().filter(|it| it.is_holder && is_party(it));
+    parties.map(|it| it.text.into_owned()).collect()
 }
 
 impl NameIndex {

@@ -20,7 +20,8 @@ const LOSS_MAX_PERCENT: u64 = 5;
 /// An earlier screening, and what the present one has found again so far.
 pub struct Baseline {
     run: Run,
-    hits: BTreeMap<Alert, HitLine>,
+    /// Each hit, and in how many rows it has yet to come. Customers can share a placeholder as their id.
+    hits: BTreeMap<Alert, (HitLine, i64)>,
     /// The open alerts that were not found again, with their customers.
     missing: BTreeMap<Alert, Hex32>,
     /// The customers with a hit that were not checked again with the same data.
@@ -58,7 +59,7 @@ impl Baseline {
         while let Some(line) = receipt.next_customer()? {
             checked_before += u64::from(!line.not_checked);
             missing.extend(line.hits.iter().filter(|hit| !hit.dismissed).map(|hit| (hit.alert, line.customer)));
-            hits.extend(line.hits.into_iter().map(|hit| (hit.alert, hit)));
+            line.hits.into_iter().for_each(|hit| hits.entry(hit.alert).or_insert((hit, 0)).1 += 1);
         }
         let absent = missing.values().copied().collect();
         Ok(Self { run: receipt.run, hits, missing, absent, checked_before, checked: 0, new: 0, still_open: 0 })
@@ -78,9 +79,11 @@ impl Baseline {
             if now.dismissed {
                 continue;
             }
-            let is_same =
-                |then: &HitLine| !then.dismissed && (then.measures, then.undone) == (now.measures, now.undone);
-            let (status, count) = match answer.has_id && self.hits.get(&now.alert).is_some_and(is_same) {
+            let is_same = |(then, rows): &mut (HitLine, i64)| {
+                *rows -= 1;
+                *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (now.measures, now.undone)
+            };
+            let (status, count) = match answer.has_id && self.hits.get_mut(&now.alert).is_some_and(is_same) {
                 true => (AlertStatus::StillOpen, &mut self.still_open),
                 false => (AlertStatus::New, &mut self.new),
             };
@@ -119,7 +122,7 @@ impl Baseline {
         if now.min_score > self.run.min_score {
             warnings.push(format!("--min-score was {} before, so fewer hits are found now", self.run.min_score));
         }
-        if self.hits.values().any(|hit| hit.measures.is_none()) {
+        if self.hits.values().any(|(hit, _)| hit.measures.is_none()) {
             warnings.push("a receipt of 0.4.0 does not record measures, so all alerts count as new".to_owned());
         }
         warnings

@@ -75,9 +75,9 @@ impl ReceiptWriter {
         &self.folder
     }
 
-    /// Whether hits can have a status or a confirmation.
-    pub fn tracks_alerts(&self) -> bool {
-        self.baseline.is_some() || self.decisions.has_confirmations()
+    /// Whether hits get a status.
+    pub fn has_baseline(&self) -> bool {
+        self.baseline.is_some()
     }
 
     /// Records an answer, gives its hits their codes, decisions and status, and moves the dismissed ones out of them.

@@ -73,6 +73,9 @@ async fn an_undone_dismissal_and_a_hit_without_an_id_are_new() {
         assert_eq!(next_day(&home, last, TWO).await, json!(expected), "{verbs:?}");
     }
     assert_eq!(verify(&home, last, TWO, "--key ~/key").await.0, Exit::Ok);
+    for expected in [[10, 1, 1, 0], [0, 0, 2, 0]] {
+        assert_eq!(next_day(&home, last, &format!("{TWO}K1,Oskar Dravenne,1961-03-04\n")).await, json!(expected));
+    }
     for gone in [1, 0] {
         assert_eq!(next_day(&home, last, "name\nOskar Dravenne\n").await, json!([10, 1, 0, gone]));
     }

@@ -1,6 +1,7 @@
 //! `--list spreadsheet:PATH`.
 
 use super::receipts::{verify, with_receipt};
+use super::service::{exchange, serving};
 use super::*;
 
 const LIST: &str = "--list spreadsheet:~/own.csv";
@@ -34,10 +35,27 @@ async fn a_row_that_can_match_nobody_is_named_and_an_empty_list_is_refused() {
     for (rows, expected, words) in [
         (&["F1;Tolan Verikadze;;", "F2;Zarvand;;"][..], Exit::Ok, ""),
         (&["F1;Tolan Verikadze;;", "F2;J#rgen M#ller;;"], Exit::Incomplete, "own: 1 row, first row 3"),
+        (&["F1;Verikadze;1970;"], Exit::Incomplete, "one word"),
         (&[], Exit::Error, "own.csv"),
     ] {
         write(&home, rows);
         let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("--strict {LIST}")).await;
         assert!(exit == expected && said.err().contains(words), "{}", said.err());
     }
+}
+
+#[tokio::test]
+async fn a_row_without_a_kind_may_be_a_ship_a_company_or_several_people_and_no_web_page_reads_it() {
+    let home = published();
+    write(&home, &["1;Ocean Zorvex;;", "2;Quelmar Shipping Ltd;2001-03-15;", "3;Ilka und Tolan Verikadze;1970;"]);
+    let customers = "name,kind,dob\nMV Ocean Zorveks,vessel,\nKuelmar Shipping Limited,organization,\n\
+        Ilka Verikadze,person,1950\nTolan Verikadze,person,1950\n";
+    let said = screen(&home, customers, LIST).await.1.out();
+    assert!(said.contains("4 customers: 4 possible."), "{said}");
+    serving(&home, LIST, async |address, _| {
+        for (host, expected) in [(address, 200), ("other.example", 421)] {
+            assert_eq!(exchange(address, "GET /entities/own:1", &format!("Host: {host}"), "").await.0, expected);
+        }
+    })
+    .await;
 }
