@@ -123,7 +123,10 @@ impl Records {
     ) -> Result<Vec<RecordView>, AppError> {
         /// The records of an answer can arrive so much later than the answer itself.
         const DELAY_MAX_S: i64 = 600;
-        let is_answer = |it: &RecordView| matches!(it.body(), Some(ReadBody::InquiryReply(reply)) if reply.about == id && !reply.declined);
+        let is_answer = |it: &RecordView| match it.body() {
+            Some(ReadBody::InquiryReply(reply)) => reply.about == id && !reply.declined,
+            _ => false,
+        };
         let answers = self.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
         let came_with = |record: &RecordView, answer: &RecordView| {
             let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };

@@ -11,15 +11,22 @@ texts! { pub(in crate::pages) struct Words {
     draft: "Draft", "Brouillon";
     replied: "Replies: {} of {}", "Réponses : {} sur {}";
     not_sent: "Not sent", "Non transmise";
-    not_sent_note: "Your sharing policy does not allow it, the share has ended, or that node needs an upgrade.", "Votre politique de partage ne le permet pas, le partage a pris fin ou ce nœud doit être mis à jour.";
+    not_sent_note: "Your sharing policy does not allow it, the share has ended, or that node needs an upgrade.",
+        "Votre politique de partage ne le permet pas, le partage a pris fin ou ce nœud doit être mis à jour.";
     waiting: "Awaiting a reply", "En attente de réponse";
     reply_not_sent: "Reply not delivered", "Réponse non transmise";
-    reply_not_sent_note: "Your reply was approved, but the requester cannot see it. Ask your policy officer whether replies are allowed.", "Votre réponse a été approuvée, mais le demandeur n’y a pas accès. Demandez à votre responsable des politiques de partage si les réponses sont autorisées.";
+    reply_not_sent_note: "Your reply was approved, but the requester cannot see it. Ask your policy officer whether \
+        replies are allowed.",
+        "Votre réponse a été approuvée, mais le demandeur n’y a pas accès. Demandez à votre responsable des \
+        politiques de partage si les réponses sont autorisées.";
     declined: "Declined", "Déclinée";
     answered: "Answered", "Documents communiqués";
     taken_back: "Your ministry has withdrawn this request.", "Votre ministère a retiré cette demande.";
     fitting: "Records that may fit", "Documents susceptibles de correspondre";
-    fitting_note: "Nobody outside your ministry learns of this list. It has only records that you are cleared for, found by entry, date and country. Names are not compared.", "Nul n’a connaissance de cette liste hors de votre ministère. Elle ne contient que les documents auxquels votre habilitation donne accès, trouvés par inscription, date et pays. Les noms ne sont pas comparés.";
+    fitting_note: "Nobody outside your ministry learns of this list. It has only records that you are cleared for, \
+        found by entry, date and country. Names are not compared.",
+        "Nul n’a connaissance de cette liste hors de votre ministère. Elle ne contient que les documents auxquels \
+        votre habilitation donne accès, trouvés par inscription, date et pays. Les noms ne sont pas comparés.";
     originator: "Originator", "Émetteur";
     marking: "Marking", "Marquage";
     answer: "Answer with records", "Répondre par des documents";
