@@ -130,7 +130,9 @@ impl Releases {
         let is_own_record = release.record.originator() == self.member;
         match (release.state, own_request) {
             // That this ministry has lost its copy says nothing about the recipient's.
-            (ReleaseState::Granted, _) if is_own_record && !self.is_held(release.record) => Status::Lapsed,
+            (ReleaseState::Granted | ReleaseState::Ended, _) if is_own_record && !self.is_held(release.record) => {
+                Status::Lapsed
+            }
             (ReleaseState::Granted, _) => Status::Granted,
             (ReleaseState::Refused, _) => Status::Refused,
             (ReleaseState::Ended, _) => Status::Expired,
