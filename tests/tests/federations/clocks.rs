@@ -75,10 +75,16 @@ async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
 async fn a_majority_that_pushes_list_time_ahead_is_reported_by_the_others() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = Timestamp::from_jiff(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24));
-    for liar in ["FR", "DE"] {
-        let host = setup.federation.host(liar).unwrap();
-        attest_support(&setup.federation, host, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
-    }
+    // The first liar's honest node can correct its lie before the second one comes.
+    wait_until("both lies in a row", async || {
+        for liar in ["FR", "DE"] {
+            let host = setup.federation.host(liar).unwrap();
+            attest_support(&setup.federation, host, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
+        }
+        let status = setup.runner.json(&setup.context("CA", Role::Admin), &["node", "status"]).await;
+        status.is_ok_and(|status| status["warnings"].to_string().contains("LIST_TIME_AHEAD"))
+    })
+    .await;
     let said = warning(&setup, "CA", "LIST_TIME_AHEAD").await;
     assert!(said.starts_with("list time is 24 h ahead of this node's clock"), "{said}");
 }
