@@ -33,7 +33,7 @@ pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListIn
 pub use self::party::{InvalidField, Party, PartyField, Role};
 pub use self::receipt::{
     Baseline, Changes, Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, WrittenReceipt,
-    has_receipts,
+    has_receipts, unknown_alerts,
 };
 pub use self::screening::{LOWEST_MIN_SCORE, Screening};
 pub use self::typed::birth_dates;

@@ -4,11 +4,13 @@
 //! INVARIANT: a receipt names neither a customer nor an entry. The entry of a hit would tell the customer's name.
 
 mod baseline;
+mod folder;
 mod lines;
 mod reader;
 mod writer;
 
 pub use self::baseline::{Baseline, Changes};
+pub use self::folder::{has_receipts, unknown_alerts};
 pub use self::lines::{FileSettings, Run};
 pub use self::reader::{Difference, InvalidReceipt, Receipt};
-pub use self::writer::{ReceiptWriter, WrittenReceipt, has_receipts};
+pub use self::writer::{ReceiptWriter, WrittenReceipt};

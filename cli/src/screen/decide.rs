@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_screen::{Alert, Decision, DecisionKind, Decisions, DecisionsError, has_receipts};
+use comity_screen::{Alert, Decision, DecisionKind, Decisions, DecisionsError, has_receipts, unknown_alerts};
 
 use crate::failure::Failure;
 use crate::output::Output;
@@ -42,6 +42,13 @@ pub(super) fn run(kind: DecisionKind, options: &DecideOptions, output: &mut Outp
     if !has_receipts(receipts) {
         return Err(Failure::error(format!("{} has no receipts", receipts.display()))
             .next("name the folder that you gave to `comity screen --receipts`"));
+    }
+    // The receipt of an alert may have been archived, and the decision then counts in the next screening.
+    for alert in unknown_alerts(receipts, alerts) {
+        output.note(&format!(
+            "warning: no receipt in {} has {alert}. If it is from a screening with another folder, decide it there",
+            receipts.display()
+        ));
     }
     let (at, state) = (comity_system::now(), kind.state());
     let [dismissed, confirmed] =

@@ -126,7 +126,7 @@ impl Receipt {
     }
 }
 
-fn next_line(file: &mut BufReader<File>) -> io::Result<Option<Vec<u8>>> {
+pub(super) fn next_line(file: &mut BufReader<File>) -> io::Result<Option<Vec<u8>>> {
     let mut line = Vec::new();
     let read = file.take(LINE_MAX_BYTES).read_until(b'\n', &mut line)?;
     line.truncate(line.trim_ascii_end().len());

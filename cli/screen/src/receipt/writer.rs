@@ -12,14 +12,13 @@ use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;
 
 use super::baseline::{Baseline, Changes};
+use super::folder::NAME_START;
 use super::lines::{CustomerLine, FORMAT, FileSettings, LeftOutLine, Run, Seal};
 use crate::answer::Answer;
 use crate::decisions::{DecisionKind, Decisions};
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 use crate::screening::Screening;
-
-const NAME_START: &str = "receipt-";
 
 /// A receipt that leaves no file unless it is finished.
 pub struct ReceiptWriter {
@@ -121,10 +120,4 @@ impl ReceiptWriter {
         self.file.write_all(&line)?;
         self.file.write_all(b"\n")
     }
-}
-
-/// Whether a screening has left a receipt in this folder.
-pub fn has_receipts(folder: &Path) -> bool {
-    let mut files = fs::read_dir(folder).into_iter().flatten().flatten();
-    files.any(|file| file.file_name().to_string_lossy().starts_with(NAME_START))
 }

@@ -101,6 +101,16 @@ async fn lost_customers_and_lists_are_warned_of_and_an_edited_receipt_is_refused
 }
 
 #[tokio::test]
+async fn a_decision_on_an_alert_of_another_folder_warns() {
+    let (home, other) = (published(), published());
+    for (hit, is_unknown) in [(first_day(&home).await.1, false), (first_day(&other).await.1, true)] {
+        let alert = hit["alert"].as_str().unwrap();
+        let said = comity(&home, &format!("confirm {alert} --receipts ~/receipts --by Ada --reason seen")).await.1;
+        assert_eq!(said.err().contains("warning: no receipt in"), is_unknown, "{}", said.err());
+    }
+}
+
+#[tokio::test]
 async fn a_confirmed_hit_stays_a_hit_and_a_dismissed_certain_one_stays_in_the_summary() {
     let home = published();
     let (hit, dismissals) = (&first_day(&home).await.1, home.path().join("receipts/dismissals.jsonl"));
