@@ -79,10 +79,15 @@ impl Conditions {
         Ok(())
     }
 
+    /// The markings of those that a reader may read. A condition is released to nobody, so they name no partners.
+    pub fn markings(&self, may_read: impl Fn(&Marking) -> bool) -> impl Iterator<Item = Marking> {
+        self.0.iter().filter(move |it| may_read(&it.marking)).map(|it| unreleased(&it.marking))
+    }
+
     /// Each condition as a reader sees it. Of one above their clearance they learn that it exists.
     pub fn shown(self, record: RecordId, may_read: impl Fn(&Marking) -> bool) -> Vec<Attention> {
         let show = |(Condition { text, marking, removal }, number)| {
-            let banner = Marking { releasable_to: [].into(), ..marking.clone() }.to_string();
+            let banner = unreleased(&marking).to_string();
             match removal {
                 _ if !may_read(&marking) => Attention::ConditionHidden { record, is_removed: removal.is_some() },
                 Some(Removal { by, reason }) => {
@@ -93,4 +98,8 @@ impl Conditions {
         };
         self.0.into_iter().zip(1..).map(show).collect()
     }
+}
+
+fn unreleased(marking: &Marking) -> Marking {
+    Marking { releasable_to: [].into(), ..marking.clone() }
 }

@@ -105,6 +105,10 @@ mod tests {
         let (record, low) = (tape(&node).await, person("approver", "low"));
         node.edit(record, &evidence("restricted")).await;
         let id = share(&node, record).await;
+        for (reader, tier) in [(&low, "RESTRICTED"), (&approver(), "SECRET")] {
+            let banner = node.approvals.approval(reader, &id).await.unwrap().banner();
+            assert!(banner.starts_with(tier), "{banner}");
+        }
         let cautions = node.approvals.approval(&low, &id).await.unwrap().warnings.cautions;
         assert_eq!(cautions, [Attention::ConditionHidden { record, is_removed: false }]);
         assert_eq!(

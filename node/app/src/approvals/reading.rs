@@ -51,7 +51,8 @@ impl Approvals {
                 _ => Vec::new(),
             };
             if let Action::Record(action) = &action {
-                let conditions = self.records.conditions_of(reader, action).await?;
+                let (conditions, markings) = self.records.conditions_of(reader, action).await?;
+                warnings.markings = markings;
                 warnings.cautions =
                     [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
             }

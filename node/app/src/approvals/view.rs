@@ -4,12 +4,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::MemberId;
 use comity_core::access::Touched;
 use comity_core::action::{Act, Action};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{EntryId, Motion};
+use comity_core::{Marking, MemberId};
 use comity_store::approvals::Approval;
 
 use crate::ballots::Tabled;
@@ -31,9 +31,12 @@ pub struct ApprovalView {
 }
 
 impl ApprovalView {
-    /// A banner line that covers the markings of its records, then and now. Empty if it is about none.
+    /// A banner line that covers the markings of its records, then and now, and of its warnings. Empty if it is about
+    /// no record.
     pub fn banner(&self) -> String {
-        self.basis.marking().map(|marking| marking.to_string()).unwrap_or_default()
+        let marking =
+            self.basis.marking().map(|own| self.warnings.markings.iter().fold(own, |all, it| all.combine(it)));
+        marking.map(|marking| marking.to_string()).unwrap_or_default()
     }
 
     /// Removes every text of a list that can name a subject.
@@ -99,6 +102,8 @@ pub struct ApprovalWarnings {
     pub still_named_in: Vec<EntryId>,
     /// For a single command or a share, as far as the reader may know them.
     pub cautions: Vec<Attention>,
+    /// Those of the providers' conditions among the cautions.
+    pub markings: Vec<Marking>,
 }
 
 /// How an approver decided.

@@ -36,7 +36,7 @@ impl Records {
         // The position is read first, so that a colleague's change in between is a conflict.
         let last = self.store.judgements().history(Conditions::KIND, &matter, None, 1).await;
         let expected = last.map_err(InternalError::Store)?.first().map_or(0, |last| last.position);
-        let mut conditions = self.note::<Conditions>(id).await?.unwrap_or_default();
+        let mut conditions = self.stored_conditions(id).await?;
         // A national wording may mean a higher tier, and its meaning can change.
         let (marking, at) = (row.document.marking(), comity_system::now());
         let tier = self.policies.equivalences.tier(id.originator(), marking, row.written);
@@ -53,19 +53,15 @@ impl Records {
     /// The store cannot be read.
     #[boxed]
     pub async fn conditions(&self, reader: &SpiffeId, id: RecordId) -> Result<Vec<Attention>, AppError> {
-        if id.kind() != RecordKind::Evidence {
-            return Ok(Vec::new());
-        }
-        let conditions = self.note::<Conditions>(id).await?.unwrap_or_default();
-        Ok(conditions.shown(id, |marking| self.may_read_condition(reader, marking)))
+        Ok(self.stored_conditions(id).await?.shown(id, |marking| self.may_read_condition(reader, marking)))
     }
 
-    /// The conditions of all records that an action releases.
+    /// The conditions of all records that an action releases, and the markings of those that the reader may read.
     pub(crate) async fn conditions_of(
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
-    ) -> Result<Vec<Attention>, AppError> {
+    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let released: Vec<RecordId> = match action {
             RecordAction::Share { records, .. } => records.iter().map(|it| it.record).collect(),
             RecordAction::Grant { grant, .. } => {
@@ -75,11 +71,21 @@ impl Records {
             RecordAction::Dossier(selection) => selection.exhibits.iter().map(|it| it.record).collect(),
             RecordAction::Custody { record, .. } => vec![*record],
         };
-        let mut all = Vec::new();
+        let (mut all, mut markings) = (Vec::new(), Vec::new());
+        let may_read = |marking: &Marking| self.may_read_condition(reader, marking);
         for record in released {
-            all.extend(self.conditions(reader, record).await?);
+            let conditions = self.stored_conditions(record).await?;
+            markings.extend(conditions.markings(may_read));
+            all.extend(conditions.shown(record, may_read));
         }
-        Ok(all)
+        Ok((all, markings))
+    }
+
+    async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
+        if id.kind() != RecordKind::Evidence {
+            return Ok(Conditions::default());
+        }
+        Ok(self.note::<Conditions>(id).await?.unwrap_or_default())
     }
 
     fn may_read_condition(&self, person: &SpiffeId, marking: &Marking) -> bool {
