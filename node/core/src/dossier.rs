@@ -12,10 +12,18 @@ use crate::code::{Code as _, RawCode};
 use crate::document::IntendedUse;
 use crate::list::{EntryId, Ground, PublishedEvent};
 use crate::subject::{Subject, check_text};
-use crate::{RecordId, VersionId, Violations};
+use crate::{RecordId, Timestamp, VersionId, Violations};
 
 /// In a leaf of the access log, `because` has the authority after this.
 pub const AUTHORITY_PREFIX: &str = "authority:";
+
+/// For how long after its approval a dossier can be written.
+pub const WRITE_DAYS: i64 = 14;
+
+/// Whether the time to write an approved dossier has passed.
+pub fn has_expired(approved: Timestamp, now: Timestamp) -> bool {
+    now.as_seconds() - approved.as_seconds() > WRITE_DAYS * 24 * 3_600
+}
 
 /// Who gets a dossier.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::dossier::Selection;
+use comity_core::dossier::{Selection, WRITE_DAYS, has_expired};
 use comity_core::export::ListDigest;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
 use comity_core::reason::Reason;
@@ -14,9 +14,6 @@ use comity_store::approvals::{Approval, ApprovalState};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
-
-/// For how long after its approval a dossier can be written.
-const WRITE_DAYS: i64 = 14;
 
 /// What the requester adds to the node's files.
 #[derive(Debug, Clone)]
@@ -137,7 +134,7 @@ fn approved_for(person: &SpiffeId, approval: &Approval, now: Timestamp) -> Resul
         return Err(AppError::Forbidden { reason: Reason::NotTheAuthor, problem });
     }
     let (reason, problem) = match approval.decided.filter(|_| approval.state == ApprovalState::Done) {
-        Some(at) if now.as_seconds() - at.as_seconds() <= WRITE_DAYS * 24 * 3_600 => return Ok(at),
+        Some(at) if !has_expired(at, now) => return Ok(at),
         Some(_) => (
             Reason::ApprovalExpired,
             format!("it was approved more than {WRITE_DAYS} days ago: it must be requested again"),

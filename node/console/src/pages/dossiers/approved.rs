@@ -1,6 +1,8 @@
 //! The dossiers that were approved, and what has changed since each was given.
 
 use comity_client::dossier::{self, Change, Dossier};
+use comity_core::Timestamp;
+use comity_core::dossier::has_expired;
 
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -28,6 +30,9 @@ texts! { pub(super) struct Words {
     how: "Its requester runs this within 14 days of the approval, on the computer that has the material.",
         "L’auteur de la demande lance cette commande dans les 14 jours suivant l’approbation, sur l’ordinateur qui \
         contient les pièces.";
+    again: "Request it again", "Le demander à nouveau";
+    expired: "It was not written within 14 days of its approval.",
+        "Il n’a pas été exporté dans les 14 jours suivant son approbation.";
     tell: "Tell the authority what has changed", "Informer l’autorité des changements";
 } }
 
@@ -63,6 +68,9 @@ pub(super) fn table(language: Language, dossiers: &[Dossier]) -> Table {
 fn next_step(language: Language, dossier: &Dossier) -> Cell {
     let words = Words::of(language);
     if !dossier.is_given {
+        if dossier.approve_time.is_some_and(|at| has_expired(Timestamp::from_jiff(at), comity_system::now())) {
+            return Cell::link(words.again, format!("/list/{}", dossier.entry)).note(words.expired);
+        }
         return Cell::from(format!("comity dossier write {} NEW-FOLDER --material FOLDER", dossier.approval))
             .note(words.how);
     }
@@ -73,5 +81,31 @@ fn next_step(language: Language, dossier: &Dossier) -> Cell {
     match Vec::from_iter(dossier.changes.iter().filter(|change| !change.is_told).map(in_words)) {
         untold if untold.is_empty() => Cell::default(),
         untold => Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(" ")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_command_is_offered_only_while_the_node_would_write_the_dossier() {
+        for (days, is_offered) in [(13, true), (15, false)] {
+            let dossier = Dossier {
+                approval: "A-7K3M9QXT".parse().unwrap(),
+                entry: "CW-2026-0001".parse().unwrap(),
+                authority: String::new(),
+                case: String::new(),
+                intended_use: String::new(),
+                exhibits: 1,
+                banner: String::new(),
+                approve_time: Some(jiff::Timestamp::now() - jiff::SignedDuration::from_hours(24 * days)),
+                write_time: None,
+                is_given: false,
+                changes: Vec::new(),
+            };
+            let step = format!("{:?}", next_step(Language::English, &dossier));
+            assert_eq!([step.contains("dossier write"), step.contains("Request it again")], [is_offered, !is_offered]);
+        }
     }
 }
