@@ -28,6 +28,7 @@ mod subjects;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use comity_consensus::Consensus;
 use comity_core::RecordId;
@@ -81,6 +82,8 @@ pub struct Fields {
     approvals: Approvals,
     kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
     pairs: Arc<tokio::sync::Mutex<KeptPairs>>,
+    /// Whether anybody has asked for all pairs since the start. Then an import renews those outside the scope, too.
+    has_asked_for_all_pairs: AtomicBool,
     /// Notified when an import has ended.
     imported: Arc<Notify>,
     /// A cache for `is_id_reused`: for a record and the time of a decision, the snapshot that was checked and the
@@ -223,6 +226,7 @@ impl OfficialLists {
             approvals,
             kept: tokio::sync::Mutex::default(),
             pairs: Arc::default(),
+            has_asked_for_all_pairs: AtomicBool::default(),
             imported: Arc::default(),
             reused_ids: tokio::sync::Mutex::default(),
             deciding: tokio::sync::Mutex::default(),

@@ -17,7 +17,7 @@ mod mention;
 mod name;
 mod profile;
 
-pub use self::candidate::{Candidate, Candidates, SimilarNames, Support};
+pub use self::candidate::{Candidate, Candidates, NamePair, SimilarNames, Support};
 pub use self::contradiction::Contradiction;
 pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};

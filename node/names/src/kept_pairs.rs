@@ -4,8 +4,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use comity_core::same_subject::{Candidate, Candidates, Group, Groups, Profile};
-use comity_core::subject::SourceRecord;
+use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile};
 
 use crate::listed::NameIndex;
 use crate::pairs::{SearchCache, Sought};
@@ -24,21 +23,21 @@ pub struct IndexedList<'a> {
 /// answer is the same whatever is kept.
 #[derive(Default)]
 pub struct KeptPairs {
-    records: HashMap<SourceRecord, (Profile, Vec<Search>)>,
+    /// The identity and the number of each list's index. A new index has a higher number than all earlier ones.
+    lists: Vec<(Arc<()>, u64)>,
+    last_number: u64,
+    records: HashMap<Profile, Searched>,
     /// How many searches were made so far.
     searches: usize,
 }
 
-/// The pairs of one record in one list.
-struct Search {
-    index: Arc<()>,
-    pairs: Box<[(Profile, Candidate)]>,
-}
-
-impl Search {
-    fn is_of(&self, list: &IndexedList<'_>) -> bool {
-        Arc::ptr_eq(&self.index, &list.index.identity)
-    }
+/// The pairs of one record.
+#[derive(Default)]
+struct Searched {
+    /// It was sought in the lists with up to this number.
+    up_to: u64,
+    /// Each with the number of the other record's list.
+    pairs: Vec<(u64, Profile, NamePair)>,
 }
 
 impl KeptPairs {
@@ -53,40 +52,68 @@ impl KeptPairs {
         matters: impl Fn(&Group) -> bool,
         max: usize,
     ) -> Vec<Candidate> {
-        self.records.retain(|record, (_, searches)| {
-            searches.retain(|search| lists.iter().any(|list| search.is_of(list)));
-            !searches.is_empty() && groups.position(record).is_some()
-        });
         let mut found = Candidates::new(groups, matters);
         let mattering = found.mattering();
-        self.search(&mattering, lists);
+        self.search(mattering.iter().copied(), lists, usize::MAX);
         for own in mattering {
-            let searches = self.records.get(own.record()).into_iter().flat_map(|(_, searches)| searches);
-            for (other, candidate) in searches.flat_map(|search| &search.pairs) {
-                found.add([own, other], Cow::Borrowed(candidate));
+            for (_, other, names) in self.records.get(own).into_iter().flat_map(|searched| &searched.pairs) {
+                found.add([own, other], Cow::Borrowed(names));
             }
         }
         found.best(max)
     }
 
-    /// Makes the searches that are not kept.
-    fn search(&mut self, records: &[&Profile], lists: &[IndexedList<'_>]) {
+    /// Makes the searches that are not kept, for at most `max` of these records. Returns the position of the next one
+    /// that needs a search.
+    pub fn search<'a>(
+        &mut self,
+        records: impl Iterator<Item = &'a Profile>,
+        lists: &[IndexedList<'_>],
+        mut max: usize,
+    ) -> Option<usize> {
+        self.follow(lists);
         let mut read = Vec::from_iter(lists.iter().map(|_| SearchCache::default()));
         let mut words = Default::default();
-        for &own in records {
-            let (known, searches) = self.records.entry(own.record().clone()).or_insert_with(|| (own.clone(), vec![]));
-            if std::mem::replace(known, own.clone()) != *own {
-                searches.clear();
+        for (position, own) in records.enumerate() {
+            let Searched { up_to, pairs } = self.records.entry(own.clone()).or_default();
+            if *up_to == self.last_number {
+                continue;
             }
+            let Some(left) = max.checked_sub(1) else { return Some(position) };
+            max = left;
             let mut sought = Sought::new(own, &mut words);
-            for (list, read) in lists.iter().zip(&mut read) {
-                if !searches.iter().any(|search| search.is_of(list)) {
+            for ((list, read), (_, number)) in lists.iter().zip(&mut read).zip(&self.lists) {
+                if number > up_to {
                     let other_at = |at: usize| (*list.profiles.get(at)?).filter(|it| Candidate::is_possible(own, it));
-                    let pairs = list.index.pairs(&mut sought, &other_at, read).into_iter();
-                    let pairs = pairs.map(|(other, candidate)| (other.clone(), candidate)).collect();
-                    searches.push(Search { index: Arc::clone(&list.index.identity), pairs });
+                    let found = list.index.pairs(&mut sought, &other_at, read);
+                    pairs.reserve_exact(found.len());
+                    pairs.extend(found.into_iter().map(|(other, names)| (*number, other.clone(), names)));
                     self.searches += 1;
                 }
+            }
+            *up_to = self.last_number;
+        }
+        None
+    }
+
+    /// Numbers the new lists. Forgets the pairs in lists that are gone, and the records that are gone or changed.
+    fn follow(&mut self, lists: &[IndexedList<'_>]) {
+        let old = std::mem::take(&mut self.lists);
+        for identity in lists.iter().map(|list| &list.index.identity) {
+            let known = old.iter().find(|(known, _)| Arc::ptr_eq(known, identity));
+            self.last_number += u64::from(known.is_none());
+            self.lists.push((Arc::clone(identity), known.map_or(self.last_number, |(_, number)| *number)));
+        }
+        if self.lists == old {
+            return;
+        }
+        // The new profiles become the keys, so that those of an earlier snapshot are freed.
+        let mut kept = std::mem::take(&mut self.records);
+        self.records.reserve(kept.len());
+        for profile in lists.iter().flat_map(|list| list.profiles.iter().flatten().copied()) {
+            if let Some(mut searched) = kept.remove(profile) {
+                searched.pairs.retain(|(list, ..)| self.lists.iter().any(|(_, number)| number == list));
+                self.records.insert(profile.clone(), searched);
             }
         }
     }
@@ -134,11 +161,11 @@ mod tests {
     ) -> [Vec<Candidate>; 2] {
         let groups = Groups::new(lists.iter().flat_map(|it| it.1.clone()).collect(), decided);
         let lists = lists.iter().map(|(index, it)| IndexedList { index, profiles: it.iter().map(Some).collect() });
+        let (lists, records) = (Vec::from_iter(lists), groups.all().iter().flat_map(Group::profiles));
+        // As if another call had got part of the way.
+        kept.search(records, &lists, scope);
         let matters = |group: &Group| all || group.records().any(|record| groups.position(record).unwrap() < scope);
-        [
-            kept.candidates(&groups, &Vec::from_iter(lists), matters, usize::MAX),
-            crate::pairs::candidates(&groups, matters, usize::MAX),
-        ]
+        [kept.candidates(&groups, &lists, matters, usize::MAX), crate::pairs::candidates(&groups, matters, usize::MAX)]
     }
 
     fn decision([a, b]: [(usize, usize); 2], is_same: bool) -> Decision {
@@ -180,5 +207,13 @@ mod tests {
         assert_eq!(pairs_and_searches(&lists, &[decision([(0, 0), (1, 0)], false)]), (1, 0));
         lists[0] = list(0, &[mira, bahur]);
         assert_eq!(pairs_and_searches(&lists, &[]), (3, 5 + 1));
+    }
+
+    #[test]
+    fn a_search_in_steps_goes_on_where_it_stopped() {
+        let (mut kept, (index, profiles)) = (KeptPairs::default(), list(0, &[(0, 0, false); 5]));
+        let lists = [IndexedList { index: &index, profiles: profiles.iter().map(Some).collect() }];
+        let steps = [(); 4].map(|()| (kept.search(profiles.iter(), &lists, 2), kept.searches));
+        assert_eq!(steps, [(Some(2), 2), (Some(4), 4), (None, 5), (None, 5)]);
     }
 }

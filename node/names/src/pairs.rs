@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use comity_core::same_subject::{Candidate, Candidates, Group, Groups, Profile, SimilarNames};
+use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile, SimilarNames};
 use comity_core::subject::SubjectKind;
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
@@ -34,8 +34,8 @@ pub fn candidates(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize)
     let (mut read, mut words) = Default::default();
     for own in found.mattering() {
         let other_at = |at: usize| profiles.get(at).copied().filter(|other| found.compares_names(own, other));
-        for (other, candidate) in index.pairs(&mut Sought::new(own, &mut words), &other_at, &mut read) {
-            found.add([own, other], Cow::Owned(candidate));
+        for (other, names) in index.pairs(&mut Sought::new(own, &mut words), &other_at, &mut read) {
+            found.add([own, other], Cow::Owned(names));
         }
     }
     found.best(max)
@@ -72,7 +72,7 @@ impl NameIndex {
         sought: &mut Sought<'_>,
         other_at: &dyn Fn(usize) -> Option<&'b Profile>,
         cache: &mut SearchCache<'a>,
-    ) -> Vec<(&'b Profile, Candidate)> {
+    ) -> Vec<(&'b Profile, NamePair)> {
         let (own, mut found) = (sought.profile, Vec::new());
         let sought = sought.forms.iter_mut().zip(&mut *sought.words);
         for ((names, (asked, words)), (read, searched)) in self.classes().zip(sought).zip(cache) {
@@ -85,7 +85,7 @@ impl NameIndex {
                 asked.get_or_insert_with(|| own.names().iter().flat_map(|it| forms(it, class, words)).collect());
             found.extend(near(names, asked, searched).into_iter().filter_map(|(subject, pairs)| {
                 let other = other_at(subject)?;
-                Some((other, Candidate::by_names([own, other], &best_pair(names, &pairs, read, words)?)?))
+                Some((other, NamePair::new([own, other], &best_pair(names, &pairs, read, words)?)?))
             }));
         }
         found

@@ -1,5 +1,7 @@
 //! Indexes the official lists in the background, so that the first search of the day does not wait for it.
 
+use std::sync::atomic::Ordering;
+
 use tokio_util::sync::CancellationToken;
 
 use crate::boxed::boxed;
@@ -31,6 +33,10 @@ impl OfficialLists {
             let prepared = tokio::task::spawn_blocking(move || list.index.prepare()).await;
             prepared.map_err(|error| InternalError::Stopped(error.to_string()))?;
         }
-        self.match_candidates(false, 0).await.map(drop)
+        self.seek_pairs(false).await?;
+        if self.has_asked_for_all_pairs.load(Ordering::Relaxed) {
+            self.seek_pairs(true).await?;
+        }
+        Ok(())
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::edtf::PartialDate;
-use comity_core::same_subject::{Decision, Groups, Profile};
+use comity_core::same_subject::{Decision, Group, Groups, Profile};
 use comity_core::scope::Scope;
 use comity_names::{IndexedList, NameIndex};
 use comity_store::official::Snapshot;
@@ -51,6 +51,12 @@ impl ImportedList {
 impl Joined {
     pub(super) fn snapshots(&self) -> Vec<Snapshot> {
         self.imported.iter().map(|list| list.snapshot.clone()).collect()
+    }
+
+    /// Whether a subject is in the scope or on the agreed list.
+    pub(super) fn is_of_concern(&self, group: &Group) -> bool {
+        let position = group.records().next().and_then(|record| self.groups.position(record));
+        position.and_then(|at| self.standing.get(&at)).is_some_and(|(is_in, _)| *is_in) || group.entry().is_some()
     }
 
     /// The imported lists and the agreed one.

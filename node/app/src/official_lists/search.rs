@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use comity_core::same_subject::{Candidate, Group, Profile};
 use comity_core::subject::SourceRecord;
-use comity_names::{Found, NameSearch};
+use comity_names::{Found, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -14,6 +15,8 @@ use crate::official_lists::kept::Joined;
 
 /// The most candidates of one answer.
 const CANDIDATES_MAX: usize = 1_000;
+/// The pairs of so many records are sought at a time. What their searches share is freed afterwards.
+const STEP_RECORDS: usize = 2_000;
 
 /// Two subjects that may be the same, with their names.
 #[derive(Debug, Clone)]
@@ -49,15 +52,10 @@ impl OfficialLists {
     /// The lists cannot be read.
     #[boxed]
     pub async fn match_candidates(&self, all: bool, limit: usize) -> Result<Vec<NamedCandidate>, AppError> {
-        // The lock comes first, so that a call that has waited for it does not bring older lists.
-        let mut pairs = Arc::clone(&self.pairs).lock_owned().await;
-        let subjects = self.joined().await?;
-        let look = tokio::task::spawn_blocking(move || {
-            let matters = |group: &Group| {
-                let first = || group.records().next().and_then(|record| subjects.groups.position(record));
-                let is_in_scope = || first().and_then(|at| subjects.standing.get(&at)).is_some_and(|(is_in, _)| *is_in);
-                all || is_in_scope() || group.entry().is_some()
-            };
+        self.has_asked_for_all_pairs.fetch_or(all, Ordering::Relaxed);
+        self.seek_pairs(all).await?;
+        self.with_pairs(move |pairs, subjects| {
+            let matters = |group: &Group| all || subjects.is_of_concern(group);
             let found = pairs.candidates(&subjects.groups, &subjects.lists(), matters, limit.min(CANDIDATES_MAX));
             let name = |record: &SourceRecord| {
                 let group = subjects.groups.of(record);
@@ -76,8 +74,33 @@ impl OfficialLists {
                 NamedCandidate { candidate, names, records, birth_dates, posts }
             };
             found.into_iter().map(named).collect()
-        });
-        look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+        })
+        .await
+    }
+
+    /// Makes the searches for [`Self::match_candidates`] that are not kept. Other calls get a turn after each step.
+    pub(super) async fn seek_pairs(&self, all: bool) -> Result<(), AppError> {
+        let mut passed = 0;
+        loop {
+            let step = self.with_pairs(move |pairs, subjects| {
+                let groups = subjects.groups.all().iter().filter(|group| all || subjects.is_of_concern(group));
+                pairs.search(groups.flat_map(Group::profiles).skip(passed), &subjects.lists(), STEP_RECORDS)
+            });
+            // It never goes back, so it also ends while the lists keep changing.
+            let Some(next) = step.await? else { return Ok(()) };
+            passed += next;
+        }
+    }
+
+    async fn with_pairs<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut KeptPairs, &Joined) -> T + Send + 'static,
+    ) -> Result<T, AppError> {
+        // The lock comes first, so that a call that has waited for it does not bring older lists.
+        let mut pairs = Arc::clone(&self.pairs).lock_owned().await;
+        let subjects = self.joined().await?;
+        let done = tokio::task::spawn_blocking(move || work(&mut pairs, &subjects)).await;
+        done.map_err(|error| InternalError::Stopped(error.to_string()).into())
     }
 
     /// The subjects that a search finds, in no order. Similar names count only if none fits.

@@ -1,6 +1,7 @@
 //! Finds subjects that may be the same, with reasons for and against it. A person must confirm them.
 
 use std::borrow::Cow;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::edtf::DateRange;
@@ -30,43 +31,97 @@ impl Candidate {
         // No name makes up for different dates.
         x.record() != y.record() && !x.dates_differ(y) && (!are_on_one_list || x.has_same_birthday(y))
     }
+}
 
-    /// Two records with similar names, unless too much is against it. It depends on nothing but the two records.
-    pub fn by_names([x, y]: [&Profile; 2], similar: &SimilarNames<'_>) -> Option<Self> {
-        let SimilarNames { names: [name, other], likeness, is_doubtful, .. } = *similar;
-        let (name, other) = if x.record() < y.record() { (name, other) } else { (other, name) };
-        let circumstances = Circumstances::of(x, y);
-        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
-        let mut because = vec![format!("`{name}` and `{other}` {alike}")];
-        if circumstances.because.is_empty() {
-            because.push("nothing but the name is known to agree".to_owned());
-        }
-        let mut candidate =
-            Self::scored([x, y], 70.0 * similar.weight() + circumstances.score, because, circumstances)?;
-        if is_doubtful && candidate.support == Support::Supported {
-            candidate.doubt("against it: their names differ by more than their spelling".to_owned());
-        }
-        Some(candidate)
+/// The score of two records with similar names. It has no sentences, because hundreds of thousands are kept.
+#[derive(Debug, Clone)]
+pub struct NamePair {
+    /// That of the smaller record first.
+    names: [Box<str>; 2],
+    is_one_name: bool,
+    /// Whether the names alone keep it from being supported.
+    is_doubtful: bool,
+    score: u8,
+    support: Support,
+}
+
+impl NamePair {
+    /// `None` if too much is against it. It depends on nothing but the two records.
+    pub fn new([x, y]: [&Profile; 2], similar: &SimilarNames<'_>) -> Option<Self> {
+        let (circumstances, [name, other]) = (Circumstances::of(x, y), similar.names);
+        let score = shown_score(70.0 * similar.weight() + circumstances.score)?;
+        let support = Support::given(x, y, &circumstances);
+        let is_doubtful = similar.is_doubtful && support == Support::Supported;
+        Some(Self {
+            names: if x.record() < y.record() { [name, other] } else { [other, name] }.map(Box::from),
+            is_one_name: similar.likeness >= ONE_NAME,
+            is_doubtful,
+            score,
+            support: if is_doubtful { Support::Against } else { support },
+        })
+    }
+}
+
+/// A [`Candidate`] before it is put into words.
+#[derive(Debug)]
+struct Pair<'a> {
+    /// The smaller record first.
+    records: [&'a Profile; 2],
+    score: u8,
+    support: Support,
+    common: Common<'a>,
+    /// What other records have against it.
+    doubts: Vec<String>,
+}
+
+/// Why two records are compared at all.
+#[derive(Debug)]
+enum Common<'a> {
+    Names(Cow<'a, NamePair>),
+    /// A number or a reference, in words.
+    Evidence(String),
+}
+
+impl<'a> Pair<'a> {
+    fn new(mut records: [&'a Profile; 2], score: u8, support: Support, common: Common<'a>) -> Self {
+        records.sort_by_key(|profile| profile.record());
+        Self { records, score, support, common, doubts: Vec::new() }
     }
 
-    fn scored(
-        [x, y]: [&Profile; 2],
-        score: f64,
-        mut because: Vec<String>,
-        circumstances: Circumstances,
-    ) -> Option<Self> {
-        (score >= MIN_SCORE).then(|| {
-            let support = Support::given(x, y, &circumstances);
-            because.extend(circumstances.because);
-            let (a, b) = (x.record().min(y.record()).clone(), x.record().max(y.record()).clone());
-            Self { a, b, score: score.min(100.0).round() as u8, because, support }
-        })
+    /// The likeliest pair has the smallest rank.
+    fn rank(&self) -> (Reverse<u8>, [&'a SourceRecord; 2]) {
+        (Reverse(self.score), self.records.map(Profile::record))
     }
 
     fn doubt(&mut self, reason: String) {
-        self.because.push(reason);
+        self.doubts.push(reason);
         self.support = Support::Against;
     }
+
+    fn into_candidate(self) -> Candidate {
+        let [a, b] = self.records;
+        let mut because = Circumstances::of(a, b).because;
+        match self.common {
+            Common::Evidence(reason) => because.insert(0, reason),
+            Common::Names(pair) => {
+                if because.is_empty() {
+                    because.push("nothing but the name is known to agree".to_owned());
+                }
+                let ([name, other], alike) = (&pair.names, if pair.is_one_name { "are one name" } else { "are alike" });
+                because.insert(0, format!("`{name}` and `{other}` {alike}"));
+                if pair.is_doubtful {
+                    because.push("against it: their names differ by more than their spelling".to_owned());
+                }
+            }
+        }
+        because.extend(self.doubts);
+        Candidate { a: a.record().clone(), b: b.record().clone(), score: self.score, because, support: self.support }
+    }
+}
+
+/// `None` if the pair is not to be shown.
+fn shown_score(score: f64) -> Option<u8> {
+    (score >= MIN_SCORE).then(|| score.min(100.0).round() as u8)
 }
 
 /// What there is beside the names. Only a supported pair may be accepted in a set.
@@ -136,7 +191,7 @@ pub struct Candidates<'a> {
     groups: &'a Groups,
     matters: Vec<bool>,
     /// The most likely pair of records for each pair of subjects.
-    best: BTreeMap<(usize, usize), Cow<'a, Candidate>>,
+    best: BTreeMap<(usize, usize), Pair<'a>>,
     /// The pairs of subjects whose evidence was not applied.
     contested: BTreeSet<(usize, usize)>,
 }
@@ -161,10 +216,10 @@ impl<'a> Candidates<'a> {
         Candidate::is_possible(x, y) && self.open_by_name(x, y).is_some()
     }
 
-    /// Adds the result of [`Candidate::by_names`], if a person should be asked about the subjects of its records.
-    pub fn add(&mut self, [x, y]: [&Profile; 2], candidate: Cow<'a, Candidate>) {
+    /// Adds two records with similar names, if a person should be asked about their subjects.
+    pub fn add(&mut self, [x, y]: [&'a Profile; 2], names: Cow<'a, NamePair>) {
         if let Some((a, b)) = self.open_by_name(x, y) {
-            self.keep_best(a, b, candidate);
+            self.keep_best(a, b, Pair::new([x, y], names.score, names.support, Common::Names(names)));
         }
     }
 
@@ -177,9 +232,10 @@ impl<'a> Candidates<'a> {
     /// The most likely first.
     pub fn best(mut self, max: usize) -> Vec<Candidate> {
         self.doubt_by_other_records();
-        let mut candidates = Vec::from_iter(self.best.into_values());
-        candidates.sort_by(|x, y| (y.score, &x.a, &x.b).cmp(&(x.score, &y.a, &y.b)));
-        candidates.into_iter().take(max).map(Cow::into_owned).collect()
+        let mut ranks = Vec::from_iter(self.best.iter().map(|(subjects, pair)| (pair.rank(), *subjects)));
+        ranks.sort_unstable();
+        let best = ranks.into_iter().take(max).filter_map(|(_, subjects)| self.best.remove(&subjects));
+        best.map(Pair::into_candidate).collect()
     }
 
     fn members(&self) -> impl Iterator<Item = GroupMember<'a>> + use<'a> {
@@ -192,17 +248,18 @@ impl<'a> Candidates<'a> {
         a != b && matters && !self.groups.different.contains(&pair(a, b))
     }
 
-    fn keep_best(&mut self, a: usize, b: usize, new: Cow<'a, Candidate>) {
-        if self.best.get(&pair(a, b)).is_none_or(|old| (new.score, &old.a, &old.b) > (old.score, &new.a, &new.b)) {
+    fn keep_best(&mut self, a: usize, b: usize, new: Pair<'a>) {
+        if self.best.get(&pair(a, b)).is_none_or(|old| new.rank() < old.rank()) {
             self.best.insert(pair(a, b), new);
         }
     }
 
     /// Adds two records that have more than a name in common. `score` gets what their circumstances count.
-    fn add_for(&mut self, (a, x): GroupMember<'_>, (b, y): GroupMember<'_>, reason: String, score: fn(f64) -> f64) {
+    fn add_for(&mut self, (a, x): GroupMember<'a>, (b, y): GroupMember<'a>, reason: String, score: fn(f64) -> f64) {
         let circumstances = Circumstances::of(x, y);
-        if let Some(new) = Candidate::scored([x, y], score(circumstances.score), vec![reason], circumstances) {
-            self.keep_best(a, b, Cow::Owned(new));
+        if let Some(score) = shown_score(score(circumstances.score)) {
+            let support = Support::given(x, y, &circumstances);
+            self.keep_best(a, b, Pair::new([x, y], score, support, Common::Evidence(reason)));
         }
     }
 
@@ -213,7 +270,7 @@ impl<'a> Candidates<'a> {
                 let group = self.groups.position(record)?;
                 Some((group, self.groups.groups.get(group)?.profiles().iter().find(|p| p.record() == record)?))
             });
-            let members: Vec<GroupMember<'_>> = members.collect();
+            let members: Vec<GroupMember<'a>> = members.collect();
             for (i, x) in members.iter().enumerate() {
                 for y in members.iter().skip(i + 1).filter(|y| self.is_open(x.0, y.0)).collect::<Vec<_>>() {
                     let but = if !has_name_alike(x.1, y.1) {
@@ -250,9 +307,9 @@ impl<'a> Candidates<'a> {
             if candidate.support != Support::Against
                 && let Some(reason) = differing(a, b)
             {
-                candidate.to_mut().doubt(reason);
+                candidate.doubt(reason);
             } else if self.contested.contains(&(a, b)) {
-                candidate.to_mut().support = Support::Against;
+                candidate.support = Support::Against;
             } else if candidate.support == Support::Supported {
                 partners.entry(a).or_default().push(b);
                 partners.entry(b).or_default().push(a);
@@ -262,7 +319,7 @@ impl<'a> Candidates<'a> {
             for partner in &partners {
                 let reason = partners.iter().filter(|other| *other != partner).find_map(|it| differing(*partner, *it));
                 if let Some((candidate, reason)) = self.best.get_mut(&pair(subject, *partner)).zip(reason) {
-                    candidate.to_mut().doubt(format!("{reason}, and both fit"));
+                    candidate.doubt(format!("{reason}, and both fit"));
                 }
             }
         }

@@ -1,5 +1,6 @@
 //! The data of a record that is needed for matching and for the scope, so that complete lists need not be in memory.
 
+use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
@@ -16,6 +17,12 @@ use crate::timestamp::Timestamp;
 /// Clones share their data, so the same records can be grouped several times.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Profile(Arc<Fields>);
+
+impl Hash for Profile {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.record.hash(state);
+    }
+}
 
 impl Deref for Profile {
     type Target = Fields;
