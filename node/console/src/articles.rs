@@ -1,6 +1,7 @@
 //! The names of states inside a sentence, with their articles and prepositions.
 
 use crate::language::Language;
+use crate::texts::begins_with_vowel;
 
 /// The codes of the names that take "the" in English.
 const WITH_THE: &str =
@@ -46,10 +47,6 @@ impl Article {
 
 fn has(codes: &str, code: &str) -> bool {
     codes.split(' ').any(|known| known == code)
-}
-
-fn begins_with_vowel(name: &str) -> bool {
-    name.starts_with(['A', 'E', 'É', 'I', 'Î', 'O', 'U']) || name == "Haïti"
 }
 
 impl Language {

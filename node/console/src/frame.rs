@@ -5,11 +5,11 @@ use std::sync::{Arc, PoisonError};
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
-use comity_core::marking::Tier;
 
 use crate::fields::{Fields, address};
 use crate::guard::CheckedRequest;
 use crate::language::Language;
+use crate::marking::Banner;
 use crate::page::{Heading, PageContent};
 use crate::pages;
 use crate::parts::{Cell, Form, field_id};
@@ -18,19 +18,18 @@ use crate::problem::Problem;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::story::{self, Step};
-use crate::texts::texts;
+use crate::texts::{fill, texts};
 use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
     service: "Sanctions casework", "Instruction des dossiers de sanctions";
     logged: "Access to records is logged by your ministry.", "Les accès aux documents sont journalisés par votre ministère.";
+    zone: "Time zone: {}.", "Fuseau horaire : {}.";
     menu: "Menu", "Menu";
     breadcrumbs: "Breadcrumbs", "Fil d’Ariane";
     home: "Home", "Accueil";
     tour: "Tour", "Visite guidée";
     skip: "Skip to main content", "Aller au contenu";
-    marking: "Highest marking on this page:", "Marquage le plus élevé de cette page :";
-    no_marking: "Nothing on this page is marked", "Page sans marquage";
     you_are: "Signed in as", "Session ouverte au nom de";
     change: "Switch person", "Changer de personne";
     sign_out: "Sign out", "Se déconnecter";
@@ -38,12 +37,10 @@ texts! { pub(crate) struct Words {
     languages: "Languages", "Langues";
     wrong: "Your request could not be completed", "Votre demande n’a pas abouti";
     error: "Error:", "Erreur :";
-    done: "Done:", "Confirmation :";
     kept: "Your answers have been kept.", "Votre saisie a été conservée.";
     again: "Submit my answers again", "Envoyer de nouveau ma saisie";
     undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
     next_step: "The next step of the story", "Prochaine étape du scénario";
-    act_as: "Continue as", "Continuer en tant que";
 } }
 
 /// The pages below these addresses have titles that anybody may read.
@@ -117,8 +114,9 @@ struct Page<'a> {
     title: &'a str,
     heading: &'a Heading,
     waiting: usize,
-    marking: String,
-    tier: Option<Tier>,
+    banner: Banner,
+    /// The sentence that names the time zone.
+    zone: String,
     coalition: &'a str,
     breadcrumbs: Vec<(String, String)>,
     person: Option<Who>,
@@ -302,8 +300,8 @@ impl Frame {
             tab: self.tab(&format!("{waiting}{}", shown.title)),
             title: &shown.title,
             waiting: shown.waiting,
-            marking: marking.line(),
-            tier: marking.tier(),
+            banner: marking.banner(language),
+            zone: fill(words.zone, &[&language.zone()]),
             coalition: self.shared.branding.coalition(),
             heading: &shown.heading,
             breadcrumbs: self.breadcrumbs(&shown.heading),

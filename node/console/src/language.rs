@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use comity_core::party_group::GroupName;
 use comity_core::subject::{Address, CountryCode};
 use comity_core::{Role, SpiffeId};
 use jiff::Timestamp;
@@ -21,7 +22,8 @@ texts! { struct Words {
     admin: "administrator", "administrateur";
     node: "node", "nœud";
     zone: "{} time", "heure de {}";
-    zone_of_vowel: "{} time", "heure d’{}";
+    quoted: "“{}”", "« {} »";
+    all_states: "All member states", "Tous les États membres";
     unknown_time: "at an unknown time", "à une date inconnue";
     in_english: "{}", "« {} » (en anglais)";
 } }
@@ -138,6 +140,12 @@ impl Language {
         }
     }
 
+    /// A group of partners, without the `@` that commands need.
+    pub(crate) fn group(self, name: &GroupName) -> String {
+        let words = Words::of(self);
+        fill(words.quoted, &[if name.is_all() { words.all_states } else { name.as_str() }])
+    }
+
     /// A person by SPIFFE id: `desk-1 (operator)`. Another text is returned unchanged.
     pub(crate) fn person(self, id: &str) -> String {
         match id.parse::<SpiffeId>() {
@@ -162,19 +170,23 @@ impl Language {
         names.and_then(|names| names.get(self as usize)).copied().unwrap_or_default()
     }
 
-    /// `4 March 2027, 14:05 (Paris time)`, in the console's time zone.
+    /// `Paris time`: the zone of all times on a page, which its footer names.
+    pub(crate) fn zone(self) -> String {
+        self.zone_at(Timestamp::now(), &time_zone::local())
+    }
+
+    /// `4 March 2027, 14:05`, in the console's time zone.
     pub(crate) fn time(self, at: Option<Timestamp>) -> String {
-        self.time_in(at, &time_zone::local(), false)
+        self.time_in(at, &time_zone::local(), Timestamp::now(), false)
     }
 
     /// Like [`Self::time`], for the end of something: midnight is written as `24:00` of the day that ends.
     pub(crate) fn end(self, at: Option<Timestamp>) -> String {
-        self.time_in(at, &time_zone::local(), true)
+        self.time_in(at, &time_zone::local(), Timestamp::now(), true)
     }
 
-    fn time_in(self, at: Option<Timestamp>, zone: &TimeZone, is_end: bool) -> String {
-        let words = Words::of(self);
-        let Some(at) = at else { return words.unknown_time.to_owned() };
+    fn time_in(self, at: Option<Timestamp>, zone: &TimeZone, now: Timestamp, is_end: bool) -> String {
+        let Some(at) = at else { return Words::of(self).unknown_time.to_owned() };
         let local = at.to_zoned_datetime(zone.clone());
         let (mut day, mut clock) = (local.date(), local.strftime("%H:%M").to_string());
         if is_end
@@ -183,14 +195,20 @@ impl Language {
         {
             (day, clock) = (before, "24:00".to_owned());
         }
-        let zone = match zone.iana_name().and_then(|name| name.rsplit_once('/')) {
+        // A zone without a city goes by its abbreviation, which is another one in summer.
+        match self.zone_at(at, zone) {
+            then if then == self.zone_at(now, zone) => format!("{}, {clock}", self.day(day)),
+            then => format!("{}, {clock} ({then})", self.day(day)),
+        }
+    }
+
+    fn zone_at(self, at: Timestamp, zone: &TimeZone) -> String {
+        match zone.iana_name().and_then(|name| name.rsplit_once('/')) {
             Some((_, city)) if !city.starts_with("UTC") && !city.starts_with("GMT") => {
-                let named = if city.starts_with(['A', 'E', 'I', 'O', 'U']) { words.zone_of_vowel } else { words.zone };
-                fill(named, &[&city.replace('_', " ")])
+                fill(Words::of(self).zone, &[&city.replace('_', " ")])
             }
-            _ => local.strftime("%Z").to_string(),
-        };
-        format!("{}, {clock} ({zone})", self.day(day))
+            _ => at.to_zoned_datetime(zone.clone()).strftime("%Z").to_string(),
+        }
     }
 }
 
@@ -216,12 +234,14 @@ mod tests {
     }
 
     #[test]
-    fn times_have_their_zone_and_an_end_at_midnight_is_24_00() {
-        let midnight = "2027-03-04T23:00:00Z".parse().ok();
-        let paris = TimeZone::get("Europe/Paris").unwrap();
-        assert_eq!(Language::English.time_in(midnight, &paris, false), "5 March 2027, 00:00 (Paris time)");
-        assert_eq!(Language::French.time_in(midnight, &paris, true), "4 mars 2027, 24:00 (heure de Paris)");
-        assert_eq!(Language::English.time_in(midnight, &TimeZone::UTC, false), "4 March 2027, 23:00 (UTC)");
+    fn a_time_has_its_zone_only_if_that_is_not_the_pages_and_an_end_at_midnight_is_24_00() {
+        let (midnight, july) = ("2027-03-04T23:00:00Z".parse().ok(), "2027-07-01T12:00:00Z".parse().unwrap());
+        let [paris, athens, cet] = ["Europe/Paris", "Europe/Athens", "CET"].map(|name| TimeZone::get(name).unwrap());
+        assert_eq!(Language::English.time_in(midnight, &paris, july, false), "5 March 2027, 00:00");
+        assert_eq!(Language::French.time_in(midnight, &paris, july, true), "4 mars 2027, 24:00");
+        assert_eq!(Language::English.time_in(midnight, &cet, july, false), "5 March 2027, 00:00 (CET)");
+        let zones = [paris, athens, cet, TimeZone::UTC].map(|zone| Language::French.zone_at(july, &zone));
+        assert_eq!(zones, ["heure de Paris", "heure d’Athens", "CEST", "UTC"]);
     }
 
     #[test]

@@ -2,45 +2,96 @@
 
 use std::collections::BTreeSet;
 
+use comity_client::answer::Ballot;
+use comity_core::list::Motion;
 use comity_core::marking::{Caveat, Handling, Marking, Tier};
 use serde_json::Value;
 
+use crate::texts::{Language, texts};
+
+texts! { pub(crate) struct Words {
+    highest: "Highest marking on this page:", "Marquage le plus élevé de cette page :";
+    none: "Nothing on this page is marked", "Page sans marquage";
+    not_public: "NOT PUBLIC", "NON PUBLIC";
+    tabled: "tabled, and for the member states only", "déposé, et réservé aux États membres";
+    orcon: "ORCON: no onward release without the originator’s consent",
+        "ORCON : aucune transmission à un tiers sans l’accord de l’État d’origine";
+} }
+
 /// A marking that is at least as strict as that of everything on a page.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct HighestMarking(Option<Marking>);
+pub(crate) struct HighestMarking {
+    marking: Option<Marking>,
+    /// Whether the page has a tabled name or text that is not published. These have no marking of their own.
+    is_not_public: bool,
+}
 
 impl HighestMarking {
     /// From the marking lines that the node gives for records. An empty line means no marking.
     pub(crate) fn of<'a>(banners: impl IntoIterator<Item = &'a str>) -> Self {
-        let markings = banners.into_iter().filter(|banner| !banner.is_empty()).map(read);
-        Self(markings.reduce(|one, other| one.combine(&other)))
+        Self::covering(banners.into_iter().filter(|banner| !banner.is_empty()).map(read))
     }
 
     /// From all markings anywhere in a document.
     pub(crate) fn within(document: Option<&Value>) -> Self {
         let mut markings = Vec::new();
         document.into_iter().for_each(|document| collect(document, &mut markings));
-        Self(markings.into_iter().reduce(|one, other| one.combine(&other)))
+        Self::covering(markings)
+    }
+
+    /// That of the names and texts of ballots.
+    pub(crate) fn of_ballots<'a>(ballots: impl IntoIterator<Item = &'a Ballot>) -> Self {
+        let is_unpublished = |ballot: &Ballot| ballot.proposal.is_some() && ballot.is_open();
+        Self { marking: None, is_not_public: ballots.into_iter().any(is_unpublished) }
+    }
+
+    /// That of the names and texts of motions that are not decided.
+    pub(crate) fn of_motions<'a>(motions: impl IntoIterator<Item = &'a Motion>) -> Self {
+        Self { marking: None, is_not_public: motions.into_iter().any(|motion| motion.proposal().is_some()) }
+    }
+
+    fn covering(markings: impl IntoIterator<Item = Marking>) -> Self {
+        Self { marking: markings.into_iter().reduce(|one, other| one.combine(&other)), is_not_public: false }
     }
 
     /// The highest of both.
     #[must_use]
     pub(crate) fn and(&self, other: &Self) -> Self {
-        Self(match (&self.0, &other.0) {
-            (Some(one), Some(other)) => Some(one.combine(other)),
-            (one, other) => one.as_ref().or(other.as_ref()).cloned(),
-        })
+        let both = Self::covering(self.marking.iter().chain(&other.marking).cloned());
+        Self { is_not_public: self.is_not_public || other.is_not_public, ..both }
     }
 
     /// `None` if nothing on the page is marked.
     pub(crate) fn tier(&self) -> Option<Tier> {
-        self.0.as_ref().map(|marking| marking.tier)
+        self.marking.as_ref().map(|marking| marking.tier)
     }
 
     /// The marking as one line. Empty if nothing on the page is marked.
     pub(crate) fn line(&self) -> String {
-        self.0.as_ref().map(ToString::to_string).unwrap_or_default()
+        self.marking.as_ref().map(ToString::to_string).unwrap_or_default()
     }
+
+    pub(crate) fn banner(&self, language: Language) -> Banner {
+        let (words, tier) = (Words::of(language), self.tier());
+        let (line, tier, note) = if self.is_not_public && tier <= Some(Tier::Public) {
+            (words.not_public.to_owned(), Some(Tier::Official), words.tabled)
+        } else {
+            let is_orcon = self.marking.iter().any(|marking| marking.caveats.contains(&Caveat::Orcon));
+            (self.line(), tier, if is_orcon { words.orcon } else { "" })
+        };
+        Banner { words, line, tier, note }
+    }
+}
+
+/// The line at the top and the bottom of a page: `parts/banner.html`.
+#[derive(Debug)]
+pub(crate) struct Banner {
+    pub(crate) words: &'static Words,
+    /// Empty if nothing on the page is marked.
+    pub(crate) line: String,
+    pub(crate) tier: Option<Tier>,
+    /// What it means. Can be empty.
+    pub(crate) note: &'static str,
 }
 
 fn collect(value: &Value, markings: &mut Vec<Marking>) {
@@ -97,5 +148,14 @@ mod tests {
         assert_eq!(HighestMarking::of(["?"]).line(), "TOP SECRET");
         let document = serde_json::json!({ "action": [{ "marking": { "tier": "secret" } }], "banner": "OFFICIAL" });
         assert_eq!(HighestMarking::within(Some(&document)).line(), "SECRET");
+    }
+
+    #[test]
+    fn a_tabled_name_is_never_under_a_banner_that_allows_its_disclosure() {
+        let tabled = HighestMarking::of_motions(&[Motion::List { proposal: "FR-P-8K3M9QXT2V4N6R7W".parse().unwrap() }]);
+        let banners = ["", "PUBLIC", "SECRET//ORCON"].map(|it| HighestMarking::of([it]).and(&tabled));
+        let banners = banners.map(|it| it.banner(Language::English)).map(|it| (it.line, it.note.contains("consent")));
+        let expected = [("NOT PUBLIC", false), ("NOT PUBLIC", false), ("SECRET//ORCON", true)];
+        assert_eq!(banners, expected.map(|(line, is_explained)| (line.to_owned(), is_explained)));
     }
 }

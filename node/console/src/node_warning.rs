@@ -27,7 +27,8 @@ texts! { struct Words {
     timing_unfit: "The timeouts of your ministry’s node are unsuitable for distant partners.", "Les délais du nœud de votre ministère ne conviennent pas à des partenaires éloignés.";
     not_agreed: "Too few nodes confirm the agreed list: new decisions are not published, except annulments.", "Trop peu de nœuds confirment la liste commune : les nouvelles décisions ne sont pas publiées, sauf les annulations.";
     not_decided: "Too few nodes are reachable ({} of {}): nothing can be decided.", "Trop peu de nœuds sont joignables ({} sur {}) : rien ne peut être décidé.";
-    list_time_ahead: "The coalition’s clock is fast, so ballots may close too soon.", "L’horloge de la coalition est en avance : des scrutins peuvent être clos trop tôt.";
+    list_time_ahead: "The time that most states’ nodes have confirmed is ahead, so ballots may close too soon.",
+        "L’heure confirmée par la majorité des nœuds est en avance : des scrutins peuvent être clos trop tôt.";
     disk_full_soon: "The disk of your ministry’s node is nearly full. Once it is, the node will be out of service.", "Le disque du nœud de votre ministère est presque plein. Une fois qu’il le sera, le nœud sera hors service.";
     backup_old: "Your ministry’s node has no recent backup.", "Le nœud de votre ministère n’a pas de sauvegarde récente.";
     backup_damaged: "The last backup found damage in the data of your ministry’s node. It must be repaired before the good backups are deleted.", "La dernière sauvegarde a révélé des données endommagées sur le nœud de votre ministère. Elles doivent être réparées avant la suppression des sauvegardes saines.";

@@ -19,6 +19,7 @@ use crate::shared::Shared;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
+    act_as: "Continue as {}", "Continuer en tant que {}";
     approve: "A request awaits approval {}: {}", "Une demande attend son approbation {} : {}";
     vote: "A ballot awaits the vote {}: {}", "Un scrutin attend le vote {} : {}";
     table: "A draft {} is ready to be shared with partners and tabled: {}", "Un projet {} peut être partagé avec les partenaires et déposé : {}";
@@ -36,8 +37,8 @@ pub(crate) struct Step {
     pub(crate) sentence: String,
     /// The id of the person.
     pub(crate) person: String,
-    /// Their name and role.
-    pub(crate) who: String,
+    /// The text of the button, with their name and role.
+    pub(crate) button: String,
     /// The address of the page.
     pub(crate) to: String,
 }
@@ -48,7 +49,7 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
     let names = shared.display_names(person).await;
     let name = names.of(&person.name).unwrap_or(&person.name);
     let who = format!("{name} ({}, {})", language.role(person.role), language.member(person.member.as_str()));
-    Some(Step { sentence, person: person.id.clone(), who, to })
+    Some(Step { sentence, person: person.id.clone(), button: fill(Words::of(language).act_as, &[&who]), to })
 }
 
 /// Who can do the next step, what it is, and the address of its page.

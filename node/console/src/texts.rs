@@ -39,16 +39,32 @@ macro_rules! texts {
 
 pub(crate) use texts;
 
-/// Replaces each `{}` by one value, in order.
+/// Replaces each `{}` by one value, in order. The French `de` and `que` are elided before a vowel.
 pub(crate) fn fill(text: &str, values: &[&str]) -> String {
     let mut values = values.iter();
     let mut parts = text.split("{}");
     let mut filled = parts.next().unwrap_or_default().to_owned();
+    let mut is_elidable = ends_elidably(&filled);
     for part in parts {
-        filled.push_str(values.next().copied().unwrap_or_default());
-        filled.push_str(part);
+        let value = values.next().copied().unwrap_or_default();
+        if is_elidable && begins_with_vowel(value) {
+            filled.truncate(filled.len() - "e ".len());
+            filled.push('’');
+        }
+        filled.extend([value, part]);
+        is_elidable = ends_elidably(part);
     }
     filled
+}
+
+fn ends_elidably(text: &str) -> bool {
+    matches!(text.strip_suffix(' ').and_then(|text| text.rsplit(' ').next()), Some("de" | "que"))
+}
+
+/// Whether French elides a word before this name.
+pub(crate) fn begins_with_vowel(name: &str) -> bool {
+    let first = name.chars().flat_map(char::to_lowercase).next();
+    first.is_some_and(|letter| "aàâäáeéèêëiîïíoôöóœuùûüú".contains(letter)) || name == "Haïti"
 }
 
 #[cfg(test)]
@@ -59,5 +75,12 @@ mod tests {
     fn placeholders_are_filled_in_order_and_only_once() {
         assert_eq!(fill("{} gets {}.", &["{}", "x"]), "{} gets x.");
         assert_eq!(fill("plain", &[]), "plain");
+    }
+
+    #[test]
+    fn french_is_elided_before_a_vowel() {
+        assert_eq!(fill("en tant que {}", &["Antoine"]), "en tant qu’Antoine");
+        assert_eq!(fill("la fusion de {} et de {}", &["Élise", "Maya"]), "la fusion d’Élise et de Maya");
+        assert_eq!(fill("la demande {}, {}{}", &["A-1", "Ana de ", "Ott"]), "la demande A-1, Ana de Ott");
     }
 }

@@ -90,7 +90,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         vec![
             Cell::link(capitalised(&language.record_title(record)), page_of(record)).note(from),
             status,
-            language.day(*due).into(),
+            Cell::last_day(language, *due, replies < asked.len()),
         ]
     });
     let columns = [words.request, record_page::Words::of(language).status, words.due];

@@ -12,7 +12,7 @@ use comity_core::rpc::Rpc;
 
 pub(super) use self::show::facts;
 use self::status::Names;
-pub(super) use self::status::{NotSent, status_cell};
+pub(super) use self::status::{NotSent, due_cell, status_cell};
 pub(super) use self::words::Words;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -61,7 +61,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         vec![
             Cell::link(names.of(&request.entry), format!("/requests/{}", request.id)).note(registered),
             status_cell(language, request),
-            language.day(request.due).into(),
+            due_cell(language, request),
             language.member(request.proposer.as_str()).into(),
         ]
     });

@@ -6,8 +6,9 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::{Task, TaskFilter, Tasks};
+use comity_core::list::Motion;
 use comity_core::rpc::Rpc;
-use comity_core::task::{Incomplete, Tick};
+use comity_core::task::{Incomplete, TaskKind, Tick};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
@@ -41,7 +42,6 @@ texts! { pub(super) struct Words {
     none_of_kind: "You have no such tasks.", "Vous n’avez aucune tâche de ce type.";
     more: "View further tasks", "Voir les tâches suivantes";
     no_end: "None", "Aucune";
-    overdue: "overdue", "en retard";
     today: "today", "aujourd’hui";
     tomorrow: "tomorrow", "demain";
     days_left: "{} days left", "encore {} jours";
@@ -106,8 +106,21 @@ impl TaskTable {
             nothing: if notices.is_empty() { words.nothing } else { "" },
             notices,
             more: token.map(|token| address("/tasks", [(NextPage::TOKEN, token)])).unwrap_or_default(),
-            marking: HighestMarking::of(tasks.iter().map(|task| task.banner.as_str())),
+            marking: HighestMarking::of(tasks.iter().map(|task| task.banner.as_str()))
+                .and(&HighestMarking::of_motions(tasks.iter().filter_map(open_motion))),
         }
+    }
+}
+
+/// The motion of the open ballot that a task is about.
+fn open_motion(task: &Task) -> Option<&Motion> {
+    match task.kind.code.as_ref()? {
+        TaskKind::Vote { motion, .. }
+        | TaskKind::Acknowledge { motion, .. }
+        | TaskKind::SilenceRuns { motion, .. }
+        | TaskKind::OwnHoldEnds { motion, .. }
+        | TaskKind::HoldOnProposal { motion, .. } => Some(motion),
+        _ => task.approval.as_ref()?.act.as_ref()?.motion.as_ref(),
     }
 }
 
@@ -137,9 +150,10 @@ pub(super) fn notices(language: Language, found: Result<Option<&Tasks>, &Problem
 
 /// The deadline, with the days that are left as its note.
 pub(super) fn deadline(language: Language, task: &Task) -> Cell {
-    let zone = time_zone::local();
+    let (zone, now) = (time_zone::local(), Timestamp::now());
     match task.deadline(&zone) {
-        Some(due) => Cell::from(language.end(Some(due))).note(days_left(language, Timestamp::now(), due, &zone)),
+        Some(due) if due <= now => Cell::deadline(language, language.end(Some(due)), true),
+        Some(due) => Cell::from(language.end(Some(due))).note(days_left(language, now, due, &zone)),
         None => Cell::from(Words::of(language).no_end),
     }
 }
@@ -150,7 +164,6 @@ fn days_left(language: Language, now: Timestamp, due: Timestamp, zone: &TimeZone
     let day = |at: Timestamp| at.to_zoned_datetime(zone.clone()).date();
     let last = due.checked_sub(jiff::SignedDuration::from_nanos(1)).unwrap_or(due);
     match day(last).duration_since(day(now)).as_hours() / 24 {
-        _ if due <= now => words.overdue.to_owned(),
         0 => words.today.to_owned(),
         1 => words.tomorrow.to_owned(),
         days => fill(words.days_left, &[&days.to_string()]),
@@ -199,9 +212,7 @@ mod tests {
     #[test]
     fn days_left_are_counted_in_the_readers_time_zone() {
         let (now, paris) = ("2027-03-04T20:00:00Z".parse().unwrap(), TimeZone::get("Europe/Paris").unwrap());
-        for (due, expected) in
-            [("04T19:59", "overdue"), ("04T23:00", "today"), ("04T23:01", "tomorrow"), ("09T08:00", "5 days left")]
-        {
+        for (due, expected) in [("04T23:00", "today"), ("04T23:01", "tomorrow"), ("09T08:00", "5 days left")] {
             let due = format!("2027-03-{due}:00Z").parse().unwrap();
             assert_eq!(days_left(Language::English, now, due, &paris), expected);
         }

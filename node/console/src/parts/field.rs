@@ -86,11 +86,14 @@ pub(crate) struct Choice {
     pub(crate) is_chosen: bool,
     /// A link below the note.
     pub(crate) link: Option<Cell>,
+    /// Whether it is folded away until somebody asks for it, or it is chosen.
+    pub(crate) is_rare: bool,
 }
 
 impl Choice {
     pub(crate) fn new(value: impl Into<String>, label: impl Into<String>) -> Self {
-        Self { value: value.into(), label: label.into(), note: String::new(), is_chosen: false, link: None }
+        let (value, label) = (value.into(), label.into());
+        Self { value, label, note: String::new(), is_chosen: false, link: None, is_rare: false }
     }
 
     /// Explains the choice.
@@ -136,6 +139,11 @@ impl Choices {
         Self { hint: hint.into(), ..self }
     }
 
+    /// Those that are shown, or those that are folded away, each with its number.
+    pub(crate) fn numbered(&self, are_folded: bool) -> Vec<(&Choice, usize)> {
+        self.choices.iter().zip(1..).filter(|(it, _)| (it.is_rare && !it.is_chosen) == are_folded).collect()
+    }
+
     /// Allows several choices.
     #[must_use]
     pub(crate) fn many(self) -> Self {
@@ -157,6 +165,14 @@ pub(crate) fn field_id(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_rare_choice_is_folded_away_unless_it_is_chosen() {
+        let choices = ["a", "b", "c"].map(|it| Choice { is_rare: it != "a", ..Choice::new(it, it) });
+        let choices = Choices::new(Language::English, "x", "X", choices.into(), Some(&["c"]), String::new());
+        let numbers = |are_folded| Vec::from_iter(choices.numbered(are_folded).into_iter().map(|(_, number)| number));
+        assert_eq!((numbers(false), numbers(true)), (vec![1, 3], vec![2]));
+    }
 
     #[test]
     fn typed_values_override_stored_ones() {

@@ -2,12 +2,15 @@
 
 use comity_core::marking::Tier;
 use comity_core::word_runs::WordRuns;
+use jiff::Timestamp;
+use jiff::civil::Date;
 use serde_json::Value;
 
 use super::run::Run;
 use super::words::PartWords;
 use crate::language::Language;
 use crate::marking::HighestMarking;
+use crate::time_zone;
 
 /// A table with a caption: `parts/table.html`.
 #[derive(Debug)]
@@ -127,6 +130,21 @@ impl Cell {
         Self { text: text.into(), tone: Some(tone), ..Self::default() }
     }
 
+    /// A deadline. One that was missed is a red tag.
+    pub(crate) fn deadline(language: Language, when: String, is_missed: bool) -> Self {
+        if is_missed {
+            Self::tag(PartWords::of(language).overdue, Tone::Alarm).note(&when).saved(when)
+        } else {
+            when.into()
+        }
+    }
+
+    /// As [`Self::deadline`], for the last day of something that may still be open.
+    pub(crate) fn last_day(language: Language, day: Date, is_open: bool) -> Self {
+        let today = Timestamp::now().to_zoned_datetime(time_zone::local()).date();
+        Self::deadline(language, language.day(day), is_open && day < today)
+    }
+
     /// A marking in the colour of its tier. An empty line gives an empty cell.
     pub(crate) fn marking(banner: impl Into<String>) -> Self {
         let text = banner.into();
@@ -217,6 +235,8 @@ impl Fact {
         let is_handover = names.first().is_some_and(|name| name == "custody");
         let label =
             |name: &String| language.term("field", if is_handover && name == "from" { "handed_over_by" } else { name });
+        // The parts of a marking have names that say what they are.
+        let names = names.strip_prefix(&["marking".to_owned()]).filter(|parts| !parts.is_empty()).unwrap_or(&names);
         Self { label: names.iter().map(label).collect::<Vec<_>>().join(", "), ..self }
     }
 }
@@ -256,6 +276,15 @@ mod tests {
         }
         let mut labels = facts.into_iter().map(|fact| fact.with_translated_label(Language::French).label);
         assert!(labels.any(|label| label.ends_with("membre, clé de décision")));
+    }
+
+    #[test]
+    fn a_day_is_overdue_once_it_has_passed_and_only_for_what_is_open() {
+        let tone = |days: i32, is_open| {
+            let day = jiff::ZonedDateTime::now().date().checked_add(jiff::Span::new().days(days)).unwrap();
+            Cell::last_day(Language::English, day, is_open).tone
+        };
+        assert_eq!([tone(-2, true), tone(2, true), tone(-2, false)], [Some(Tone::Alarm), None, None]);
     }
 
     #[test]

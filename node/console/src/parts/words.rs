@@ -6,6 +6,8 @@ texts! { pub(crate) struct PartWords {
     error: "Error:", "Erreur :";
     warning: "Before you continue:", "Avant de continuer :";
     nothing: "None.", "Néant.";
+    overdue: "overdue", "en retard";
+    other_choices: "Other choices", "Autres choix";
     next_page: "Next page", "Page suivante";
     first_page: "Back to the first page", "Retour à la première page";
     search: "Search", "Rechercher";

@@ -118,7 +118,7 @@ async fn a_hand_written_policy_is_replaced(setup: &Setup, visitor: &Visitor, pro
 }
 
 async fn a_group_gets_one_policy(setup: &Setup, visitor: &Visitor, proposal: &str) {
-    let (group, task) = ("/groups/@new", "extend the policy of the group @new to Canada");
+    let (group, task) = ("/groups/@new", "extend the policy of the group “new” to Canada");
     let wrong = visitor.send("/groups/new", "name=1+x&others=Atlantis");
     assert_eq!(wrong.status, 422);
     assert_has(&wrong.text, &["Enter a name of up to 32", "“Atlantis” is not a recognised state"]);
@@ -161,7 +161,7 @@ async fn a_group_gets_one_policy(setup: &Setup, visitor: &Visitor, proposal: &st
 
     visitor.act_as("fr-operator-desk-1");
     let share = format!("/proposals/{proposal}/share");
-    assert_has(&visitor.get(&share).text, &["Group @new", "value=\"CA.DE\""]);
+    assert_has(&visitor.get(&share).text, &["Group “new”", "value=\"CA.DE\""]);
     visitor.send(&share, "parties=CA&parties=CA.DE");
     decide(setup, "FR", &["yes"]).await;
     setup.runner.until("the proposal", &setup.context("CA", Operator), &["proposal", "show", proposal], |_| true).await;

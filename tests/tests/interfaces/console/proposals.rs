@@ -108,7 +108,8 @@ async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
     }
     let adopted = setup.ballot("FR", &again, |ballot| ballot["state"] == "adopted").await;
     let entry = adopted["entry"].as_str().unwrap();
-    assert_status(&visitor, &format!("adopted as {entry}"), "tabled");
+    assert_status(&visitor, "adopted", "tabled");
+    assert_status(&visitor, &format!("as {entry}"), &format!("adopted as {entry}"));
     visitor.read_in("fr");
     assert_status(&visitor, &format!("adoptée sous le numéro {entry}"), "déposée");
 }

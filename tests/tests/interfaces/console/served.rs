@@ -227,7 +227,8 @@ async fn two_people_draft_and_approve_in_browsers_with_p12_files() {
     assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
     let approver = &mut browser_of(&setup, &fr, Approver, "desk-8").await;
     approver.open(&format!("https://{host}/approvals")).unwrap();
-    assert!(text(approver).contains("(Tokyo time)"), "{}", text(approver));
+    let page = approver.find("document.body.textContent").unwrap();
+    assert_eq!(page.as_str().unwrap().matches("Tokyo time").count(), 1, "{page}");
     let said = answer(approver, "approvals", "yes");
     assert!(said.contains("Approved and carried out"), "{said}");
     let saw = setup.ok("FR", Auditor, &["audit", "who-saw", &draft]).await.to_string();

@@ -69,7 +69,7 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
     assert!(confirmed.contains("Removes something from the entry (He is a colonel.)"), "{confirmed}");
 
     adopt(setup, &tabled(setup, "FR", &annul).await).await;
-    assert_shows(&visitor, &format!("/proposals/{first}"), &format!("nnulled with {entry}"));
+    assert_shows(&visitor, &format!("/proposals/{first}"), &format!(">with {entry}<"));
     assert_shows(&visitor, &format!("/ballots/{listing}"), ">Annulled<");
     let shown = setup.ok("FR", Operator, &["proposal", "show", &first]).await;
     assert!(shown["state"] == "tabled" && shown["annulled"] == true, "{shown}");

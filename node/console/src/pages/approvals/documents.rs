@@ -1,7 +1,7 @@
 //! The records of an approval that are not shown as a case: opinions, delisting requests, evidence, incidents and others.
 
 use comity_core::approval::RecordDetails;
-use comity_core::document::{Document, Purpose, ReadBody};
+use comity_core::document::{Document, Purpose, ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
 use crate::inquiry_facts::inquiry_facts;
@@ -14,6 +14,14 @@ texts! { struct Words {
     request: "A petitioner has requested that this entry be delisted. The designating state must respond. Forwarding the request does not imply that your state supports it.", "Un requérant demande la radiation de cette inscription. L’État à l’origine de la désignation doit y répondre. La transmission de la demande ne vaut pas soutien de votre État.";
     refusal: "Your state refuses the delisting request: the entry stays on the list.", "Votre État rejette la demande de radiation : l’inscription est maintenue.";
     answer: "Your state’s answer to partners about its own proposal.", "La réponse de votre État à des partenaires au sujet de sa propre proposition.";
+    support: "Your state supports the proposal. This is not a vote.",
+        "Votre État soutient la proposition. Il ne s’agit pas d’un vote.";
+    co_sponsor: "Your state offers to co-sponsor the proposal. This is not a vote.",
+        "Votre État offre de coparrainer la proposition. Il ne s’agit pas d’un vote.";
+    question: "Your state asks a question about the proposal.", "Votre État pose une question sur la proposition.";
+    concern: "Your state has concerns about the proposal. This is not a vote.",
+        "Votre État a des réserves sur la proposition. Il ne s’agit pas d’un vote.";
+    number: "Number", "Numéro";
     text: "Text", "Texte";
     entry: "Entry", "Inscription";
     received: "Received on", "Reçue le";
@@ -33,10 +41,10 @@ pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails)
     let ending = |about: RecordId, marking: &Marking| {
         [
             Fact::new(words.proposal, Cell::link(about.to_string(), format!("/proposals/{about}"))),
-            Fact::new(words.marking, marking.to_string()),
+            Fact::new(words.marking, Cell::marking(marking.to_string())),
         ]
     };
-    let facts = match document {
+    let mut facts: Vec<Fact> = match document {
         Some(Document::Proposal(_)) => return None,
         None if kind == RecordKind::Proposal && record.id.originator() != own => return None,
         Some(Document::DelistingRequest(request)) => {
@@ -63,15 +71,26 @@ pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails)
         None if let Ok(ReadBody::Inquiry(inquiry)) = serde_json::from_value(record.document.clone()) => {
             inquiry_facts(language, record.id.originator(), &inquiry, false)
         }
-        Some(Document::Opinion(opinion)) if record.is_answer() => {
+        Some(Document::Opinion(opinion)) => {
+            let what = match opinion.stance {
+                _ if record.is_answer() => words.answer,
+                Stance::Support => words.support,
+                Stance::CoSponsor => words.co_sponsor,
+                Stance::Question => words.question,
+                Stance::Concern => words.concern,
+            };
             let text = opinion.text.as_ref().map(|text| Fact::new(words.text, text));
-            let what = Fact::new(words.what, words.answer);
-            [what].into_iter().chain(text).chain(ending(opinion.about, &opinion.marking)).collect()
+            [Fact::new(words.what, what)]
+                .into_iter()
+                .chain(text)
+                .chain(ending(opinion.about, &opinion.marking))
+                .collect()
         }
         // Every field is shown, so that nothing is shared unseen.
         _ => facts_of(&record.document).into_iter().map(|fact| in_words(language, fact)).collect(),
     };
-    Some((format!("{} {}", language.term("record", kind.as_str()), record.id), facts))
+    facts.push(Fact::new(words.number, record.id.to_string()));
+    Some((language.term("record", kind.as_str()), facts))
 }
 
 /// Replaces the codes in a fact by words.
@@ -128,7 +147,7 @@ mod tests {
     fn the_answer_of_an_originator_has_no_stance() {
         let answer = french(RecordKind::Opinion, json!({ "stance": "support", "text": "En 2017." }));
         assert!(answer.contains("La réponse de votre État") && answer.contains("Texte: En 2017."), "{answer}");
-        let has_stance = |facts: &str| facts.lines().any(|line| line.starts_with("position: "));
+        let has_stance = |facts: &str| facts.contains("Votre État soutient");
         assert!(!has_stance(&answer), "{answer}");
         let on_a_partners = json!({ "stance": "support", "about": "DE-P-0000000000000000" });
         assert!(has_stance(&french(RecordKind::Opinion, on_a_partners)));

@@ -31,7 +31,7 @@ pub(super) fn groups(language: Language, details: &Details) -> Vec<Fact> {
     let Action::Policy(PolicyAction::Policies(shared)) = &details.action else { return Vec::new() };
     let note = if shared.is_extension { words.extension } else { words.fixed };
     let facts = shared.groups.iter().map(|(name, parties)| {
-        Fact::new(fill(words.group, &[&name.to_string()]), Cell::from(party_names(language, parties)).note(note))
+        Fact::new(fill(words.group, &[&language.group(name)]), Cell::from(party_names(language, parties)).note(note))
     });
     let suspended = Fact::new(words.suspended, Cell::from(party_names(language, &details.suspended)).note(words.keep));
     facts.chain((!details.suspended.is_empty()).then_some(suspended)).collect()
@@ -69,7 +69,10 @@ mod tests {
             json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)], "suspended": ["AU"] });
         let details: Details = serde_json::from_value(details).unwrap();
         let group = &groups(Language::English, &details)[0];
-        assert_eq!((group.label.as_str(), group.values[0].text.as_str()), ("Group @all", "Canada, Germany"));
+        assert_eq!(
+            (group.label.as_str(), group.values[0].text.as_str()),
+            ("Group “All member states”", "Canada, Germany")
+        );
         assert_eq!(groups(Language::English, &details)[1].values[0].text, "Australia");
         let rows = replaced(Language::English, &details).unwrap().rows;
         assert_eq!([&rows[0][1].text, &rows[1][1].text], ["nothing: it has no policy", "version 2 of its policy"]);

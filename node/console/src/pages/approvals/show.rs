@@ -87,6 +87,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })
     };
     let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
+    let motion = approval.act.iter().filter(|_| source.is_pending).filter_map(|act| act.motion.as_ref());
+    let marking = marking.and(&HighestMarking::of_motions(motion));
     let widening = Box::pin(Widening::of(visit, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
     let mut page = One {

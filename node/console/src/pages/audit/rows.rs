@@ -30,7 +30,7 @@ texts! { struct Words {
     checkpoint: "Checkpoint", "Point de contrôle";
     report: "Report of the review", "Rapport de la revue";
     who: "Who", "Qui";
-    group: "Group of partners @{}", "Groupe de partenaires @{}";
+    group: "Group of partners {}", "Groupe de partenaires {}";
     what: "Item", "Objet";
     done: "Action", "Action effectuée";
     tried: "Attempted action", "Action tentée";
@@ -274,7 +274,7 @@ fn named(language: Language, name: &str) -> Cell {
         return Cell::from(words.certificate).note(serial);
     }
     if let Some(group) = name.strip_prefix("group/") {
-        return fill(words.group, &[group]).into();
+        return fill(words.group, &[&group.parse().map_or_else(|_| group.to_owned(), |it| language.group(&it))]).into();
     }
     if let Some(kind) = name.strip_prefix("rules/") {
         return fill(words.rule, &[kind_name(language, BallotKind::from_word(kind))]).into();

@@ -25,11 +25,24 @@ texts! { struct Words {
     keep: "No, keep the entry", "Non, maintenir l’inscription";
     abstain: "Abstain", "S’abstenir";
     notice: "Acknowledge", "Accuser réception";
-    notice_note: "No approval is needed. Your state’s silence then counts as consent, unless it places a hold or objects.", "Aucune approbation n’est requise. Le silence de votre État vaut ensuite accord, sauf mise en attente ou objection de sa part.";
+    yes_note: "Your state supports the motion.", "Votre État soutient la proposition.";
+    no_note: "Your state opposes the motion.", "Votre État s’oppose à la proposition.";
+    abstain_note: "Your state takes no side, which does not count as support.",
+        "Votre État ne prend pas position, ce qui ne vaut pas soutien.";
+    notice_note: "Your state’s silence then counts as consent, unless it places a hold or objects. No approval is \
+        needed.",
+        "Le silence de votre État vaut ensuite accord, sauf mise en attente ou objection de sa part. Aucune \
+        approbation n’est requise.";
     hold: "Place a hold", "Mettre en attente";
-    hold_note: "Your state may place only one hold on this ballot, and may lift it at any time.", "Votre État ne dispose que d’une mise en attente sur ce scrutin, et peut la lever à tout moment.";
+    hold_note: "The silence period stops while your state examines the motion. It may place only one hold, and lift \
+        it at any time.",
+        "Le délai est suspendu pendant que votre État examine la proposition. Il ne dispose que d’une mise en \
+        attente, et peut la lever à tout moment.";
     lift: "Lift our hold", "Lever notre mise en attente";
-    lift_note: "Your state cannot place another hold afterwards.", "Votre État ne pourra plus mettre ce scrutin en attente.";
+    lift_note: "Your state’s hold ends, and it cannot place another.",
+        "La mise en attente de votre État prend fin, et il ne pourra pas en demander d’autre.";
+    object_note: "Your state blocks the motion.", "Votre État bloque la proposition.";
+    withdraw_note: "Your state takes its motion back.", "Votre État renonce à sa proposition.";
     extend: "Agree to extend the hold {}", "Accepter de prolonger la mise en attente {}";
     extend_note: "A hold can be extended once, if more than half of the other states agree.", "Une mise en attente peut être prolongée une fois, avec l’accord de plus de la moitié des autres États.";
     object: "Object", "Faire objection";
@@ -61,16 +74,7 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
         return None;
     }
     let is_computed = !ballot.if_unanswered.is_empty();
-    let mut choices = Vec::new();
-    for (answer, value, label, advice) in answers(language, ballot, own) {
-        let computed = match ballot.consequences_of(answer) {
-            Some(found) => consequences::in_words(language, &found.without_adoption()),
-            // The rules would refuse it.
-            None if is_computed => continue,
-            None => String::new(),
-        };
-        choices.push(Choice::new(&value, &label).note(format!("{computed} {advice}").trim()));
-    }
+    let choices = choices(language, ballot, own);
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
         (words.second_or_notice, words.silence_reason_hint)
@@ -96,7 +100,21 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
     })
 }
 
-/// The answers that the ballot's procedure has: each with its value in the form, its label, and what else one should know.
+/// The answers that are open to a member. Each note says what sets the answer apart, and then what the rules would do.
+pub(super) fn choices(language: Language, ballot: &Ballot, own: MemberId) -> Vec<Choice> {
+    let choices = answers(language, ballot, own).into_iter().filter_map(|(answer, value, label, meaning)| {
+        let computed = match ballot.consequences_of(answer) {
+            Some(found) => consequences::in_words(language, &found.without_adoption()),
+            // The rules would refuse it.
+            None if !ballot.if_unanswered.is_empty() => return None,
+            None => String::new(),
+        };
+        Some(Choice::new(value, label).note(format!("{meaning} {computed}").trim()))
+    });
+    choices.collect()
+}
+
+/// The answers that the ballot's procedure has: each with its value in the form, its label, and what sets it apart.
 fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAnswer, String, String, &'static str)> {
     let words = Words::of(language);
     let mut answers = Vec::new();
@@ -109,7 +127,7 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
             if !silence.notice_over && silence.acknowledgement_of(own).is_none() {
                 add(BallotAnswer::Acknowledge, "notice", words.notice, words.notice_note);
             }
-            add(vote(list::Choice::Yes), "yes", words.yes, "");
+            add(vote(list::Choice::Yes), "yes", words.yes, words.yes_note);
             match silence.holds.iter().find(|hold| hold.member == own) {
                 None => add(BallotAnswer::Hold, "hold", words.hold, words.hold_note),
                 Some(hold) if hold.ended.is_none() => add(BallotAnswer::LiftHold, "lift", words.lift, words.lift_note),
@@ -120,16 +138,16 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
                 let label = fill(words.extend, &[&language.of_state(holder.as_str())]);
                 add(BallotAnswer::ExtendHold { holder }, &format!("extend-{holder}"), &label, words.extend_note);
             }
-            add(BallotAnswer::Object, "object", words.object, "");
+            add(BallotAnswer::Object, "object", words.object, words.object_note);
         } else {
             let no = if ballot.reverse_silence_until.is_some() { words.keep } else { words.no };
-            add(vote(list::Choice::Yes), "yes", words.yes, "");
-            add(vote(list::Choice::No), "no", no, "");
-            add(vote(list::Choice::Abstain), "abstain", words.abstain, "");
+            add(vote(list::Choice::Yes), "yes", words.yes, words.yes_note);
+            add(vote(list::Choice::No), "no", no, words.no_note);
+            add(vote(list::Choice::Abstain), "abstain", words.abstain, words.abstain_note);
         }
     }
     if ballot.proposer == own {
-        add(BallotAnswer::Withdraw, "withdraw", words.withdraw, "");
+        add(BallotAnswer::Withdraw, "withdraw", words.withdraw, words.withdraw_note);
     }
     answers
 }

@@ -6,14 +6,15 @@ use crate::marking::HighestMarking;
 use crate::problem::Problem;
 use crate::visit::Visit;
 
-/// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of these titles.
+/// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of the
+/// names of all ballots.
 pub(super) async fn from_proposals(visit: &Visit, ballots: &mut [Ballot]) -> Result<HighestMarking, Problem> {
     let ids: Vec<_> = ballots.iter().filter_map(Ballot::proposal_with_name).collect();
     let titles = Titles::get(visit.node(), ids).await?;
-    for ballot in ballots {
+    for ballot in &mut *ballots {
         if let Some(found) = ballot.proposal_with_name().and_then(|id| titles.of(id)) {
             ballot.subject = visit.language.title(&found.title);
         }
     }
-    Ok(HighestMarking::of(titles.banners()))
+    Ok(HighestMarking::of(titles.banners()).and(&HighestMarking::of_ballots(&*ballots)))
 }

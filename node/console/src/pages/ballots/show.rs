@@ -44,7 +44,9 @@ texts! { struct Words {
     hold_until: "The hold {} expires", "Expiration de la mise en attente {}";
     complete: "End of the silence period", "Fin du délai d’opposition";
     reverse: "End of the period for opposing the delisting", "Fin du délai pour s’opposer à la radiation";
-    now: "Now, by the coalition’s clock", "Heure actuelle, selon l’horloge de la coalition";
+    now: "Now", "Maintenant";
+    now_note: "The latest time that most states’ servers have confirmed. Deadlines go by it.",
+        "Dernière heure confirmée par les serveurs de la majorité des États. Elle fait foi pour les délais.";
     erased: "The tabled text has been erased in every state.", "Le texte déposé a été effacé dans tous les États.";
     caption: "Ballot", "Scrutin";
     case: "Case", "Dossier";
@@ -180,7 +182,8 @@ fn events(language: Language, ballot: &Ballot) -> Vec<Event> {
     let words = Words::of(language);
     let mut found = vec![(ballot.table_time, Event::new(language.time(ballot.table_time), words.tabled))];
     if ballot.is_open() {
-        found.push((ballot.list_time, Event::new(language.time(ballot.list_time), words.now).tone(Tone::Active)));
+        let now = Cell::from(words.now).note(words.now_note);
+        found.push((ballot.list_time, Event::new(language.time(ballot.list_time), now).tone(Tone::Active)));
         let mut deadlines = vec![(ballot.reverse_silence_until, words.reverse.to_owned())];
         if let Some(silence) = &ballot.silence {
             deadlines.push((silence.notice_until, words.notice_until.to_owned()));

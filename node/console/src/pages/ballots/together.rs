@@ -112,5 +112,5 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         answer_many: can_answer.then(|| Cell::button(shared.answer_many, format!("{path}?from={proposer}"))),
         ballots: visit.listing(Table::new(language, words.caption, &row::columns(language), rows)),
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    PageContent::new(words.title, HighestMarking::of_ballots(&group), &page)
 }

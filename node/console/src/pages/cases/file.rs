@@ -121,12 +121,13 @@ impl CaseFile {
         entry.chain(ballots).chain(self.proposals().iter().map(RecordId::to_string)).collect()
     }
 
-    /// Of the records that are only named.
+    /// Of its ballots, and of the records that are only named.
     pub(super) fn marking(&self) -> HighestMarking {
         let records =
             self.evidence.iter().chain(&self.incidents).chain(&self.opinions).map(|record| record.banner.as_str());
         let requests = self.requests.iter().map(|request| request.banner.as_str());
         HighestMarking::of(records.chain(requests).chain(self.titles.banners()))
+            .and(&HighestMarking::of_ballots(&self.ballots))
     }
 }
 

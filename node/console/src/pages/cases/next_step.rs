@@ -16,7 +16,7 @@ texts! { struct Words {
     nothing: "No action is required of you.", "Aucune action n’est attendue de votre part.";
     pending: "A request on this case is awaiting approval by a second person in your ministry.", "Une demande concernant ce dossier attend l’approbation d’une seconde personne de votre ministère.";
     see_pending: "View the request for approval", "Voir la demande d’approbation";
-    deadline: "Deadline: {} ({}).", "Échéance : {} ({}).";
+    deadline: "Deadline:", "Échéance :";
     see_ballot: "View the ballot", "Voir le scrutin";
     draft: "No partner can see this draft. When it is complete, share it with partners or table it.", "Aucun partenaire ne voit ce projet. Une fois terminé, partagez-le avec des partenaires ou déposez-le.";
     edit: "Continue drafting", "Poursuivre la rédaction";
@@ -34,15 +34,19 @@ texts! { struct Words {
     see_merged: "Go to that case", "Ouvrir ce dossier";
 } }
 
+#[derive(Default)]
 pub(super) struct NextStep {
     pub(super) sentences: Vec<String>,
+    /// With its label.
+    pub(super) deadline: Option<(&'static str, Cell)>,
     pub(super) link: Option<Cell>,
     urgency: Urgency,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Default, Clone, Copy, PartialEq, Eq)]
 enum Urgency {
     /// The link only leads to more information.
+    #[default]
     Information,
     Action,
     Urgent,
@@ -65,7 +69,7 @@ impl NextStep {
             .or_else(|| on_ballot(visit, file))
             .or_else(|| if visit.person.role == Role::Operator { on_proposal(visit, file) } else { None })
             .or_else(|| on_entry(visit, file));
-        let mut step = advice.unwrap_or(Self { sentences: Vec::new(), link: None, urgency: Urgency::Information });
+        let mut step = advice.unwrap_or_default();
         let notices = tasks::notices(language, found);
         if !notices.is_empty() {
             step.sentences.push(format!("{} {}", tasks::Words::of(language).incomplete, notices.join(" ")));
@@ -78,14 +82,10 @@ impl NextStep {
     async fn of_task(visit: &Visit, file: &CaseFile, task: &Task) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
         let said = sentence::of_all(visit, std::slice::from_ref(task)).await.pop().unwrap_or_default();
-        let mut sentences = vec![said.text, said.note, said.advice.to_owned()];
+        let (mut sentences, mut deadline) = (vec![said.text, said.note, said.advice.to_owned()], None);
         match file.open_ballot().filter(|ballot| ballot.id.to_string() == task.about) {
             Some(ballot) => sentences.extend(next::sentences(language, ballot)),
-            None if task.due_time.is_some() => {
-                let deadline = tasks::deadline(language, task);
-                sentences.push(fill(words.deadline, &[&deadline.text, &deadline.note]));
-            }
-            None => {}
+            None => deadline = task.due_time.map(|_| (words.deadline, tasks::deadline(language, task))),
         }
         sentences.retain(|sentence| !sentence.is_empty());
         let (to, urgency) = match task.kind.code {
@@ -95,11 +95,12 @@ impl NextStep {
             _ => (said.to, Urgency::Action),
         };
         let has_link = !to.is_empty() && to != visit.path;
-        Self { sentences, link: has_link.then(|| Cell::link(said.button, to)), urgency }
+        Self { sentences, deadline, link: has_link.then(|| Cell::link(said.button, to)), urgency }
     }
 
     fn new(sentence: impl Into<String>, text: &str, to: impl Into<String>) -> Self {
-        Self { sentences: vec![sentence.into()], link: Some(Cell::link(text, to)), urgency: Urgency::Action }
+        let link = Some(Cell::link(text, to));
+        Self { sentences: vec![sentence.into()], deadline: None, link, urgency: Urgency::Action }
     }
 
     fn for_information(self) -> Self {
@@ -118,7 +119,7 @@ impl NextStep {
 fn on_ballot(visit: &Visit, file: &CaseFile) -> Option<NextStep> {
     let (words, ballot) = (Words::of(visit.language), file.open_ballot()?);
     let link = Some(Cell::link(words.see_ballot, format!("/ballots/{}", ballot.id)));
-    Some(NextStep { sentences: next::sentences(visit.language, ballot), link, urgency: Urgency::Information })
+    Some(NextStep { sentences: next::sentences(visit.language, ballot), link, ..NextStep::default() })
 }
 
 fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<NextStep> {

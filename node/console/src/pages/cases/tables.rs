@@ -77,7 +77,7 @@ fn delisting_requests(visit: &Visit, file: &CaseFile) -> Table {
             Cell::link(language.day(request.received), format!("/requests/{}", request.id)),
             Cell::from(language.member(request.member.as_str())),
             requests::status_cell(language, request),
-            Cell::from(language.day(request.due)),
+            requests::due_cell(language, request),
         ]
     });
     Table::new(

@@ -76,7 +76,8 @@ pub(in crate::pages) fn kinds(language: Language, sought: &[&str]) -> Vec<Choice
         let label = language.term("imposes", kind);
         // Some measures have two codes with the same name. Only one is offered.
         if !kinds.iter().any(|known| known.label == label) {
-            let choice = Choice::new(kind, label);
+            let choice =
+                Choice { is_rare: !sought.contains(&kind) && !USUAL.contains(&kind), ..Choice::new(kind, label) };
             kinds.push(if sought.contains(&kind) { choice.note(words.sought).chosen() } else { choice });
         }
     }

@@ -28,7 +28,6 @@ texts! { struct Words {
     silent: "Did not object (abstained or did not vote)", "Sans objection (abstention ou absence de vote)";
     absent: "Not counted", "Non comptés";
     review: "To be reviewed by", "À réexaminer avant le";
-    overdue: "overdue", "en retard";
     ballot: "Decided by", "Décidée par";
     see_ballot: "See the ballot", "Voir le scrutin";
     no_text: "The listing was annulled and its text has been erased. Do not rely on earlier copies.", "L’inscription a été annulée et son texte a été effacé. Ne vous fondez pas sur des copies antérieures.";
@@ -117,7 +116,7 @@ fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
     };
     let is_overdue = entry.review_due_time.is_some_and(|due| due < jiff::Timestamp::now());
     let review = (entry.is_listed() && entry.review_due_time.is_some())
-        .then(|| Cell::from(language.end(entry.review_due_time)).note(if is_overdue { words.overdue } else { "" }));
+        .then(|| Cell::deadline(language, language.end(entry.review_due_time), is_overdue));
     // Only operators and approvers may read ballots.
     let can_read = matches!(visit.person.role, Role::Operator | Role::Approver);
     let facts = [

@@ -101,7 +101,7 @@ async fn group_choices(visit: &Visit, parties: &[MemberId]) -> Vec<Choice> {
     let groups = PartyGroups::get(visit.node()).await.map(|it| it.groups).unwrap_or_default();
     let choices = groups.iter().filter_map(|group| {
         let codes: Vec<&str> = group.parties.iter().filter(|it| parties.contains(it)).map(MemberId::as_str).collect();
-        let choice = Choice::new(codes.join(CODE_SEPARATOR), fill(words.group, &[&group.name.to_string()]));
+        let choice = Choice::new(codes.join(CODE_SEPARATOR), fill(words.group, &[&language.group(&group.name)]));
         (codes.len() > 1).then(|| choice.note(fill(words.group_note, &[&language.the_states(&codes)])))
     });
     choices.collect()

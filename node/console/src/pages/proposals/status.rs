@@ -13,10 +13,11 @@ texts! { struct Words {
     received: "received", "reçue";
     from: "from {}", "de la part {}";
     tabled: "tabled", "déposée";
-    tabled_amendment: "tabled as an amendment of {}", "déposée comme modification de {}";
-    adopted: "adopted as {}", "adoptée sous le numéro {}";
-    adopted_amendment: "adopted as an amendment of {}", "adoptée comme modification de {}";
-    annulled: "annulled with {}", "annulée avec {}";
+    amendment: "as an amendment of {}", "comme modification de {}";
+    adopted: "adopted", "adoptée";
+    as_entry: "as {}", "sous le numéro {}";
+    annulled: "annulled", "annulée";
+    with_entry: "with {}", "avec {}";
     rejected: "rejected", "rejetée";
     ballot_withdrawn: "ballot withdrawn", "scrutin retiré";
     not_adopted: "not adopted", "non adoptée";
@@ -27,29 +28,28 @@ texts! { struct Words {
 
 pub(super) fn status_cell(language: Language, record: &Record, status: &ProposalStatus) -> Cell {
     let words = Words::of(language);
-    let mut note = String::new();
+    // A list is filtered by the tag, so the tag has no number.
     let (text, tone) = match status {
-        ProposalStatus::Received => (words.received.to_owned(), Tone::Active),
-        ProposalStatus::Draft => (words.draft.to_owned(), Tone::Neutral),
-        ProposalStatus::Shared => (words.shared.to_owned(), Tone::Active),
-        ProposalStatus::Tabled { amends: None, .. } => (words.tabled.to_owned(), Tone::Active),
-        ProposalStatus::Tabled { amends: Some(entry), .. } => {
-            (fill(words.tabled_amendment, &[&entry.to_string()]), Tone::Active)
-        }
-        ProposalStatus::Adopted { entry, is_amendment, .. } => {
-            let text = if *is_amendment { words.adopted_amendment } else { words.adopted };
-            (fill(text, &[&entry.to_string()]), Tone::Calm)
-        }
-        ProposalStatus::Annulled { entry, .. } => (fill(words.annulled, &[&entry.to_string()]), Tone::Removed),
-        ProposalStatus::Rejected { reason, .. } => {
-            note = ballot_outcome::of_coded(language, reason);
-            (words.rejected.to_owned(), Tone::Alarm)
-        }
-        ProposalStatus::BallotWithdrawn { .. } => (words.ballot_withdrawn.to_owned(), Tone::Neutral),
-        ProposalStatus::NotAdopted => (words.not_adopted.to_owned(), Tone::Neutral),
-        ProposalStatus::Withdrawn => (words.withdrawn.to_owned(), Tone::Neutral),
-        ProposalStatus::Recalled => (words.recalled.to_owned(), Tone::Removed),
-        ProposalStatus::Unknown => (words.unknown.to_owned(), Tone::Neutral),
+        ProposalStatus::Received => (words.received, Tone::Active),
+        ProposalStatus::Draft => (words.draft, Tone::Neutral),
+        ProposalStatus::Shared => (words.shared, Tone::Active),
+        ProposalStatus::Tabled { .. } => (words.tabled, Tone::Active),
+        ProposalStatus::Adopted { .. } => (words.adopted, Tone::Calm),
+        ProposalStatus::Annulled { .. } => (words.annulled, Tone::Removed),
+        ProposalStatus::Rejected { .. } => (words.rejected, Tone::Alarm),
+        ProposalStatus::BallotWithdrawn { .. } => (words.ballot_withdrawn, Tone::Neutral),
+        ProposalStatus::NotAdopted => (words.not_adopted, Tone::Neutral),
+        ProposalStatus::Withdrawn => (words.withdrawn, Tone::Neutral),
+        ProposalStatus::Recalled => (words.recalled, Tone::Removed),
+        ProposalStatus::Unknown => (words.unknown, Tone::Neutral),
+    };
+    let mut note = match status {
+        ProposalStatus::Tabled { amends: Some(entry), .. }
+        | ProposalStatus::Adopted { entry, is_amendment: true, .. } => fill(words.amendment, &[&entry.to_string()]),
+        ProposalStatus::Adopted { entry, .. } => fill(words.as_entry, &[&entry.to_string()]),
+        ProposalStatus::Annulled { entry, .. } => fill(words.with_entry, &[&entry.to_string()]),
+        ProposalStatus::Rejected { reason, .. } => ballot_outcome::of_coded(language, reason),
+        _ => String::new(),
     };
     if record.state == RecordState::Received {
         let code = record.originator.as_str();

@@ -112,7 +112,7 @@ pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<
         ballot.and_then(|ballot| Fact::several(words.ballot, [ballot])),
         text(words.refusal, &request.reason),
         Some(Fact::new(words.received, language.day(request.received))),
-        Some(Fact::new(words.due, language.day(request.due))),
+        Some(Fact::new(words.due, super::status::due_cell(language, request))),
         Some(Fact::new(words.registered_by, language.member(request.member.as_str()))),
         Some(Fact::new(words.answers, language.member(request.proposer.as_str()))),
         from.and_then(|from| Fact::several(words.from, [from])),

@@ -82,6 +82,11 @@ pub(super) fn is_to_answer(visit: &Visit, request: &DelistingRequest) -> bool {
     request.state == DelistingState::Waiting && request.proposer == visit.person.member
 }
 
+/// The day by which a request must be answered.
+pub(in crate::pages) fn due_cell(language: Language, request: &DelistingRequest) -> Cell {
+    Cell::last_day(language, request.due, matches!(request.state, DelistingState::NotSent | DelistingState::Waiting))
+}
+
 /// The status of a request, as a tag.
 pub(in crate::pages) fn status_cell(language: Language, request: &DelistingRequest) -> Cell {
     let words = Words::of(language);

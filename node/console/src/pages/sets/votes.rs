@@ -106,7 +106,7 @@ pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
     let table = Table::new(language, caption, &[words.ballot, words.own, words.proposer, words.due], rows.collect());
     let intro = if class(visit) == BallotClass::Delistings { words.intro_delistings } else { words.intro };
     let page = Choose::new(visit, intro, table, has_more);
-    PageContent::new(title(language, class(visit)), HighestMarking::default(), &page)
+    PageContent::new(title(language, class(visit)), HighestMarking::of_ballots(&ballots), &page)
 }
 
 pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
@@ -138,7 +138,11 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     let can_acknowledge = answers.iter().any(|(answer, ..)| *answer == BallotAnswer::Acknowledge);
     let confirm =
         Confirm::new(language, if can_acknowledge { words.second_or_notice } else { words.second }, words.send);
-    PageContent::new(words.check, HighestMarking::default(), &Check::new(visit, selection, table, items, confirm))
+    PageContent::new(
+        words.check,
+        HighestMarking::of_ballots(&ballots),
+        &Check::new(visit, selection, table, items, confirm),
+    )
 }
 
 pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {

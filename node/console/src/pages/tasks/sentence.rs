@@ -200,7 +200,7 @@ impl Describing<'_> {
             TaskKind::RenewPolicy { party } => self.say(words.policy, &[&the(*party)], format!("/partners/{party}")),
             TaskKind::ExtendGroupPolicy { group, parties } => {
                 let to = language.to_states(parties.iter().map(MemberId::as_str));
-                self.say(words.group, &[&group.to_string(), &to], format!("/groups/{group}/decide"))
+                self.say(words.group, &[&language.group(group), &to], format!("/groups/{group}/decide"))
             }
             TaskKind::ImportList { list, imported } => self
                 .say(words.import_list, &[&language.term("official_list", list.as_str())], LISTS_PATH.to_owned())

@@ -45,7 +45,8 @@ pub(in crate::pages::partners) async fn show_form(visit: &Visit) -> Result<PageC
         [] => words.empty.to_owned(),
         parties => fill(words.applies, &[&names(language, parties)]),
     };
-    let page = PageContent::new(fill(words.title, &[&group.name.to_string()]), HighestMarking::default(), &page)?;
+    let page =
+        PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
@@ -90,8 +91,11 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
         back: Cell::link(shared.back, form::address_of(&format!("{}/change", group::address(&group.name)), &then)),
         ask: (!is_in_force).then(|| preview::request_form(visit, &then, versions(&group, &in_force))),
     };
-    let page =
-        PageContent::new(fill(words.preview_title, &[&group.name.to_string()]), HighestMarking::default(), &page)?;
+    let page = PageContent::new(
+        fill(words.preview_title, &[&visit.language.group(&group.name)]),
+        HighestMarking::default(),
+        &page,
+    )?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 

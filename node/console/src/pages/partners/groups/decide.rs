@@ -66,7 +66,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     });
     let text = group::policy(&group, &in_force).map(|policy| policy.text.clone());
     let page = Decide { words, sentence: group::policy_in_words(language, &group, &in_force), text, offer };
-    PageContent::new(fill(words.title, &[&group.name.to_string()]), HighestMarking::default(), &page)?
+    PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?
         .breadcrumbs(group::breadcrumbs(language, Some(&group.name)))
         .with_undecided_policies(visit, &group.undecided)
         .await

@@ -28,12 +28,12 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     }
     let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
     let page = FormPage { intro: String::new(), ask };
-    let page = PageContent::new(fill(words.title, &[&name.to_string()]), HighestMarking::default(), &page)?;
+    let page = PageContent::new(fill(words.title, &[&visit.language.group(&name)]), HighestMarking::default(), &page)?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&name))))
 }
 
 pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let name: GroupName = visit.parsed_id("group")?;
     PartyGroups::delete(visit.node(), &name).await?;
-    Ok(Done::new("/groups", fill(Words::of(visit.language).deleted, &[&name.to_string()])))
+    Ok(Done::new("/groups", fill(Words::of(visit.language).deleted, &[&visit.language.group(&name)])))
 }

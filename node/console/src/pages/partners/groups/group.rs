@@ -42,7 +42,7 @@ pub(super) fn title(language: Language) -> &'static str {
 /// The breadcrumbs of a page below the list of groups, or below one group.
 pub(super) fn breadcrumbs(language: Language, name: Option<&GroupName>) -> Vec<(String, String)> {
     let above = [partners_breadcrumb(language), (title(language).to_owned(), "/groups".to_owned())];
-    above.into_iter().chain(name.map(|name| (name.to_string(), address(name)))).collect()
+    above.into_iter().chain(name.map(|name| (language.group(name), address(name)))).collect()
 }
 
 /// Whether a partner's policy has the text that was last applied to the group.

@@ -50,7 +50,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
             Some(_) => Cell::tag(words.undecided, Tone::Waiting),
         };
         vec![
-            Cell::link(group.name.to_string(), group::address(&group.name)).note(members),
+            Cell::link(visit.language.group(&group.name), group::address(&group.name)).note(members),
             group.parties.len().to_string().into(),
             status,
             group::policy_in_words(language, group, &in_force).into(),

@@ -52,7 +52,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     let (language, group) = (visit.language, editable(visit).await?);
     let members = members_of(&group);
     let ask = form(visit, Vec::new(), &members).await?.hidden(BEFORE, codes(&members));
-    let title = fill(Words::of(language).edit, &[&group.name.to_string()]);
+    let title = fill(Words::of(language).edit, &[&visit.language.group(&group.name)]);
     let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro: String::new(), ask })?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
@@ -81,7 +81,7 @@ pub(in crate::pages::partners) async fn create(visit: &Visit) -> Result<Done, Pr
     let groups = group::all(visit.node()).await?;
     // A form that is sent twice finds its own group.
     if name.is_all() || groups.iter().any(|group| group.name == name && members_of(group) != members) {
-        return Err(refuse(fill(words.taken, &[&name.to_string()])));
+        return Err(refuse(fill(words.taken, &[&visit.language.group(&name)])));
     }
     save(visit, &name, members, errors).await
 }
@@ -106,7 +106,7 @@ async fn save(
         return Err(Problem::Fields(errors));
     }
     PartyGroups::set(visit.node(), name, &Vec::from_iter(members)).await?;
-    Ok(Done::new(group::address(name), fill(Words::of(visit.language).saved, &[&name.to_string()])))
+    Ok(Done::new(group::address(name), fill(Words::of(visit.language).saved, &[&visit.language.group(&name)])))
 }
 
 /// The members that were ticked or typed, without the person's own state, and the errors.

@@ -66,7 +66,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
         undecided,
         members: visit.listing(members(language, &group, &in_force)),
     };
-    PageContent::new(fill(words.title, &[&group.name.to_string()]), HighestMarking::default(), &page)?
+    PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?
         .breadcrumbs(group::breadcrumbs(language, None))
         .with_undecided_policies(visit, &group.parties)
         .await
