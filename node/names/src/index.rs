@@ -25,6 +25,8 @@ const RARE_BITS: f32 = 9.0;
 const SHARE_MIN: f32 = 0.36;
 /// Pairs are not sought by a word that more names have, since their number grows with its square.
 const HOLDERS_MAX: usize = 1_000;
+/// While pairs are sought, most rarer words are asked for once, so what they find is not kept.
+const KEPT_HOLDERS_MIN: usize = 3;
 /// In longer words, no letter is deleted.
 const DELETION_MAX_LETTERS: usize = 32;
 /// A shorter word is hardly two words in another spelling.
@@ -57,7 +59,7 @@ struct IndexedWord {
 enum Form {
     /// With its place in [`Index::spellings`].
     Spelled(Range<u32>, Script, bool),
-    Ready(Box<(Arc<Word>, OnceLock<Vec<Alike>>)>),
+    Ready(Box<(Arc<Word>, OnceLock<Box<[Alike]>>)>),
 }
 
 /// A word that is like another.
@@ -165,7 +167,7 @@ impl Index {
 
     /// The position of each name with a word that is like an asked one.
     pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
-        self.holders(asked, usize::MAX, |term| self.alike(term, asked))
+        self.holders(asked, usize::MAX, |term| self.alike(term, asked, 0))
     }
 
     /// The names with the words that `alike` finds. A word that more than `holders_max` names have does not choose
@@ -213,7 +215,7 @@ impl Index {
         let own = asked.core().count_ones();
         let alike = |term: &Term| {
             let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
-            let search = || (Arc::clone(&term.word), self.alike(term, asked).into_owned());
+            let search = || (Arc::clone(&term.word), self.alike(term, asked, KEPT_HOLDERS_MIN).into_owned());
             Cow::Owned(searched.0.get_or_insert_with(key, search).1.clone())
         };
         let near = self.holders(asked, HOLDERS_MAX, alike).filter(|(name, common)| {
@@ -240,15 +242,18 @@ impl Index {
         chosen.map(|(name, _)| name).collect()
     }
 
-    /// The result is kept for a word that the lists have, too, because most customers have such words.
-    fn alike(&self, term: &Term, asked: &Name) -> Cow<'_, [Alike]> {
+    /// The result is kept for a word that at least `holders_min` listed names have, too, because most customers have
+    /// such words.
+    fn alike(&self, term: &Term, asked: &Name, holders_min: usize) -> Cow<'_, [Alike]> {
         let spelled = (!term.is_joined()).then(|| self.by_key.get(hash(Key::Whole, &term.word.letters)));
         let kept = spelled.into_iter().flatten().find_map(|position| match &self.words.get(position as usize)?.form {
-            Form::Ready(ready) if ready.0 == term.word => Some(&ready.1),
+            Form::Ready(ready) if ready.0 == term.word && self.by_word.get(position).len() >= holders_min => {
+                Some(&ready.1)
+            }
             _ => None,
         });
         match kept {
-            Some(alike) => Cow::Borrowed(alike.get_or_init(|| self.search(term, asked))),
+            Some(alike) => Cow::Borrowed(alike.get_or_init(|| self.search(term, asked).into())),
             None => Cow::Owned(self.search(term, asked)),
         }
     }

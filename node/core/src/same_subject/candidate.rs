@@ -2,10 +2,10 @@
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::DateRange;
-use crate::same_subject::evidence::{Reason, UniqueNumber, is_craft};
+use crate::same_subject::evidence::{Reason, is_craft};
 use crate::same_subject::groups::{Group, Groups};
 use crate::same_subject::join::pair;
 use crate::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
@@ -331,13 +331,11 @@ impl<'a> Candidates<'a> {
 
     /// Pairs with the same number whose issuer is not known in both lists.
     fn by_number(&mut self) {
-        let mut holders: HashMap<(&str, &str), Vec<(GroupMember<'a>, &UniqueNumber)>> = HashMap::new();
-        for member in self.members() {
-            for number in &member.1.numbers {
-                holders.entry(number.without_country()).or_default().push((member, number));
-            }
-        }
-        for holders in holders.into_values().filter(|holders| (2..=HOLDERS_MAX).contains(&holders.len())) {
+        let numbers = self.members().flat_map(|member| member.1.numbers.iter().map(move |number| (member, number)));
+        let mut numbers = Vec::from_iter(numbers);
+        numbers.sort_by_key(|(_, number)| number.without_country());
+        let holders = numbers.chunk_by(|(_, a), (_, b)| a.without_country() == b.without_country());
+        for holders in holders.filter(|holders| (2..=HOLDERS_MAX).contains(&holders.len())) {
             for (i, (x, number)) in holders.iter().enumerate() {
                 for (y, other) in holders.iter().skip(i + 1) {
                     if number.may_be(other) && self.is_open(x.0, y.0) {

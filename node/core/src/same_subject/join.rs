@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::same_subject::evidence::{Join, Reason, UniqueNumber};
-use crate::same_subject::groups::{Decision, Group, Groups, IgnoredDecision};
+use crate::same_subject::groups::{ByRecord, Decision, Group, Groups, IgnoredDecision};
 use crate::same_subject::profile::{Profile, has_name_alike, has_same_name};
 use crate::subject::{SourceRecord, SubjectKind};
 
@@ -49,7 +49,7 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
             groups.groups.push(Group { profiles: Vec::with_capacity(1), joins: Vec::new() });
             groups.groups.len() - 1
         });
-        groups.positions.insert(profile.record().clone(), at);
+        groups.positions.insert(ByRecord(profile.clone()), at);
         if let Some(group) = groups.groups.get_mut(at) {
             group.profiles.push(profile);
         }
