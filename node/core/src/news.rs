@@ -16,6 +16,8 @@ pub const NEWS_DAYS: i64 = 14;
 /// How much longer a ballot is news, because it may have closed that long after the last time that is known of it.
 const BALLOT_OPEN_DAYS: i64 = 60;
 pub const DAY_MICROS: i64 = 24 * 3600 * 1_000_000;
+/// A node makes list time current before a command if it is older than this.
+pub const LIST_TIME_LAG_S: i64 = 300;
 /// The longest time between two events on one line.
 const GAP_MAX_MICROS: i64 = 15 * 60 * 1_000_000;
 /// Up to this many like events keep a line each.
@@ -108,6 +110,24 @@ pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
     events
 }
 
+/// Whether something that happened by a node's clock may have come before a command of this list time, which lags.
+pub fn may_precede(by_clock: Timestamp, list_time: Timestamp) -> bool {
+    by_clock.as_seconds().saturating_sub(list_time.as_seconds()) <= LIST_TIME_LAG_S
+}
+
+/// Orders the arrival of a proposal before its first ballot, unless it certainly came later.
+pub fn put_before_ballots(arrivals: &mut [NewsEvent], list: &ListState) {
+    let mut tabled = BTreeMap::new();
+    for (proposal, at) in list.ballots.values().filter_map(|ballot| Some((ballot.proposal()?, ballot.tabled_at))) {
+        tabled.entry(proposal).and_modify(|first: &mut Timestamp| *first = at.min(*first)).or_insert(at);
+    }
+    for event in arrivals.iter_mut().filter(|event| event.kind == NewsKind::ProposalShared) {
+        let tabled = event.record.and_then(|id| tabled.get(&id)).filter(|at| may_precede(event.time, **at));
+        let before = tabled.and_then(|at| Timestamp::from_micros(at.as_micros() - 1));
+        event.earliest = before.map_or(event.earliest, |before| before.min(event.earliest));
+    }
+}
+
 /// The leaves of the command log whose list time is known, in order.
 fn known_times(list: &ListState) -> Vec<(u64, Timestamp)> {
     let tablings = list.ballots.values().map(|ballot| (ballot.leaf, ballot.tabled_at));
@@ -145,6 +165,12 @@ pub fn lines(mut events: Vec<NewsEvent>, is_grouped: bool, limit: usize) -> Vec<
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_arrival_after_the_lag_of_list_time_is_certainly_later() {
+        let at = |minute: i64| Timestamp::from_micros(minute * 60_000_000).unwrap();
+        assert_eq!([9, 15, 16].map(|minute| may_precede(at(minute), at(10))), [true, true, false]);
+    }
 
     #[test]
     fn many_like_events_at_once_are_one_line() {

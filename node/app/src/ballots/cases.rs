@@ -61,7 +61,10 @@ impl Ballots {
     pub async fn news(&self, person: &SpiffeId, filter: NewsFilter) -> Result<(Vec<NewsLine>, bool), AppError> {
         let now = comity_system::now();
         let (mut events, is_incomplete) = self.records.arrivals(person, now).await?;
-        events.extend(self.consensus.read(|list| news::decisions(list, now)));
+        self.consensus.read(|list| {
+            news::put_before_ballots(&mut events, list);
+            events.extend(news::decisions(list, now));
+        });
         events.retain(|event| {
             filter.kind.is_none_or(|kind| kind == event.kind) && filter.member.is_none_or(|it| event.member == Some(it))
         });

@@ -2,6 +2,7 @@
 
 use comity_client::answer::{Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState};
 use comity_core::document::{Stance, Title};
+use comity_core::news::may_precede;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
@@ -46,10 +47,12 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Event> {
         events.push(dated(language, at, Cell::from(text), Tone::Neutral));
     }
     events.extend(of_opinions(language, &file.opinions));
-    // List time lags behind the clock, and a proposal is written before it is tabled.
+    // List time lags behind the clock, and a proposal is written before it is tabled. A partner can get it later.
     let written = |ballot: &Ballot| {
-        let own = file.opened.iter().map(|(record, _)| record).find(|record| record.state != RecordState::Received);
-        own.filter(|record| ballot.proposal == Some(record.id)).and_then(|record| record.create_time)
+        let (record, _) = file.opened.as_ref().filter(|(record, _)| ballot.proposal == Some(record.id))?;
+        let times = record.create_time.zip(ballot.table_time)?;
+        let [arrived, tabled] = [times.0, times.1].map(comity_core::Timestamp::from_jiff);
+        record.create_time.filter(|_| record.state != RecordState::Received || may_precede(arrived, tabled))
     };
     let (mut order, mut listed) = (None, None);
     let older = file.ballots.len().saturating_sub(LINES_MAX);
