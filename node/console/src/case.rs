@@ -7,6 +7,7 @@ use comity_core::subject::{
 };
 use comity_core::word_runs::WordRuns;
 
+use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
@@ -48,6 +49,10 @@ pub(crate) struct Case {
     pub(crate) words: &'static Words,
     /// The level of its headings.
     pub(crate) level: u8,
+    /// Whether it is the text of a case page, whose contents link to its sections.
+    pub(crate) has_anchors: bool,
+    /// The subject in one line.
+    pub(crate) who: String,
     pub(crate) subject: Vec<Fact>,
     /// Those in `subject`, for `name_links`.
     pub(crate) links: Vec<Link>,
@@ -73,6 +78,8 @@ impl Case {
         Self {
             words,
             level: 2,
+            has_anchors: false,
+            who: gist::who(language, &part.subject),
             subject: subject_facts(language, &part.subject),
             links: part.subject.links.clone(),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
@@ -103,6 +110,17 @@ impl Case {
     #[must_use]
     pub(crate) fn with_sources(self, language: Language, sources: &[Source]) -> Self {
         Self { sources: sources.iter().map(|source| source_cell(language, source)).collect(), ..self }
+    }
+
+    /// Makes it the text of a case page.
+    #[must_use]
+    pub(crate) fn anchored(self) -> Self {
+        Self { has_anchors: true, ..self }
+    }
+
+    /// The beginning of its statement of case.
+    pub(crate) fn why(&self, max_chars: usize) -> Excerpt {
+        Excerpt::of(&String::from_iter(self.statement.iter().map(|run| run.text.as_str())), max_chars)
     }
 
     /// Marks the words that another text has too.

@@ -41,6 +41,7 @@ mod escape;
 mod field_problem;
 mod fields;
 mod frame;
+mod gist;
 mod guard;
 mod inquiry_facts;
 mod language;

@@ -4,6 +4,7 @@ pub(crate) mod approvals;
 mod asked;
 mod audit;
 mod ballots;
+mod case_part;
 mod cases;
 mod dossiers;
 mod editor;

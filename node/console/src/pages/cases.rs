@@ -8,7 +8,8 @@ mod tables;
 mod timeline;
 
 use askama::Template;
-use comity_client::answer::{BallotKind, TaskFilter, Tasks};
+use comity_client::TabledText;
+use comity_client::answer::{Ballot, BallotKind, TaskFilter, Tasks};
 use comity_core::list::CaseId;
 use comity_core::rpc::Rpc;
 use futures::future::OptionFuture;
@@ -16,11 +17,15 @@ use futures::join;
 
 use self::file::CaseFile;
 use self::next_step::NextStep;
+use super::case_part::CasePart;
 use super::{list, proposals};
+use crate::case::Case;
+use crate::gist::Excerpt;
+use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::motion::kind_name;
 use crate::page::{Page, PageContent};
-use crate::parts::{Event, Stages, Table};
+use crate::parts::{Cell, Event, Stages, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -52,6 +57,11 @@ pub(super) const PAGES: &[Page] = &[
 texts! { struct Words {
     case: "Case", "Dossier";
     numbered: "Case {}", "Dossier {}";
+    gist: "Who and why", "Qui et pourquoi";
+    read_on: "Read the whole statement of case", "Lire tout l’exposé des motifs";
+    no_text: "There is no text that can be shown here.", "Aucun texte ne peut être affiché ici.";
+    contents: "On this page", "Sur cette page";
+    earlier: "Earlier events", "Événements antérieurs";
     next: "Next step", "Prochaine étape";
     timeline: "Timeline", "Chronologie";
     not_held: "You do not have access to the proposal behind this case.", "Vous n’avez pas accès à la proposition à l’origine de ce dossier.";
@@ -63,14 +73,21 @@ texts! { struct Words {
     ballots: "Ballots", "Scrutins";
 } }
 
+/// So many events are shown. The earlier ones are folded away.
+const LATEST_EVENTS: usize = 3;
+
 #[derive(Template)]
 #[template(path = "cases/summary.html")]
 struct Summary {
     words: &'static Words,
     /// `None` if the reader cannot know what has become of the proposal.
     stages: Option<Stages>,
+    gist: Option<(String, Excerpt)>,
     next: NextStep,
-    events: Vec<Event>,
+    actions: Vec<(&'static str, Vec<Cell>)>,
+    contents: Vec<Cell>,
+    earlier: Vec<Event>,
+    latest: Vec<Event>,
     /// Whether there is a proposal, and neither it nor an entry can be shown.
     is_not_held: bool,
     /// Whether a ballot on its designation is open.
@@ -84,6 +101,12 @@ struct EntryHeading {
     title: String,
     link: &'static str,
     to: String,
+}
+
+#[derive(Template)]
+#[template(path = "cases/tabled.html")]
+struct TabledCase {
+    case: Case,
 }
 
 #[derive(Template)]
@@ -114,7 +137,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     let proposal =
         file.opened.as_ref().map(|(record, status)| Box::pin(proposals::show::section(visit, record, status)));
     let entry = file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.opened.is_none())));
-    let ballot = file.open_ballot().map(|ballot| Box::pin(PageContent::default().with_undecided(visit, ballot.id)));
+    let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(visit, &file, ballot)));
     let filter = TaskFilter { about: file.ids(), ..TaskFilter::default() };
     let found = Box::pin(Tasks::list(visit.node(), &filter, 1, ""));
     let (proposal, entry, ballot, found) =
@@ -126,7 +149,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
     if let (Some(_), Some(section), Some(entry)) = (&proposal, &mut entry, &file.entry) {
         let title = fill(words.entry, &[&entry.id.to_string()]);
         let heading = EntryHeading { title, link: words.entry_text, to: format!("/list/{}", entry.id) };
-        section.content.insert_str(0, &heading.render()?);
+        section.page.content.insert_str(0, &heading.render()?);
     }
     let (above, to) = match (&proposal, &entry) {
         (Some(_), _) => (words.proposals, "/proposals"),
@@ -135,12 +158,21 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         (None, None) => (words.ballots, "/ballots"),
     };
     let is_not_held = proposal.is_none() && entry.is_none() && file.proposal.is_some();
-    let mut sections = [proposal, entry, ballot].into_iter().flatten();
+    let (mut gist, mut actions, mut contents) = (None, Vec::new(), Vec::new());
+    let mut sections = Vec::new();
+    for part in [proposal, entry, ballot].into_iter().flatten() {
+        gist = gist.or(part.gist);
+        actions.extend(Some(part.actions).filter(|(_, links)| !links.is_empty()));
+        contents.extend(part.contents);
+        sections.push(part.page);
+    }
+    let mut sections = sections.into_iter();
     // The first section gives the title.
     let mut page = sections.next().unwrap_or_default();
     for section in sections {
         page.content.push_str(&section.content);
         page.marking = page.marking.and(&section.marking);
+        page.heading.cautions.extend(section.heading.cautions);
         for link in section.undecided {
             if page.undecided.iter().all(|known| known.to != link.to) {
                 page.undecided.push(link);
@@ -159,18 +191,43 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
             page.title = conversation.title;
         }
     }
+    let (tables, mut earlier) = (tables::of(visit, &file), timeline::of(visit, &file));
+    contents.extend(tables.iter().zip(1..).map(|(table, at)| Cell::link(&table.caption, format!("#table-{at}"))));
     let summary = Summary {
         words,
+        gist,
+        actions,
+        contents,
         stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
         next: NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await,
-        events: timeline::of(visit, &file),
+        latest: earlier.split_off(earlier.len().saturating_sub(LATEST_EVENTS)),
+        earlier,
         is_not_held,
         is_not_public: file.entry.is_none() && file.open_ballot().is_some_and(|ballot| ballot.kind == BallotKind::List),
     };
     page.content.insert_str(0, &summary.render()?);
-    page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
+    page.content.push_str(&Tables { tables }.render()?);
     page.marking = page.marking.and(&marking);
-    let number = file.entry.as_ref().map(|entry| entry.id.to_string()).or(file.proposal.map(|id| id.to_string()));
+    let number = file.entry.as_ref().map(|entry| entry.id.to_string());
     let caption = number.map_or_else(|| words.case.to_owned(), |number| fill(words.numbered, &[&number]));
     Ok(page.caption(caption).breadcrumbs(vec![(above.to_owned(), to.to_owned())]))
+}
+
+/// The pending answers to an open ballot, and its text if the reader has neither the proposal nor an entry.
+async fn of_ballot(visit: &Visit, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
+    let mut page = PageContent::default().with_undecided(visit, ballot.id).await?;
+    let has_text = file.entry.is_some()
+        || file
+            .opened
+            .as_ref()
+            .is_some_and(|(record, _)| record.originator == visit.person.member || record.read_body().is_some());
+    if !has_text
+        && let TabledText::Subject(part) = Ballot::get(visit.node(), ballot.id).await?.tabled(visit.node())?.text()
+    {
+        let mut tabled = TabledCase { case: Case::new(visit.language, part).anchored() };
+        name_links(visit, vec![&mut tabled.case]).await?;
+        page.content = tabled.render()?;
+        return Ok(CasePart::new(page, Some(&tabled.case), &[]));
+    }
+    Ok(CasePart::new(page, None, &[]))
 }

@@ -6,12 +6,13 @@ use comity_core::document::LinkTarget;
 use comity_core::{MemberId, Role};
 
 use super::entry::{is_annulled, name, status};
-use super::ties::Ties;
+use super::ties::{self, Ties};
 use super::{history, measures, to_amend};
 use crate::case::Case;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
 use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
@@ -19,6 +20,8 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
+    about: "About this entry", "À propos de cette inscription";
+    history: "Full history of the entry", "Historique complet de l’inscription";
     number: "Reference", "Référence";
     status: "Status", "Statut";
     ended: "No longer listed since", "Ne figure plus sur la liste depuis le";
@@ -46,12 +49,9 @@ texts! { struct Words {
 #[template(path = "list/show.html")]
 struct One {
     words: &'static Words,
-    warning: Option<String>,
     ties: Option<Box<Ties>>,
     about: Vec<Fact>,
     measures: Listing,
-    /// Links to forms for this person.
-    own: Vec<Cell>,
     published: Option<Box<Published>>,
 }
 
@@ -61,31 +61,42 @@ struct Published {
     case: Result<Case, &'static str>,
     history: Listing,
     changes: Vec<Change>,
+    /// Whether the reader is sorting or filtering the history.
+    is_unfolded: bool,
 }
 
 /// The part of a case page that is about its entry. The text and the history are left out below a proposal, which has its own text.
-pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: bool) -> Result<PageContent, Problem> {
+pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: bool) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut published = None;
     if with_text {
         let (history, changes) = history::read(visit, &entry.id).await?;
         let why_not = if is_annulled(entry) { words.no_text } else { words.unreadable };
-        let mut case = entry.text().map(|part| Case::new(language, &part)).map_err(|_| why_not);
+        let mut case = entry.text().map(|part| Case::new(language, &part).anchored()).map_err(|_| why_not);
         name_links(visit, case.iter_mut().collect()).await?;
-        published = Some(Box::new(Published { case, history: visit.named_listing("history", history), changes }));
+        let history = visit.named_listing("history", history);
+        let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
+        published = Some(Box::new(Published { case, history, changes, is_unfolded }));
     }
     let page = One {
         words,
-        warning: to_amend::warning(language, entry),
         ties: Ties::of(visit, entry),
         about: about(visit, entry),
         measures: visit.named_listing("measures", measures::table(language, entry)),
-        own: actions(visit, entry),
         published,
     };
-    let page =
-        PageContent::new(name(entry), HighestMarking::default(), &page)?.status(status(language, entry).note(""));
-    page.with_undecided(visit, &entry.id).await
+    let content = PageContent::new(name(entry), HighestMarking::default(), &page)?
+        .status(status(language, entry).note(""))
+        .cautions(to_amend::warning(language, entry).map(Cell::from));
+    let sections = [
+        ("measures-listing", page.measures.table.caption.as_str(), true),
+        ("network", ties::Words::of(language).title, page.ties.is_some()),
+        ("entry", words.about, true),
+        ("history", words.history, with_text),
+    ];
+    let text = page.published.as_ref().and_then(|published| published.case.as_ref().ok());
+    let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text, &sections);
+    Ok(CasePart { actions: (words.own, actions(visit, entry)), ..part })
 }
 
 fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {

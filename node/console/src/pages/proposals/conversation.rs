@@ -74,6 +74,12 @@ pub(super) struct Conversation {
     pub(super) banners: Vec<String>,
 }
 
+impl Conversation {
+    pub(super) fn is_shown(&self) -> bool {
+        !self.messages.is_empty() || self.earlier.is_some() || self.form.is_some()
+    }
+}
+
 /// One question, opinion or answer.
 pub(super) struct Message {
     pub(super) who: String,

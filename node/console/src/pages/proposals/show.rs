@@ -15,6 +15,7 @@ use crate::language::Language;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::case_part::CasePart;
 use crate::pages::record_actions;
 use crate::parts::{Cell, Fact, Item};
 use crate::problem::Problem;
@@ -55,7 +56,6 @@ texts! { struct Words {
 #[template(path = "proposals/show.html")]
 struct One {
     words: &'static Words,
-    next: Vec<Cell>,
     common: Vec<String>,
     note: String,
     case: Option<Case>,
@@ -67,7 +67,7 @@ pub(in crate::pages) async fn section(
     visit: &Visit,
     record: &Record,
     status: &ProposalStatus,
-) -> Result<PageContent, Problem> {
+) -> Result<CasePart, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let proposal = record.own_proposal().ok();
     let conversation = conversation(visit, record.id, Some(record)).await?;
@@ -89,17 +89,20 @@ pub(in crate::pages) async fn section(
     name_links(visit, Vec::from_iter(&mut case)).await?;
     let page = One {
         words,
-        next: next(visit, record, status).into_iter().chain(record_actions::links(visit, record)).collect(),
         common,
         note,
-        case,
+        case: case.map(Case::anchored),
         conversation,
         about: about(visit, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
     let title = language.record_title(record);
     let title = if title.is_empty() { words.no_title } else { &title };
-    let status = status_cell(language, record, status).note("");
-    PageContent::new(title, marking, &page)?.status(status).with_undecided(visit, &record.id).await
+    let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status).note(""));
+    let sections =
+        [("questions", page.conversation.words.title, page.conversation.is_shown()), ("about", words.about, true)];
+    let part = CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref(), &sections);
+    let actions = next(visit, record, status).into_iter().chain(record_actions::links(visit, record));
+    Ok(CasePart { actions: (words.next, actions.collect()), ..part })
 }
 
 /// Who reads the public part of an own proposal.
