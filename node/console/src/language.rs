@@ -142,8 +142,11 @@ impl Language {
 
     /// A group of partners, without the `@` that commands need.
     pub(crate) fn group(self, name: &GroupName) -> String {
-        let words = Words::of(self);
-        fill(words.quoted, &[if name.is_all() { words.all_states } else { name.as_str() }])
+        self.quoted(if name.is_all() { Words::of(self).all_states } else { name.as_str() })
+    }
+
+    pub(crate) fn quoted(self, text: &str) -> String {
+        fill(Words::of(self).quoted, &[text])
     }
 
     /// A person by SPIFFE id: `desk-1 (operator)`. Another text is returned unchanged.

@@ -2,6 +2,7 @@
 
 mod acknowledge;
 mod answer;
+mod brief;
 mod names;
 pub(super) mod next;
 pub(super) mod open;
@@ -38,6 +39,20 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: Some(|visit| Box::pin(answer::send(visit))),
+    },
+    Page {
+        path: "/ballots/agenda",
+        call: Rpc::named("BallotService/ListBallots"),
+        in_navigation: None,
+        show: |visit| Box::pin(brief::agenda(visit)),
+        send: None,
+    },
+    Page {
+        path: "/ballots/{id}/brief",
+        call: Rpc::named("BallotService/GetBallot"),
+        in_navigation: None,
+        show: |visit| Box::pin(brief::brief(visit)),
+        send: None,
     },
     Page {
         path: "/ballots/{id}/together",
@@ -89,7 +104,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let page = List {
         search: (more || !name.is_empty()).then_some(search),
         ballots: visit.listing(Table::new(language, caption, &row::columns(language), rows)),
-        buttons: many.into_iter().chain([others]).collect(),
+        buttons: many.into_iter().chain([others, Cell::button(words.agenda, "/ballots/agenda")]).collect(),
         more: if more { words.more } else { "" },
     };
     PageContent::new(words.title, marking, &page)

@@ -11,6 +11,14 @@ use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
 use crate::signing::{self, SigningKeyFile};
 
+/// What a list has of each ballot, beside its state.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum With {
+    Nothing,
+    Texts,
+    Consequences,
+}
+
 impl Ballot {
     pub async fn get(node: &Node, id: BallotId) -> Result<Self, CallError> {
         let answer = node.ballots().get_ballot(v1::GetBallotRequest { id: id.to_string() }).await?;
@@ -29,7 +37,7 @@ impl Ballot {
 
     /// Up to `limit` ballots, newest first, and whether there are more.
     pub async fn list(node: &Node, filter: &BallotFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
-        collect(limit, |size, token| list_ballots(node, filter, false, size, token)).await
+        collect(limit, |size, token| list_ballots(node, filter, With::Nothing, size, token)).await
     }
 
     /// As [`Self::list`], with the consequences of each vote and of an acknowledgement for the open ones.
@@ -38,7 +46,22 @@ impl Ballot {
         filter: &BallotFilter,
         limit: usize,
     ) -> Result<(Vec<Self>, bool), CallError> {
-        collect(limit, |size, token| list_ballots(node, filter, true, size, token)).await
+        collect(limit, |size, token| list_ballots(node, filter, With::Consequences, size, token)).await
+    }
+
+    /// As [`Self::list`], with what [`Self::tabled`] needs.
+    pub async fn list_with_texts(
+        node: &Node,
+        filter: &BallotFilter,
+        limit: usize,
+    ) -> Result<(Vec<Self>, bool), CallError> {
+        let (mut ballots, more) =
+            collect(limit, |size, token| list_ballots(node, filter, With::Texts, size, token)).await?;
+        // The lists of older nodes have no texts.
+        for ballot in ballots.iter_mut().filter(|ballot| ballot.motion_json.is_none()) {
+            *ballot = Self::get(node, ballot.id).await?;
+        }
+        Ok((ballots, more))
     }
 
     /// One page of ballots, newest first, and the token of the next page. The first and the last token are empty.
@@ -48,7 +71,7 @@ impl Ballot {
         size: usize,
         token: &str,
     ) -> Result<(Vec<Self>, String), CallError> {
-        full_page(size, token, |size, token| list_ballots(node, filter, false, size, token)).await
+        full_page(size, token, |size, token| list_ballots(node, filter, With::Nothing, size, token)).await
     }
 
     /// Requests approval for tabling a motion that has no proposal. The statement is published.
@@ -93,7 +116,7 @@ impl Ballot {
 async fn list_ballots(
     node: &Node,
     filter: &BallotFilter,
-    with_consequences: bool,
+    with: With,
     page_size: i32,
     page_token: String,
 ) -> Result<(Vec<Ballot>, String), CallError> {
@@ -105,8 +128,8 @@ async fn list_ballots(
         state: filter.state.map_or(v1::BallotState::Unspecified, v1::BallotState::from).into(),
         missed_only: filter.missed_only,
         proposals: filter.proposals.iter().map(ToString::to_string).collect(),
-        with_texts: false,
-        with_consequences,
+        with_texts: with == With::Texts,
+        with_consequences: with == With::Consequences,
     };
     let page = node.ballots().list_ballots(request).await?.into_inner();
     Ok((page.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?, page.next_page_token))

@@ -1,8 +1,10 @@
 //! Reading a ballot from the node.
 
-use comity_client::Tabled;
 use comity_client::answer::{Ballot, BallotError};
+use comity_client::{Tabled, TabledText};
 
+use crate::language::Language;
+use crate::motion;
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -14,4 +16,13 @@ pub(super) async fn read(visit: &Visit) -> Result<(Ballot, Tabled), Problem> {
     })?;
     let tabled = ballot.tabled(visit.node())?;
     Ok((ballot, tabled))
+}
+
+/// The motion. The name in the checked text is used before the one that the node gives beside it.
+pub(super) fn title(language: Language, ballot: &Ballot, tabled: &Tabled) -> String {
+    let subject = match tabled.text() {
+        TabledText::Subject(part) => part.subject.primary_name(),
+        TabledText::Statement(_) | TabledText::Missing => &ballot.subject,
+    };
+    motion::in_words(language, tabled.motion(), subject)
 }

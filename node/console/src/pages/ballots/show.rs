@@ -7,9 +7,10 @@ use comity_core::list::{Consequence, EntryId, Motion};
 use comity_core::proposal::PublicPart;
 
 use super::answer::{self, AnswerForm};
-use super::read::read;
+use super::read::{read, title};
 use super::{names, next, position};
 use crate::case::Case;
+use crate::consequences;
 use crate::language::Language;
 use crate::links::name_links;
 use crate::page::PageContent;
@@ -18,7 +19,6 @@ use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-use crate::{consequences, motion};
 
 texts! { struct Words {
     next: "What happens next", "Suite de la procédure";
@@ -76,6 +76,7 @@ struct One {
     states: Listing,
     events: Vec<Event>,
     answer_form: Option<AnswerForm>,
+    brief: Cell,
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -130,13 +131,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         states: visit.listing(Table::new(language, words.states, &[words.state, words.position], states.collect())),
         events: events(language, &ballot),
         answer_form: answer::offer(visit, &ballot),
+        brief: Cell::button(super::words::Words::of(language).brief, format!("/ballots/{}/brief", ballot.id)),
     };
-    // The name in the checked text is used before the one that the node gives beside it.
-    let subject = match tabled.text() {
-        TabledText::Subject(part) => part.subject.primary_name(),
-        TabledText::Statement(_) | TabledText::Missing => &ballot.subject,
-    };
-    PageContent::new(motion::in_words(language, tabled.motion(), subject), marking, &page)?
+    PageContent::new(title(language, &ballot, &tabled), marking, &page)?
         .caption(words.caption)
         .cautions(cautions(language, &ballot.cautions))
         .status(position::status(language, &ballot))
@@ -145,7 +142,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Its status, and what the rules do if nobody answers.
-fn what_is_next(language: Language, ballot: &Ballot) -> Vec<String> {
+pub(super) fn what_is_next(language: Language, ballot: &Ballot) -> Vec<String> {
     // The status has the votes that are still needed.
     let is_new = |step: &&Coded<Consequence>| !matches!(step.code, Some(Consequence::Open { .. }));
     let computed = Consequences(ballot.if_unanswered.0.iter().filter(is_new).cloned().collect());
@@ -158,19 +155,24 @@ async fn text_of(visit: &Visit, entry: &EntryId) -> Result<Option<PublicPart>, P
     Ok(Entry::get(visit.node(), entry).await?.text().ok())
 }
 
-fn about(language: Language, ballot: &Ballot) -> Vec<Fact> {
+/// How the ballot is decided.
+pub(super) fn rule(language: Language, ballot: &Ballot) -> String {
     let words = Words::of(language);
     let voters = ballot.electorate.len().to_string();
-    let rule = match &ballot.silence {
+    match &ballot.silence {
         Some(silence) => fill(words.by_silence, &[&silence.presence_needed.to_string(), &voters]),
         None if ballot.needed > 0 => fill(words.by_votes, &[&ballot.needed.to_string(), &voters]),
         None => words.by_time.to_owned(),
-    };
+    }
+}
+
+fn about(language: Language, ballot: &Ballot) -> Vec<Fact> {
+    let words = Words::of(language);
     let entry = ballot.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
     let has_case = ballot.proposal.is_some() || ballot.entry.is_some();
     let facts = [
         Some(Fact::new(words.proposed_by, language.member(ballot.proposer.as_str()))),
-        Some(Fact::new(words.rule, rule)),
+        Some(Fact::new(words.rule, rule(language, ballot))),
         entry.and_then(|entry| Fact::several(words.entry, [entry])),
         has_case.then(|| Fact::new(words.case, Cell::link(words.open_case, format!("/cases/{}", ballot.id)))),
     ];

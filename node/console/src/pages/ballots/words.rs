@@ -21,6 +21,8 @@ texts! { pub(super) struct Words {
     proposed_by: "Tabled by {}", "Déposé par {}";
     status: "Status", "Statut";
     tabled: "Tabled on", "Date de dépôt";
+    brief: "Brief for the minister", "Note pour le ministre";
+    agenda: "Agenda of open ballots", "Ordre du jour des scrutins ouverts";
     answer_many: "Answer several ballots", "Répondre à plusieurs scrutins";
 } }
 

@@ -1,0 +1,230 @@
+//! Pages to print for a minister: the brief on one ballot, and the agenda of all open ones.
+
+use std::collections::HashMap;
+
+use askama::Template;
+use comity_client::answer::{Ballot, BallotFilter, Entry};
+use comity_client::{Tabled, TabledText};
+use comity_core::list::{self, EntryId};
+use comity_core::proposal::PublicPart;
+
+use super::read::{read, title};
+use super::show::{rule, what_is_next};
+use super::{answer, names, position};
+use crate::case::Case;
+use crate::gist::{self, Excerpt};
+use crate::language::{Language, plain};
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::pages::approvals::attention::cautions;
+use crate::parts::{Cell, Choice, Fact};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    print: "Print this page with your browser (Ctrl+P).", "Imprimez cette page avec votre navigateur (Ctrl+P).";
+    as_of: "As of {}", "Situation au {}";
+    none: "No ballot is open.", "Aucun scrutin n’est ouvert.";
+    more: "Only the {} most recent open ballots are on this agenda.",
+        "Seuls les {} scrutins ouverts les plus récents figurent à cet ordre du jour.";
+    who: "Who", "Qui";
+    why: "Why", "Pourquoi";
+    cut: "Shortened: the ballot has the whole text.", "Texte abrégé : le scrutin contient le texte intégral.";
+    no_text: "The text is not available.", "Le texte n’est pas disponible.";
+    changes: "What changes", "Ce qui change";
+    sought: "Measures sought", "Mesures demandées";
+    proposer: "Tabled by", "Déposé par";
+    rule: "Decision rule", "Règle de décision";
+    positions: "The states’ positions", "Positions des États";
+    labelled: "{}: {}", "{} : {}";
+    more_reasons: "Further reasons on the ballot’s page: {}", "Autres motifs sur la page du scrutin : {}";
+    deadline: "Next deadline", "Prochaine échéance";
+    no_deadline: "None", "Aucune";
+    next: "Where it stands", "État de la procédure";
+    decision: "Decision", "Décision";
+    signature: "Date and signature", "Date et signature";
+} }
+
+/// How many characters fit on a sheet beside the headings, with room for short lines.
+const SHEET_CHARS: usize = 3_400;
+/// How much of its reasons a ballot has on the agenda, and at least in its brief.
+const WHY_CHARS: usize = 240;
+/// How many states' reasons a brief has, and how much of each.
+const REASONS_MAX: usize = 3;
+const REASON_CHARS: usize = 120;
+/// How many ballots an agenda has: as many as a set.
+const AGENDA_MAX: usize = 1_000;
+
+#[derive(Template)]
+#[template(path = "ballots/brief.html")]
+struct Brief {
+    words: &'static Words,
+    facts: Vec<Fact>,
+    answers: Vec<Choice>,
+}
+
+#[derive(Template)]
+#[template(path = "ballots/agenda.html")]
+struct Agenda {
+    words: &'static Words,
+    /// Empty if it has all open ballots.
+    more: String,
+    items: Vec<AgendaItem>,
+}
+
+struct AgendaItem {
+    title: Cell,
+    who: String,
+    why: String,
+    /// The proposer, the positions and the deadline.
+    standing: Vec<String>,
+    answers: Vec<Choice>,
+}
+
+/// The present texts of entries.
+type Texts = HashMap<EntryId, PublicPart>;
+
+pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let (mut ballot, tabled) = read(visit).await?;
+    let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
+    let texts = texts_of(visit, std::slice::from_ref(&ballot)).await?;
+    let present = ballot.entry.as_ref().and_then(|entry| texts.get(entry));
+    let (mut changes, mut sought) = (Vec::new(), Vec::new());
+    if let TabledText::Subject(part) = tabled.text() {
+        let change = present.filter(|_| ballot.is_open()).map(|old| Case::change(language, "", old, part));
+        changes.extend(change.into_iter().flat_map(|change| change.rows).map(|row| row.field));
+        sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
+    }
+    let line = |label, items: Vec<String>| {
+        (!items.is_empty()).then(|| Fact::new(label, Excerpt::of(&items.join(", "), WHY_CHARS).text))
+    };
+    let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
+    let after = [
+        line(words.changes, changes),
+        line(words.sought, sought),
+        Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
+        Some(Fact::new(words.rule, rule(language, &ballot))),
+        Fact::several(words.positions, positions),
+        ballot.is_open().then(|| Fact::new(words.deadline, deadline(language, &ballot))),
+        Some(Fact::new(words.next, what_is_next(language, &ballot).join(" "))),
+    ];
+    let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
+    let (title, cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
+    let who = who(language, &tabled, present);
+    // The reasons get what the rest leaves of the sheet.
+    let cells = after.iter().flat_map(|fact| &fact.values).chain(&cautions).flat_map(|cell| [&cell.text, &cell.note]);
+    let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
+    let room = SHEET_CHARS.saturating_sub(rest.map(|text| text.chars().count()).sum());
+    let why = why(language, &tabled, room.max(WHY_CHARS));
+    let why = Fact::new(words.why, Cell::from(why.text).note(if why.is_cut { words.cut } else { "" }));
+    let facts = (!who.is_empty()).then(|| Fact::new(words.who, who)).into_iter().chain([why]).chain(after).collect();
+    let shared = super::words::Words::of(language);
+    let above = [(shared.title, "/ballots".to_owned()), (&title, address(&ballot))];
+    let breadcrumbs = above.map(|(text, to)| (text.to_owned(), to)).into();
+    Ok(PageContent::new(title, marking, &Brief { words, facts, answers })?
+        .caption(format!("{} – {}", shared.brief, as_of(language)))
+        .cautions(cautions)
+        .status(position::status(language, &ballot))
+        .breadcrumbs(breadcrumbs))
+}
+
+pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
+    let (mut ballots, has_more) = Ballot::list_with_texts(visit.node(), &filter, AGENDA_MAX).await?;
+    ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
+    let (texts, mut items) = (texts_of(visit, &ballots).await?, Vec::new());
+    for ballot in &ballots {
+        let tabled = ballot.tabled(visit.node())?;
+        let labelled = |label, text: &str| fill(words.labelled, &[label, text]);
+        let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
+        let deadline = labelled(words.deadline, &deadline(language, ballot));
+        items.push(AgendaItem {
+            title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
+            who: who(language, &tabled, ballot.entry.as_ref().and_then(|entry| texts.get(entry))),
+            why: why(language, &tabled, WHY_CHARS).text,
+            standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
+            answers: answers(visit, ballot),
+        });
+    }
+    let more = if has_more { fill(words.more, &[&AGENDA_MAX.to_string()]) } else { String::new() };
+    let title = super::words::Words::of(language).agenda;
+    let page = PageContent::new(title, HighestMarking::of_ballots(&ballots), &Agenda { words, more, items })?;
+    Ok(page.caption(as_of(language)))
+}
+
+fn address(ballot: &Ballot) -> String {
+    format!("/ballots/{}", ballot.id)
+}
+
+fn as_of(language: Language) -> String {
+    fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
+}
+
+async fn texts_of(visit: &Visit, ballots: &[Ballot]) -> Result<Texts, Problem> {
+    let ids = Vec::from_iter(ballots.iter().filter_map(|ballot| ballot.entry.clone()));
+    let entries = Entry::with_texts(visit.node(), &ids).await?;
+    Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
+}
+
+/// By the tabled text, or else by that of the entry. Empty for a motion about members or rules.
+fn who(language: Language, tabled: &Tabled, present: Option<&PublicPart>) -> String {
+    let text = match tabled.text() {
+        TabledText::Subject(part) => Some(&**part),
+        TabledText::Statement(_) | TabledText::Missing => present,
+    };
+    text.map(|part| gist::who(language, &part.subject)).unwrap_or_default()
+}
+
+fn why(language: Language, tabled: &Tabled, max_chars: usize) -> Excerpt {
+    let text = match tabled.text() {
+        TabledText::Subject(part) => &part.statement_of_case,
+        TabledText::Statement(statement) => &statement.statement,
+        TabledText::Missing => Words::of(language).no_text,
+    };
+    Excerpt::of(text, max_chars)
+}
+
+fn deadline(language: Language, ballot: &Ballot) -> String {
+    ballot.due_time.map_or_else(|| Words::of(language).no_deadline.to_owned(), |due| language.end(Some(due)))
+}
+
+/// A line for each position, with the states that have it.
+fn positions(language: Language, ballot: &Ballot) -> Vec<String> {
+    let mut positions: Vec<(String, Vec<&str>)> = Vec::new();
+    for member in &ballot.electorate {
+        let (position, name) = (position::of_member(language, ballot, *member).text, language.member(member.as_str()));
+        match positions.iter_mut().find(|(known, _)| *known == position) {
+            Some((_, states)) => states.push(name),
+            None => positions.push((position, vec![name])),
+        }
+    }
+    let line = |(position, mut states): (String, Vec<&str>)| {
+        states.sort_by_cached_key(|name| plain(name));
+        fill(Words::of(language).labelled, &[&format!("{position} ({})", states.len()), &states.join(", ")])
+    };
+    positions.into_iter().map(line).collect()
+}
+
+/// The first reasons of states that have placed a hold or are not in favour.
+fn reasons(language: Language, ballot: &Ballot) -> Vec<String> {
+    let words = Words::of(language);
+    let holds = ballot.silence.iter().flat_map(|silence| silence.active_holds()).map(|it| (it.member, &it.reason));
+    let votes = ballot.votes.iter().filter(|vote| vote.choice != list::Choice::Yes);
+    let given = holds.chain(votes.map(|vote| (vote.member, &vote.reason))).filter(|(_, reason)| !reason.is_empty());
+    let mut reasons = Vec::from_iter(given.map(|(member, reason)| {
+        let reason = language.quoted(&Excerpt::of(reason, REASON_CHARS).text);
+        fill(words.labelled, &[language.member(member.as_str()), &reason])
+    }));
+    if let more @ 1.. = reasons.len().saturating_sub(REASONS_MAX) {
+        reasons.truncate(REASONS_MAX);
+        reasons.push(fill(words.more_reasons, &[&more.to_string()]));
+    }
+    reasons
+}
+
+fn answers(visit: &Visit, ballot: &Ballot) -> Vec<Choice> {
+    if ballot.is_open() { answer::choices(visit.language, ballot, visit.person.member) } else { Vec::new() }
+}
