@@ -25,6 +25,9 @@ texts! { pub(crate) struct Words {
     service: "Sanctions casework", "Instruction des dossiers de sanctions";
     logged: "Access to records is logged by your ministry.", "Les accès aux documents sont journalisés par votre ministère.";
     zone: "Time zone: {}.", "Fuseau horaire : {}.";
+    help: "Help", "Aide";
+    search: "Search", "Rechercher";
+    search_for: "Listed name or number", "Nom inscrit ou numéro";
     menu: "Menu", "Menu";
     breadcrumbs: "Breadcrumbs", "Fil d’Ariane";
     home: "Home", "Accueil";
@@ -129,6 +132,8 @@ struct Page<'a> {
     undecided: &'a [Cell],
     /// The form with which a person of the demonstration is chosen.
     people_form: Form,
+    /// `None` until a person of the demonstration is chosen.
+    search: Option<Form>,
     /// `None` on a node, where the certificate signs the person in again at once.
     sign_out: Option<Form>,
     kept: Option<(&'a str, &'a Fields)>,
@@ -231,14 +236,14 @@ impl Frame {
 
     /// The form with which a person of the demonstration is chosen.
     pub(crate) fn people_form(&self) -> Form {
-        self.session_form("/people")
+        self.form("", "/people")
     }
 
-    /// A form that belongs to the session and not to one person.
-    fn session_form(&self, action: &str) -> Form {
+    /// Without a person's id, the form belongs to the whole session.
+    fn form(&self, person: &str, action: &str) -> Form {
         let request_id = self.shared.secrets.fresh();
         let session = self.session.as_deref().unwrap_or_default();
-        let token = self.shared.secrets.token(&FormOf { session, person: "", action, request_id: &request_id });
+        let token = self.shared.secrets.token(&FormOf { session, person, action, request_id: &request_id });
         Form { action: action.to_owned(), token, request_id }
     }
 
@@ -314,7 +319,8 @@ impl Frame {
             step: None,
             undecided: &shown.undecided,
             people_form: self.people_form(),
-            sign_out: (!self.shared.is_served_by_node()).then(|| self.session_form(SIGN_OUT)),
+            search: self.person.as_ref().map(|person| self.form(&person.id, pages::search::PATH)),
+            sign_out: (!self.shared.is_served_by_node()).then(|| self.form("", SIGN_OUT)),
             kept: None,
             content: &shown.content,
         }

@@ -11,6 +11,7 @@ mod editor;
 mod evidence;
 mod gaps;
 mod handover;
+mod help;
 mod incidents;
 mod inquiries;
 mod list;
@@ -30,6 +31,7 @@ mod releases;
 mod requests;
 mod scope;
 mod screening;
+pub(crate) mod search;
 mod sets;
 mod staff;
 mod start;
@@ -42,7 +44,10 @@ use crate::page::Page;
 
 /// Every page.
 pub fn all() -> impl Iterator<Item = &'static Page> {
-    start::PAGES.iter().chain(SUBJECTS.iter().copied().flatten()).chain(more::PAGES)
+    start::PAGES
+        .iter()
+        .chain(SUBJECTS.iter().copied().flatten())
+        .chain([more::PAGES, search::PAGES, help::PAGES].into_iter().flatten())
 }
 
 /// Whether the header has a link to this page of the navigation.

@@ -1,0 +1,159 @@
+//! The search box of every page: it opens what an id or a number stands for, or the entries with a name.
+//!
+//! INVARIANT: it is a form that is posted, so that a name which the agreed list lacks is in no address, and so not in
+//! the browser's history.
+
+use askama::Template;
+use comity_client::answer::{Ballot, BallotError, Titles};
+use comity_core::approval::ApprovalId;
+use comity_core::document::Title;
+use comity_core::reason::Reason;
+use comity_core::rpc::Rpc;
+use comity_core::{RecordId, Role};
+
+use super::record_page::address_of;
+use crate::entry_search;
+use crate::fields::address;
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::parts::Search;
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+pub(super) const PAGES: &[Page] = &[Page {
+    path: PATH,
+    call: Rpc::named("NodeService/GetNodeStatus"),
+    in_navigation: None,
+    show: |visit| Box::pin(std::future::ready(show(visit, ""))),
+    send: Some(|visit| Box::pin(send(visit))),
+}];
+
+texts! { struct Words {
+    title: "Search", "Recherche";
+    nothing: "Nothing was found for “{}”.", "Aucun résultat pour « {} ».";
+    what: "The search box at the top of each page finds:", "Le champ de recherche, en haut de chaque page, trouve :";
+    names: "a name on the agreed list, or a part of it, in any spelling",
+        "un nom de la liste commune, ou une partie de ce nom, quelle qu’en soit la graphie";
+    entries: "the number of an entry, such as CW-2026-0001, or of a listed person’s passport",
+        "le numéro d’une inscription, comme CW-2026-0001, ou celui du passeport d’une personne inscrite";
+    ids: "the number of a record, an approval or a ballot that you may see",
+        "le numéro d’un document, d’une demande d’approbation ou d’un scrutin auquel vous avez accès";
+    not_screened: "It does not search the names in proposals, ballots or official lists, and so clears nobody.",
+        "Il ne cherche pas les noms dans les propositions, les scrutins ou les listes officielles, et ne met donc \
+        personne hors de cause.";
+    screen: "Screen a name", "Vérifier un nom";
+    proposals: "Look among the proposals", "Chercher parmi les propositions";
+} }
+
+pub(crate) const PATH: &str = "/search";
+/// The name of the field in `page.html`.
+const FIELD: &str = "wanted";
+/// A shorter word of hexadecimal digits is not taken for the beginning of a ballot's id.
+const BALLOT_DIGITS_MIN: usize = 8;
+
+#[derive(Template)]
+#[template(path = "search.html")]
+struct Explanation {
+    words: &'static Words,
+    /// Empty before a search.
+    nothing: String,
+    can_read_records: bool,
+    can_screen: bool,
+}
+
+fn show(visit: &Visit, not_found: &str) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let nothing = if not_found.is_empty() { String::new() } else { fill(words.nothing, &[not_found]) };
+    let can_read_records = can_read_records(visit);
+    let page =
+        Explanation { words, nothing, can_read_records, can_screen: can_read_records && visit.node().row().voting };
+    PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let typed = visit.typed(FIELD);
+    let id = as_id(typed);
+    let found = if let Ok(record) = id.parse() {
+        of_record(visit, record).await?
+    } else if let Ok(approval) = id.parse::<ApprovalId>() {
+        Some(format!("/approvals/{approval}"))
+    } else if id.is_empty() || !visit.node().row().voting {
+        None
+    } else if let Some(entries) = of_entries(visit, typed).await? {
+        Some(entries)
+    } else {
+        of_ballot(visit, &id).await?
+    };
+    Ok(match found {
+        Some(to) => Done::go_on(to),
+        None => Done::show(show(visit, typed)?),
+    })
+}
+
+/// An id as it is pasted from a letter: in any case, with other dashes, and with punctuation around it.
+fn as_id(typed: &str) -> String {
+    let parts = typed.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
+    Vec::from_iter(parts).join("-").to_ascii_uppercase()
+}
+
+fn can_read_records(visit: &Visit) -> bool {
+    matches!(visit.person.role, Role::Operator | Role::Approver)
+}
+
+/// The page of a record answers alike for one that is hidden and one that does not exist.
+async fn of_record(visit: &Visit, id: RecordId) -> Result<Option<String>, Problem> {
+    if !can_read_records(visit) {
+        let question = address("/audit/record", [("record", id.to_string().as_str())]);
+        return Ok((visit.person.role == Role::Auditor).then_some(question));
+    }
+    if let Some(to) = address_of(id) {
+        return Ok(Some(to));
+    }
+    let titles = Titles::get(visit.node(), [id]).await?;
+    Ok(titles.of(id).and_then(|found| match found.title.code.as_ref()? {
+        Title::Opinion { proposal, .. } => Some(format!("/cases/{proposal}#questions")),
+        Title::DelistingRequest { .. } => Some(format!("/requests/{id}")),
+        Title::DelistingRefusal { request } => Some(format!("/requests/{request}")),
+        Title::Inquiry { .. } => Some(format!("/inquiries/{id}")),
+        Title::InquiryAnswered { inquiry } | Title::InquiryDeclined { inquiry } => {
+            Some(format!("/inquiries/{inquiry}"))
+        }
+        _ => None,
+    }))
+}
+
+/// A name leads to the list even if it finds one entry, because that may be somebody with a similar name.
+async fn of_entries(visit: &Visit, typed: &str) -> Result<Option<String>, Problem> {
+    let (entries, _) = entry_search::page(visit, typed, true, 1, "").await?;
+    Ok(entries.first().map(|first| match entry_search::entry_number(typed) {
+        Some(number) if number == first.id => format!("/list/{number}"),
+        _ => address("/list", [("all", "yes"), (Search::NAME, typed)]),
+    }))
+}
+
+async fn of_ballot(visit: &Visit, digits: &str) -> Result<Option<String>, Problem> {
+    let is_id = digits.len() >= BALLOT_DIGITS_MIN && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
+    if !is_id || !can_read_records(visit) {
+        return Ok(None);
+    }
+    match Ballot::find(visit.node(), &digits.to_ascii_lowercase()).await {
+        Ok(ballot) => Ok(Some(format!("/ballots/{}", ballot.id))),
+        Err(BallotError::Call(error)) if matches!(error.reason(), Some(Reason::NotFound | Reason::FieldInvalid)) => {
+            Ok(None)
+        }
+        Err(BallotError::Call(error)) => Err(error.into()),
+        Err(BallotError::Wrong(error)) => Err(error.into()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_is_read_as_it_is_pasted() {
+        assert_eq!(as_id("(fr\u{2011}p\u{2013}8k3m9qxt2v4n6r7w)."), "FR-P-8K3M9QXT2V4N6R7W");
+        assert_eq!(as_id("a 7K3M9QXT\u{200b}"), "A-7K3M9QXT");
+    }
+}
