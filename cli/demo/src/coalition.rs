@@ -8,7 +8,8 @@ mod tasks;
 use std::time::Duration;
 
 use comity_console::Records;
-use comity_core::{Tier, Timestamp};
+use comity_core::list::EntryId;
+use comity_core::{RecordId, Tier, Timestamp};
 use futures::future::try_join_all;
 
 use self::ministry::Ministry;
@@ -23,16 +24,20 @@ const NAMES: [[&str; 5]; 4] = [
     ["Maya Thibodeau", "Graham Okafor", "Élise Gauvreau", "Daniel Whitlow", "Priya Lamont"],
     ["Tom Hallaran", "Ngaire Prescott", "Oliver Tranter", "Grace Mulvany", "Sam Delaney"],
 ];
+/// It has links, attacks and measures.
+const TOUR_ENTRY: &str = "HADREN, Sulim Torak";
 /// Soon enough for a task on the policy officer's start page.
 const POLICY_EXPIRES_IN: Duration = Duration::from_secs(10 * 24 * 3600);
 
+/// Returns what the tour shows: a proposal that only Germany has got, and an entry.
+///
 /// # Errors
 /// A command failed.
 pub(crate) async fn fill(
     federation: &Federation,
     story: &Created,
     printer: &mut StepPrinter<'_>,
-) -> Result<(), StepError> {
+) -> Result<(RecordId, EntryId), StepError> {
     let runner = CommandRunner::new(&federation.folder);
     let ministries: Vec<Ministry> = federation.hosts.iter().map(|host| Ministry::new(&runner, host)).collect();
     let all: &[Ministry; 4] =
@@ -45,15 +50,17 @@ pub(crate) async fn fill(
     printer.say(&format!("the list has {} invented entries, with their links and two attacks", entries.len()));
     Box::pin(entries::impose_measures(all, &entries)).await?;
     printer.say("each state imposed its own measures, none of them on all entries");
-    Box::pin(tasks::leave(all, story, &entries, &federation.folder)).await?;
+    let proposal = Box::pin(tasks::leave(all, story, &entries, &federation.folder)).await?;
     printer.say("one task of each kind is waiting");
-    Ok(())
+    let ids = proposal.parse().ok().zip(entries::id_of(&entries, TOUR_ENTRY)?.parse().ok());
+    ids.ok_or(StepError::Broken("a command gave an invalid id"))
 }
 
 async fn set_up(ministry: &Ministry<'_>, names: [&str; 5], all: &[Ministry<'_>; 4]) -> Result<(), StepError> {
     let people = ["desk-1", "desk-2", "legal-1", "audit-1", "ops-1"].into_iter().zip(names);
-    let people: String =
-        people.map(|(name, shown)| format!("  {name}: {{tier: secret, display_name: {shown}}}\n")).collect();
+    let people = String::from_iter(people.map(|(name, shown)| {
+        format!("  {name}: {{tier: secret, display_name: {shown}, sees_titles: {}}}\n", name == "audit-1")
+    }));
     let file = ministry.file("people.yaml", &format!("default: {{tier: secret}}\npeople:\n{people}"))?;
     ministry.approved_for_policy_officer(&["policy", "people", "--apply", &file]).await?;
     for partner in all.iter().filter(|partner| partner.code() != ministry.code()) {

@@ -6,7 +6,6 @@ use comity_console::{Console, Person, Tour};
 use tokio::task::JoinHandle;
 
 use crate::federation::{Federation, PEOPLE};
-use crate::steps::Created;
 
 /// A console that serves until it is dropped.
 #[derive(Debug)]
@@ -19,20 +18,12 @@ impl Drop for Serving {
 }
 
 /// Serves the console and prints its address. If that fails, the demonstration continues without it.
-pub(crate) async fn serve(
-    federation: &Federation,
-    story: &Created,
-    site: &str,
-    output: &mut Output,
-) -> Option<Serving> {
+pub(crate) async fn serve(federation: &Federation, tour: Option<Tour>, output: &mut Output) -> Option<Serving> {
     match Console::for_demonstration(people(federation)).await {
         Ok((console, link)) => {
-            if let (Ok(proposal), Ok(entry)) = (story.proposal.parse(), story.entry.parse()) {
-                console.offer_tour(Tour { proposal, entry, public_site: site.to_owned() });
-            }
-            output.note(&format!(
-                "\nOpen this in your browser to take the tour, or to act as any of their people:\n\n    {link}"
-            ));
+            let or_tour = if tour.is_some() { "to take the tour, or " } else { "" };
+            tour.into_iter().for_each(|tour| console.offer_tour(tour));
+            output.note(&format!("\nOpen this in your browser {or_tour}to act as any of their people:\n\n    {link}"));
             Some(Serving(tokio::spawn(async {
                 // It ends when the demonstration does.
                 let _ = console.serve().await;

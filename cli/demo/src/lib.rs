@@ -19,6 +19,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use comity_cli::{DemoOptions, Demonstrating, Failure, NODE_PROCESS, Output, stopped};
+use comity_console::Tour;
 use comity_core::Role;
 use comity_core::list::ListState;
 use comity_core::rule::Rules;
@@ -53,11 +54,16 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     let begin = Instant::now();
     output
         .note("comity demo: four member states, each with its own authority, node, folder and people, on this machine");
+    let mut rules = Rules::uniform("quorum(4/4)".parse().map_err(Failure::error)?);
+    if !options.once && !options.story_only {
+        // Only the silence procedure has holds.
+        rules.amend = "no_objection".parse().map_err(Failure::error)?;
+    }
     let plan = Plan {
         name: "Demonstration Partnership".into(),
         members: ["FR", "DE", "CA", "AU"].iter().filter_map(|m| m.parse().ok()).collect(),
         recipients: Vec::new(),
-        rules: Rules::uniform("quorum(4/4)".parse().map_err(Failure::error)?),
+        rules,
         rules_version: ListState::SUPPORTED_RULES,
         settings: "[list]\ncosign_interval_ms = 100\n".into(),
     };
@@ -76,7 +82,7 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
         result = Box::pin(run_steps(&mut federation, &options, output)) => result,
         () = &mut stop => Err(Failure::error("stopped before the demonstration was complete")),
     };
-    let (created, site) = match result {
+    let (created, site, tour) = match result {
         Ok(made) => made,
         Err(failure) => {
             federation.shut_down(END).await;
@@ -85,7 +91,7 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     };
     output.note(&format!("\nThe whole story took {:.1} s.", begin.elapsed().as_secs_f64()));
     if let Some(site) = site {
-        let serving = Box::pin(console::serve(&federation, &created, &site.address(), output)).await;
+        let serving = Box::pin(console::serve(&federation, tour, output)).await;
         output.note(&format!("\nThe public site, as a bank sees it:\n\n    {}", site.address()));
         output.note(&match site.screening(&federation) {
             Ok(command) => format!("\nScreen a bank's invented customers against that list:\n\n    {command}"),
@@ -132,12 +138,12 @@ async fn delay_connections(federation: &Federation, output: &mut Output) -> Resu
     Ok(net)
 }
 
-/// Runs the story and what follows it. With `--once` there is no site.
+/// Runs the story and what follows it. With `--once` there is no site, and with `--story-only` no tour.
 async fn run_steps(
     federation: &mut Federation,
     options: &DemoOptions,
     output: &mut Output,
-) -> Result<(Created, Option<Site>), Failure> {
+) -> Result<(Created, Option<Site>, Option<Tour>), Failure> {
     let begin = Instant::now();
     federation.start(START).await.map_err(Failure::error)?;
     output.note(&format!(
@@ -148,12 +154,15 @@ async fn run_steps(
     let mut printer = StepPrinter::new(output);
     let created = Box::pin(steps::run(federation, &mut printer)).await.map_err(Failure::error)?;
     if options.once {
-        return Ok((created, None));
+        return Ok((created, None, None));
     }
+    let mut tour = None;
     if !options.story_only {
-        Box::pin(coalition::fill(federation, &created, &mut printer)).await.map_err(Failure::error)?;
+        tour = Some(Box::pin(coalition::fill(federation, &created, &mut printer)).await.map_err(Failure::error)?);
     }
-    Ok((created, Some(Box::pin(Site::publish(federation)).await.map_err(Failure::error)?)))
+    let site = Box::pin(Site::publish(federation)).await.map_err(Failure::error)?;
+    let tour = tour.map(|(proposal, entry)| Tour { proposal, entry, public_site: site.address() });
+    Ok((created, Some(site), tour))
 }
 
 /// Prints what to try while the nodes run.

@@ -5,8 +5,9 @@ use std::sync::Arc;
 use askama::Template;
 use axum::extract::{Extension, State};
 use axum::response::Response;
-use comity_client::answer::{Record, RecordFilter};
+use comity_client::answer::{CaseOutline, Record, RecordFilter};
 use comity_core::Role;
+use comity_core::list::CaseId;
 
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
@@ -22,12 +23,23 @@ use crate::tour_stops::Tour;
 
 texts! { struct Words {
     title: "comity in three minutes", "comity en trois minutes";
-    lead: "Follow one case from a ministry’s desk to the public list. Each button opens the real page as the person named. Choose “Tour” at the top to come back.", "Suivez un dossier, du bureau d’un ministère à la liste publique. Chaque bouton ouvre la vraie page au nom de la personne indiquée. Choisissez « Visite guidée », en haut, pour revenir.";
+    lead: "Follow a case from a ministry’s desk to the public list. Each button opens the real page as the person \
+        named. Choose “Tour” at the top to come back.",
+        "Suivez un dossier, du bureau d’un ministère à la liste publique. Chaque bouton ouvre la vraie page au nom de \
+        la personne indiquée. Choisissez « Visite guidée », en haut, pour revenir.";
     write: "France writes a case", "La France constitue un dossier";
-    write_text: "A desk officer proposes to designate a general who signed for the precursors of a chemical attack. The case stays on France’s own server, its node. Nothing leaves until a second official has approved it.", "Une rédactrice propose de désigner un général qui a réceptionné les précurseurs d’une attaque chimique. Le dossier reste sur le serveur de la France, son nœud. Rien n’en sort sans l’approbation d’un second agent.";
+    write_text: "A desk officer proposes to designate the engineer who built the filling line for a chemical attack. \
+        The case stays on France’s own server, its node. Nothing leaves until a second official has approved it.",
+        "Une rédactrice propose de désigner l’ingénieur qui a conçu la chaîne de remplissage d’une attaque chimique. \
+        Le dossier reste sur le serveur de la France, son nœud. Rien n’en sort sans l’approbation d’un second agent.";
     write_button: "Open the case as France", "Ouvrir le dossier au nom de la France";
     share: "Germany sees it. Canada cannot tell that it exists", "L’Allemagne le voit. Le Canada ignore son existence";
-    share_text: "France shared the confidential case with Germany alone. Below are the French records that each of their nodes holds at this moment.", "La France n’a partagé ce dossier confidentiel qu’avec l’Allemagne. Voici les documents français que détient en ce moment le nœud de chacun.";
+    share_text: "France shared the confidential case with Germany alone, and without its sources. Below are the French \
+        records that each of their nodes holds at this moment.",
+        "La France n’a partagé ce dossier confidentiel qu’avec l’Allemagne, et sans ses sources. Voici les documents \
+        français que détient en ce moment le nœud de chacun.";
+    known: "Somebody has since tabled the case or shared it with Canada, so Canada now knows of it.",
+        "Le dossier a depuis été déposé ou partagé avec le Canada, qui en connaît donc désormais l’existence.";
     sees: "What {} sees", "Ce que voit {}";
     none: "No French records.", "Aucun document français.";
     same: "Asking for the case by its number gives the same answer as asking for one that never existed. The other states learn the name and the public reasons only when France tables them.", "Demander le dossier par son numéro donne la même réponse que demander un dossier qui n’a jamais existé. Les autres États n’apprennent le nom et les motifs publics qu’au dépôt par la France.";
@@ -35,13 +47,28 @@ texts! { struct Words {
     vote: "All states decide", "Tous les États décident";
     vote_text: "Each state votes with two officials and its own key. Every node checks every vote, so no state has to trust another’s server. Below each answer, the ballot says what that answer would do.", "Le vote de chaque État exige deux agents et sa propre clé. Chaque nœud vérifie chaque vote : aucun État n’a à se fier au serveur d’un autre. Sous chaque réponse, le scrutin en indique l’effet.";
     vote_button: "See the ballots as Australia", "Voir les scrutins au nom de l’Australie";
+    hold_text: "Under the silence procedure a state can place a hold, as Canada has done on an amendment. The agenda \
+        puts all open ballots on paper for the minister.",
+        "En approbation tacite, un État peut demander une mise en attente, comme le Canada l’a fait pour une \
+        modification. L’ordre du jour présente au ministre tous les scrutins ouverts.";
+    agenda_button: "See the agenda as Australia", "Voir l’ordre du jour au nom de l’Australie";
+    follow: "The work goes on after a listing", "Le travail se poursuit après l’inscription";
+    follow_text: "An official list has corrected a listed general’s place of birth, and France is told to amend his \
+        entry. Canada has asked France for records on an attack. People answer that, never a node.",
+        "Une liste officielle a corrigé le lieu de naissance d’un général inscrit, et la France est invitée à \
+        modifier son inscription. Le Canada a demandé à la France des documents sur une attaque. Ce sont des \
+        personnes qui y répondent, jamais un nœud.";
+    correction_button: "See the correction as France", "Voir la correction au nom de la France";
+    assistance_button: "See Canada’s request as France", "Voir la demande du Canada au nom de la France";
     publish: "Banks screen against the list", "Les banques utilisent la liste pour leur filtrage";
     publish_text: "An adopted entry is published with its reasons and each state’s measures. Anybody can verify the list from one file. The assessment and the sources are never published.", "Une inscription adoptée est publiée avec ses motifs et les mesures de chaque État. Chacun peut vérifier la liste à partir d’un seul fichier. L’évaluation et les sources ne sont jamais publiées.";
     publish_button: "Open the entry as Canada", "Ouvrir l’inscription au nom du Canada";
     site: "Open the public site", "Ouvrir le site public";
     audit: "An auditor sees who read what", "Un auditeur voit qui a lu quoi";
     audit_text: "Every access is logged before it is answered, and the other states cosign the log. Not even the ministry’s own administrator can alter it unnoticed.", "Chaque accès est journalisé avant la réponse, et les autres États cosignent le journal. Même l’administrateur du ministère ne peut le modifier sans que cela se voie.";
-    audit_button: "Open the access log as France’s auditor", "Ouvrir le journal des accès au nom de l’auditeur français";
+    audit_button: "Ask who saw the case, as France’s auditor",
+        "Demander qui a vu le dossier, au nom de l’auditrice française";
+    report_button: "Open the auditor’s report", "Ouvrir le rapport de l’auditrice";
     work: "Now try it", "À vous d’essayer";
     work_text: "A ballot, a question from Germany and other tasks await France’s desk officer. Nothing that you do leaves this machine.", "Un scrutin, une question de l’Allemagne et d’autres tâches attendent la rédactrice française. Rien de ce que vous faites ne sort de cette machine.";
     work_button: "Start work as France", "Commencer au nom de la France";
@@ -62,9 +89,11 @@ struct Page<'a> {
 struct Stop<'a> {
     title: &'static str,
     text: &'static str,
+    /// What follows the views.
+    then: &'static str,
     /// What two states see, side by side.
     views: Vec<View>,
-    button: Option<Button>,
+    buttons: Vec<Button>,
     public_site: Option<&'a str>,
 }
 
@@ -84,9 +113,9 @@ struct Button {
 }
 
 /// The stops that the first page links to.
-pub(crate) fn titles(language: Language) -> [&'static str; 5] {
+pub(crate) fn titles(language: Language) -> [&'static str; 6] {
     let words = Words::of(language);
-    [words.write, words.share, words.vote, words.publish, words.audit]
+    [words.write, words.share, words.vote, words.publish, words.follow, words.audit]
 }
 
 pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
@@ -109,11 +138,16 @@ async fn content(shared: &Shared, tour: &Tour, language: Language, form: Form) -
     };
     let case = format!("/cases/{}", tour.proposal);
     let (mut views, mut marking) = (Vec::new(), HighestMarking::default());
+    let mut is_known = false;
     for member in ["DE", "CA"] {
         let node = shared.connections.of(person(member, Role::Operator)?).await?;
         let (mut records, _) = Record::list(&node, &RecordFilter::default(), RECORDS_MAX).await?;
         records.retain(|record| record.originator == tour.proposal.originator() && !record.is_withdrawn_or_recalled());
         records.sort_by_key(|record| record.id != tour.proposal);
+        if member == "CA" {
+            let outline = CaseOutline::get(&node, &CaseId::Proposal(tour.proposal)).await?.unwrap_or_default();
+            is_known = !outline.ballots.is_empty() || records.iter().any(|record| record.id == tour.proposal);
+        }
         marking = marking.and(&HighestMarking::of(records.iter().map(|record| record.banner.as_str())));
         views.push(View {
             title: fill(words.sees, &[&language.the(member)]),
@@ -121,15 +155,32 @@ async fn content(shared: &Shared, tour: &Tour, language: Language, form: Form) -
             button: button(&fill(words.ask, &[&asking(language, member)]), member, Role::Operator, case.clone())?,
         });
     }
-    let stop = |title, text, button| Stop { title, text, button: Some(button), ..Stop::default() };
-    let entry = button(words.publish_button, "CA", Role::Operator, format!("/cases/{}", tour.entry))?;
+    let stop = |title, text, buttons| Stop { title, text, buttons, ..Stop::default() };
+    let operator = |text, member, to: &str| button(text, member, Role::Operator, to.to_owned());
+    let auditor = |text, to| button(text, "FR", Role::Auditor, to);
+    let ballots =
+        vec![operator(words.vote_button, "AU", "/ballots")?, operator(words.agenda_button, "AU", "/ballots/agenda")?];
+    let entry = vec![operator(words.publish_button, "CA", &format!("/cases/{}", tour.entry))?];
+    let follow = vec![
+        operator(words.correction_button, "FR", "/proposals/gaps?kind=withdrawn_detail")?,
+        operator(words.assistance_button, "FR", "/inquiries")?,
+    ];
+    let audit = vec![
+        auditor(words.audit_button, format!("/audit/record?record={}", tour.proposal))?,
+        auditor(words.report_button, "/audit/report".to_owned())?,
+    ];
     let stops = vec![
-        stop(words.write, words.write_text, button(words.write_button, "FR", Role::Operator, case)?),
-        Stop { title: words.share, text: words.share_text, views, ..Stop::default() },
-        stop(words.vote, words.vote_text, button(words.vote_button, "AU", Role::Operator, "/ballots".into())?),
+        stop(words.write, words.write_text, vec![operator(words.write_button, "FR", &case)?]),
+        Stop {
+            views,
+            then: if is_known { words.known } else { words.same },
+            ..stop(words.share, words.share_text, Vec::new())
+        },
+        Stop { then: words.hold_text, ..stop(words.vote, words.vote_text, ballots) },
         Stop { public_site: Some(&tour.public_site), ..stop(words.publish, words.publish_text, entry) },
-        stop(words.audit, words.audit_text, button(words.audit_button, "FR", Role::Auditor, "/audit".into())?),
-        stop(words.work, words.work_text, button(words.work_button, "FR", Role::Operator, "/".into())?),
+        stop(words.follow, words.follow_text, follow),
+        stop(words.audit, words.audit_text, audit),
+        stop(words.work, words.work_text, vec![operator(words.work_button, "FR", "/")?]),
     ];
     PageContent::new(words.title, marking, &Page { words, form, stops })
 }

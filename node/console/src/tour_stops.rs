@@ -3,12 +3,12 @@
 use comity_core::RecordId;
 use comity_core::list::EntryId;
 
-/// The case of the demonstration's story, and the address of its public site.
+/// The cases that it opens, and the address of its public site.
 #[derive(Debug, Clone)]
 pub struct Tour {
-    /// France's proposal, which it shared only with Germany.
+    /// France's proposal, which it shared only with Germany and has not tabled.
     pub proposal: RecordId,
-    /// The entry that it became.
+    /// An entry that France proposed.
     pub entry: EntryId,
     /// A whole address, with its scheme.
     pub public_site: String,

@@ -67,3 +67,8 @@ pub(super) async fn impose_measures(all: &[Ministry<'_>; 4], entries: &[Entry]) 
     });
     try_join_all(imposing.map(Box::pin)).await.map(drop)
 }
+
+pub(super) fn id_of<'a>(entries: &'a [Entry], name: &str) -> Result<&'a str, StepError> {
+    let found = entries.iter().find(|(_, subject)| subject == name);
+    found.map(|(id, _)| id.as_str()).ok_or(StepError::Broken("an invented subject was not listed"))
+}

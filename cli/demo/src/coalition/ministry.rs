@@ -1,6 +1,7 @@
 //! What the people of one ministry do, as commands.
 
 use std::path::PathBuf;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use comity_cli::Exit;
 use comity_console::{Permission, Records};
@@ -13,11 +14,13 @@ use crate::runner::{CommandRunner, StepError};
 pub(super) struct Ministry<'a> {
     runner: &'a CommandRunner,
     host: &'a Host,
+    /// How many documents it has stored. Each has its own file, because several are under way at once.
+    documents: AtomicUsize,
 }
 
 impl<'a> Ministry<'a> {
     pub(super) fn new(runner: &'a CommandRunner, host: &'a Host) -> Self {
-        Self { runner, host }
+        Self { runner, host, documents: AtomicUsize::new(0) }
     }
 
     pub(super) fn code(&self) -> &str {
@@ -62,7 +65,8 @@ impl<'a> Ministry<'a> {
 
     /// Stores a document with a command such as `proposal draft`, and returns its id.
     pub(super) async fn store(&self, command: &[&str], document: &Value) -> Result<String, StepError> {
-        let file = self.file("document.json", &document.to_string())?;
+        let name = format!("document-{}.json", self.documents.fetch_add(1, Ordering::Relaxed));
+        let file = self.file(&name, &document.to_string())?;
         self.runner.text(&self.operator(), &[command, &["-f", &file]].concat(), "/id").await
     }
 
@@ -86,8 +90,8 @@ impl<'a> Ministry<'a> {
     }
 
     /// Tables one proposal, and returns its ballot.
-    pub(super) async fn table(&self, proposal: &str) -> Result<String, StepError> {
-        self.approved(&["proposal", "table", proposal]).await?;
+    pub(super) async fn table(&self, proposal: &str, options: &[&str]) -> Result<String, StepError> {
+        self.approved(&[&["proposal", "table", proposal], options].concat()).await?;
         self.runner.text(&self.operator(), &["proposal", "show", proposal], "/ballot").await
     }
 

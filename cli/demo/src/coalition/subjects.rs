@@ -1,8 +1,20 @@
 //! The invented subjects and attacks, as documents.
 
+use comity_import::ofac_csv::sample;
 use serde_json::{Value, json};
 
 const SUBJECTS: &str = include_str!("subjects.tsv");
+/// The parts of each proposal that are never published.
+const ASSESSMENT: &str = "Two independent accounts agree, and we hold the case to be proven.";
+const SOURCE: &str = "A former employee of the Meridan Center, interviewed abroad";
+/// The subjects that the sample list in OFAC's format has, too.
+const IN_SAMPLE: [(&str, u64); 5] = [
+    ("MERIDAN CENTER FOR MATERIALS RESEARCH", sample::CENTRE),
+    ("TELLBAN PRECISION WORKS", sample::FACTORY),
+    ("VARDAKUL, Osmet", sample::BUYER),
+    ("SELDA STAR", sample::SHIP),
+    ("TELLBAN SHIPPING CO. LTD.", sample::SHIPOWNER),
+];
 
 /// An invented attack.
 pub(super) struct Attack {
@@ -32,7 +44,7 @@ pub(super) const ATTACKS: [Attack; 2] = [
 ];
 
 impl Attack {
-    fn mention(&self) -> Value {
+    pub(super) fn mention(&self) -> Value {
         json!({ "date": self.date, "place": self.place, "country": "SY", "agent": self.agent })
     }
 
@@ -49,6 +61,9 @@ impl Attack {
 
 /// A subject's record in an invented official list. Links lead to its entry by this, whichever is listed first.
 fn record(name: &str) -> Value {
+    if let Some((_, id)) = IN_SAMPLE.iter().find(|(known, _)| *known == name) {
+        return json!({ "list": "us-ofac-sdn", "id": id.to_string() });
+    }
     let row = SUBJECTS.lines().position(|line| line.split('\t').next() == Some(name));
     json!({ "list": "invented-list", "id": row.unwrap_or_default().to_string() })
 }
@@ -77,6 +92,8 @@ pub(super) fn proposals_of(member: &str) -> Vec<Value> {
                 "marking": { "tier": "restricted" },
                 "subject": subject,
                 "statement_of_case": reasons,
+                "assessment": ASSESSMENT,
+                "sources": [{ "description": SOURCE }],
                 "involvement": involvement.split(',').collect::<Vec<_>>(),
                 "incidents": attacks.map(Attack::mention).collect::<Vec<_>>(),
                 "measures": [{ "kind": "asset_freeze" }],
@@ -94,6 +111,26 @@ pub(super) fn person(name: &str, born: &str, reasons: &str, partners: &[&str]) -
         "subject": { "kind": "person", "names": [{ "full": name, "kind": "primary" }], "birth_dates": [born] },
         "statement_of_case": reasons,
         "involvement": ["assists"],
+        "measures": [{ "kind": "asset_freeze" }, { "kind": "travel_ban" }],
+    })
+}
+
+/// The confidential proposal of the tour, which is not tabled.
+pub(super) fn suspect() -> Value {
+    let [tellban, _] = &ATTACKS;
+    let name = "KESSARIN, Halim";
+    json!({
+        "title": name,
+        "marking": { "tier": "confidential", "caveats": ["orcon"], "releasable_to": ["DE"] },
+        "subject": {
+            "kind": "person", "names": [{ "full": name, "kind": "primary" }], "birth_dates": ["1967-05-19"],
+            "positions": ["Chief engineer of the Meridan Center"], "nationalities": ["SY"],
+        },
+        "statement_of_case": "He designed the line that filled the munitions used at Tellban, and supervised its work.",
+        "assessment": ASSESSMENT,
+        "sources": [{ "description": SOURCE }],
+        "involvement": ["produces"],
+        "incidents": [tellban.mention()],
         "measures": [{ "kind": "asset_freeze" }, { "kind": "travel_ban" }],
     })
 }

@@ -2,7 +2,11 @@
 
 use std::path::Path;
 
-use super::entries::{Entry, NAMESAKE};
+use comity_import::ofac_csv::sample;
+use futures::future::try_join3;
+use serde_json::json;
+
+use super::entries::{Entry, NAMESAKE, id_of};
 use super::ministry::{Ministry, rows};
 use super::subjects::{self, ATTACKS};
 use crate::runner::StepError;
@@ -12,37 +16,85 @@ const SCOPE: &str = "[[include]]\nprogramme = { authority = \"*\", code = \"NPWM
                      because = \"the invented list's programme against proliferation\"\n";
 const DRAFT: [&str; 2] = ["proposal", "draft"];
 
+/// Returns the proposal that France has shared only with Germany.
 pub(super) async fn leave(
     all: &[Ministry<'_>; 4],
     story: &Created,
     entries: &[Entry],
     folder: &Path,
-) -> Result<(), StepError> {
-    let entry = |name: &str| {
-        let found = entries.iter().find(|(_, subject)| subject == name);
-        found.map(|(id, _)| id.as_str()).ok_or(StepError::Broken("an invented subject was not listed"))
+) -> Result<String, StepError> {
+    let [france, germany, canada, _] = all;
+    let decisions = async {
+        Box::pin(annulment(all, id_of(entries, NAMESAKE)?)).await?;
+        Box::pin(ballots(all)).await?;
+        Box::pin(hold(all, entries)).await
     };
-    let [france, germany, ..] = all;
-    Box::pin(annulment(all, entry(NAMESAKE)?)).await?;
-    Box::pin(ballots(all)).await?;
-    Box::pin(questions(all)).await?;
-    Box::pin(evidence(france, germany, &story.proposal)).await?;
+    let records = async {
+        Box::pin(questions(all)).await?;
+        Box::pin(evidence(france, germany, &story.proposal)).await?;
+        Box::pin(delisting_request(germany, id_of(entries, "NAVRUZEL, Dalia")?)).await?;
+        Box::pin(assistance(canada, id_of(entries, "DURMAKH, Anwel")?)).await?;
+        Box::pin(own_work(france)).await?;
+        let suspect = france.store(&DRAFT, &subjects::suspect()).await?;
+        france.approved(&["proposal", "share", &suspect, "--with", "DE"]).await?;
+        germany.until(&["proposal", "show", &suspect], |_| true).await?;
+        Ok(suspect)
+    };
+    let ((), suspect, ()) = try_join3(Box::pin(decisions), Box::pin(records), Box::pin(gaps(france, folder))).await?;
+    Ok(suspect)
+}
 
-    // A delisting request that France has to answer.
+/// The day so many days from today.
+fn in_days(days: i32) -> String {
     let today = jiff::ZonedDateTime::now().date();
-    let due = today.checked_add(jiff::Span::new().days(45)).unwrap_or(today).to_string();
-    let request = ["delisting", "register", entry("NAVRUZEL, Dalia")?, "--received", &today.to_string(), "--due", &due];
-    germany
-        .approved(
-            &[&request[..], &["--from", "Her counsel, by letter", "-m", "She says that she retired in 2015."]].concat(),
-        )
-        .await?;
+    today.checked_add(jiff::Span::new().days(days)).unwrap_or(today).to_string()
+}
 
-    // Gaps, and matches to decide.
+/// France has to answer it.
+async fn delisting_request(germany: &Ministry<'_>, entry: &str) -> Result<(), StepError> {
+    let request = ["delisting", "register", entry, "--received", &in_days(0), "--due", &in_days(45)];
+    let letter = ["--from", "Her counsel, by letter", "-m", "She says that she retired in 2015."];
+    germany.approved(&[&request[..], &letter].concat()).await
+}
+
+/// Canada asks France for records.
+async fn assistance(canada: &Ministry<'_>, entry: &str) -> Result<(), StepError> {
+    let [tellban, _] = &ATTACKS;
+    let request = json!({
+        "case": "Tellban inquiry 14", "marking": { "tier": "restricted", "releasable_to": ["FR"] },
+        "entries": [entry], "incidents": [tellban.mention()], "use": "lead", "due": in_days(30),
+        "wanted": "Flight records and orders of the morning of the attack.",
+    });
+    let request = canada.store(&["inquiry", "add"], &request).await?;
+    canada.approved(&["inquiry", "share", &request, "--with", "FR"]).await
+}
+
+/// The sample list has subjects and details that the agreed list lacks. Then it corrects the general's place of birth.
+async fn gaps(france: &Ministry<'_>, folder: &Path) -> Result<(), StepError> {
     france.run(&["import", "ofac-csv", &folder.join(SAMPLE_LIST).display().to_string()]).await?;
     france.run(&["gaps", "scope", "apply", &france.file("scope.toml", SCOPE)?]).await?;
+    let mut import = vec!["import".to_owned(), "ofac-csv".to_owned()];
+    for (name, bytes) in sample::FILES {
+        import.push(france.file(name, &String::from_utf8_lossy(bytes).replace("POB Homs", "POB Hama"))?);
+    }
+    france.run(&Vec::from_iter(import.iter().map(String::as_str))).await.map(drop)
+}
 
-    // A draft, and an approval.
+/// Germany tables an amendment under the silence procedure, and Canada places a hold on it.
+async fn hold([_, germany, canada, _]: &[Ministry<'_>; 4], entries: &[Entry]) -> Result<(), StepError> {
+    let name = "KORVANTH, Emil";
+    let proposal = subjects::proposals_of("DE").into_iter().find(|it| it.get("title").is_some_and(|it| it == name));
+    let mut proposal = proposal.ok_or(StepError::Broken("an invented subject is missing"))?;
+    if let Some(statement) = proposal.get_mut("statement_of_case") {
+        *statement = "He signed the false cargo manifests of the Selda Star, and bribed its inspectors.".into();
+    }
+    let ballot = germany.table(&germany.store(&DRAFT, &proposal).await?, &["--amends", id_of(entries, name)?]).await?;
+    canada.until(&["ballot", "show", &ballot], |_| true).await?;
+    canada.approved(&["ballot", "hold", &ballot, "--reason", "We ask to see the evidence of the bribes."]).await
+}
+
+/// A draft, a shared incident, and an approval that waits.
+async fn own_work(france: &Ministry<'_>) -> Result<(), StepError> {
     france
         .store(&DRAFT, &subjects::person("LURESHAN, Bedri", "1982", "He keeps the accounts of Institute 40.", &[]))
         .await?;
@@ -68,13 +120,13 @@ async fn annulment(all: &[Ministry<'_>; 4], entry: &str) -> Result<(), StepError
 /// One ballot is rejected, and one waits for France and Australia.
 async fn ballots([france, germany, canada, _]: &[Ministry<'_>; 4]) -> Result<(), StepError> {
     let rejected = subjects::person("TOLVANI, Reza Mir", "1990", "He worked as a driver for the Meridan Center.", &[]);
-    let rejected = france.table(&france.store(&DRAFT, &rejected).await?).await?;
+    let rejected = france.table(&france.store(&DRAFT, &rejected).await?, &[]).await?;
     canada.vote(&rejected, "no", "Nothing shows that he knew what he carried.").await?;
 
     let reasons = "She arranged the insurance of the Selda Star, knowing that its manifests were false.";
     let open = germany.store(&DRAFT, &subjects::person("ARVESTEN, Lida", "1978-12-05", reasons, &["FR"])).await?;
     germany.approved(&["proposal", "share", &open, "--with", "FR"]).await?;
-    let open = germany.table(&open).await?;
+    let open = germany.table(&open, &[]).await?;
     germany.vote(&open, "yes", "The insurer's file confirms it.").await?;
     canada.vote(&open, "yes", "The case is made.").await
 }

@@ -15,6 +15,8 @@ pub const BUYER: u64 = 900_004;
 pub const FINANCIER: u64 = 900_005;
 /// A ship, with the fields that only ships have.
 pub const SHIP: u64 = 900_006;
+/// The company that owns the ship.
+pub const SHIPOWNER: u64 = 900_007;
 
 /// The files by name, byte for byte as OFAC would publish them: CRLF, a closing 0x1A.
 pub const FILES: [(&str, &[u8]); 4] = [
