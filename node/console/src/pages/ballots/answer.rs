@@ -1,7 +1,7 @@
 //! The answers of this ministry to a ballot: vote, acknowledge, hold, object, withdraw. Only an acknowledgement does not need a second person.
 
 use comity_client::BallotAction;
-use comity_client::answer::{Ballot, Hold};
+use comity_client::answer::{Ballot, Consequences, Hold};
 use comity_core::list::{self, BallotAnswer, BallotId};
 use comity_core::{MemberId, Role};
 
@@ -74,7 +74,7 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
         return None;
     }
     let is_computed = !ballot.if_unanswered.is_empty();
-    let choices = choices(language, ballot, own);
+    let choices = choices(language, ballot, own, |_| true);
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
         (words.second_or_notice, words.silence_reason_hint)
@@ -100,14 +100,20 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
     })
 }
 
-/// The answers that are open to a member. Each note says what sets the answer apart, and then what the rules would do.
-pub(super) fn choices(language: Language, ballot: &Ballot, own: MemberId) -> Vec<Choice> {
+/// The answers that are open to a member. Each note says what sets the answer apart, and then what the rules would do,
+/// if that `is_told`.
+pub(super) fn choices(
+    language: Language,
+    ballot: &Ballot,
+    own: MemberId,
+    is_told: fn(&Consequences) -> bool,
+) -> Vec<Choice> {
     let choices = answers(language, ballot, own).into_iter().filter_map(|(answer, value, label, meaning)| {
         let computed = match ballot.consequences_of(answer) {
-            Some(found) => consequences::in_words(language, &found.without_adoption()),
+            Some(found) if is_told(found) => consequences::in_words(language, &found.without_adoption()),
             // The rules would refuse it.
             None if !ballot.if_unanswered.is_empty() => return None,
-            None => String::new(),
+            _ => String::new(),
         };
         Some(Choice::new(value, label).note(format!("{meaning} {computed}").trim()))
     });

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotFilter, Entry};
+use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
 use comity_core::list::{self, EntryId};
 use comity_core::proposal::PublicPart;
@@ -111,7 +111,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         Some(Fact::new(words.next, what_is_next(language, &ballot).join(" "))),
     ];
     let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
-    let (title, cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
+    let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
+    cautions.iter_mut().for_each(|caution| caution.note = Excerpt::of(&caution.note, WHY_CHARS).text);
     let who = who(language, &tabled, present);
     // The reasons get what the rest leaves of the sheet.
     let cells = after.iter().flat_map(|fact| &fact.values).chain(&cautions).flat_map(|cell| [&cell.text, &cell.note]);
@@ -225,6 +226,8 @@ fn reasons(language: Language, ballot: &Ballot) -> Vec<String> {
     reasons
 }
 
+/// Only an answer that closes the ballot comes with its consequences.
 fn answers(visit: &Visit, ballot: &Ballot) -> Vec<Choice> {
-    if ballot.is_open() { answer::choices(visit.language, ballot, visit.person.member) } else { Vec::new() }
+    let closes = |found: &Consequences| found.adopts_now().is_some();
+    if ballot.is_open() { answer::choices(visit.language, ballot, visit.person.member, closes) } else { Vec::new() }
 }
