@@ -183,7 +183,11 @@ impl Frame {
         {
             self.shared.branding.remember(&node);
         }
-        self.render(StatusCode::OK, self.empty(&shown))
+        let mut page = self.empty(&shown);
+        if let Some((person, who)) = self.person.as_ref().zip(page.person.as_mut()) {
+            who.name = self.shared.display_names(person).await.of(&person.name).unwrap_or(&person.name).to_owned();
+        }
+        self.render(StatusCode::OK, page)
     }
 
     async fn step(&self) -> Option<Step> {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_import::ofac_csv::sample;
 use futures::future::try_join3;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::entries::{Entry, NAMESAKE, id_of};
 use super::ministry::{Ministry, rows};
@@ -80,17 +80,19 @@ async fn gaps(france: &Ministry<'_>, folder: &Path) -> Result<(), StepError> {
     france.run(&Vec::from_iter(import.iter().map(String::as_str))).await.map(drop)
 }
 
-/// Germany tables an amendment under the silence procedure, and Canada places a hold on it.
-async fn hold([_, germany, canada, _]: &[Ministry<'_>; 4], entries: &[Entry]) -> Result<(), StepError> {
-    let name = "KORVANTH, Emil";
-    let proposal = subjects::proposals_of("DE").into_iter().find(|it| it.get("title").is_some_and(|it| it == name));
+/// Australia tables an amendment under the silence procedure, and Canada places a hold on it.
+async fn hold([france, _, canada, australia]: &[Ministry<'_>; 4], entries: &[Entry]) -> Result<(), StepError> {
+    let name = "MERIDAN CENTER FOR MATERIALS RESEARCH";
+    let mut proposals = subjects::proposals_of(france.code()).into_iter();
+    let proposal = proposals.find(|it| it.get("title").is_some_and(|title| title == name));
     let mut proposal = proposal.ok_or(StepError::Broken("an invented subject is missing"))?;
-    if let Some(statement) = proposal.get_mut("statement_of_case") {
-        *statement = "He signed the false cargo manifests of the Selda Star, and bribed its inspectors.".into();
+    if let Some(Value::String(statement)) = proposal.get_mut("statement_of_case") {
+        statement.push_str("\n\nIt also tested a new nerve agent in 2019.");
     }
-    let ballot = germany.table(&germany.store(&DRAFT, &proposal).await?, &["--amends", id_of(entries, name)?]).await?;
+    let proposal = australia.store(&DRAFT, &proposal).await?;
+    let ballot = australia.table(&proposal, &["--amends", id_of(entries, name)?]).await?;
     canada.until(&["ballot", "show", &ballot], |_| true).await?;
-    canada.approved(&["ballot", "hold", &ballot, "--reason", "We ask to see the evidence of the bribes."]).await
+    canada.approved(&["ballot", "hold", &ballot, "--reason", "We ask to see the evidence of the tests."]).await
 }
 
 /// A draft, a shared incident, and an approval that waits.

@@ -16,7 +16,7 @@ use comity_tests::federation::certificate;
 use comity_tests::node_console::{ConsoleClient, enable, renew_certificate};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 
-use crate::console::browser::{answer, axe, path, send, text, write};
+use crate::console::browser::{answer, axe, path, send, write};
 use crate::console::visitor::{Visitor, keys};
 use crate::support::{Setup, is_console_at_nodes, program};
 
