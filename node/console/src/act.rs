@@ -12,6 +12,7 @@ use comity_core::list::{Choice, Command, Measure, Motion};
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::marking::HighestMarking;
 use crate::motion;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -82,7 +83,8 @@ texts! { struct Words {
     some_opinion: "an opinion, a delisting request or an answer ({})", "un avis, une demande de radiation ou une réponse ({})";
     some_request: "a request for onward release ({})", "une demande de transmission à un tiers ({})";
     send_delisting: "Send a request to delist {} {}", "Transmettre une demande de radiation de {} {}";
-    refuse_delisting: "Refuse delisting request {}, and send this answer {}", "Rejeter la demande de radiation {} et envoyer cette réponse {}";
+    refuse_delisting: "Refuse a delisting request, and send this answer {}",
+        "Rejeter une demande de radiation et envoyer cette réponse {}";
 } }
 
 impl Language {
@@ -173,20 +175,22 @@ impl Visit {
 
     /// Describes each of many approvals, with at most one call.
     pub(crate) async fn approval_sentences(&self, approvals: &[Approval]) -> Vec<String> {
-        let titles = Titles::get(self.node(), approvals.iter().filter_map(proposal_of)).await.unwrap_or_default();
+        let titles = Titles::get(self.node(), approvals.iter().filter_map(record_of)).await.unwrap_or_default();
         approvals.iter().map(|approval| with_titles(self.language, approval, &titles)).collect()
     }
 }
 
 /// Describes an approval.
 pub(crate) async fn named(language: Language, node: &Node, approval: &Approval) -> String {
-    with_titles(language, approval, &Titles::get(node, proposal_of(approval)).await.unwrap_or_default())
+    with_titles(language, approval, &Titles::get(node, record_of(approval)).await.unwrap_or_default())
 }
 
-/// The title of an opinion has only the id of its proposal.
-fn proposal_of(approval: &Approval) -> Option<RecordId> {
-    match approval.act.as_ref()?.title.as_ref()? {
-        Title::Opinion { proposal, .. } => Some(*proposal),
+/// The record of which the approval has only the id.
+fn record_of(approval: &Approval) -> Option<RecordId> {
+    let act = approval.act.as_ref()?;
+    match (&act.kind, &act.title) {
+        (_, Some(Title::Opinion { proposal: record, .. } | Title::ReleaseRequest { record, .. })) => Some(*record),
+        (ActKind::RetainCopy | ActKind::StopRetainingCopy, _) => approval.resource.parse().ok(),
         _ => None,
     }
 }
@@ -194,23 +198,27 @@ fn proposal_of(approval: &Approval) -> Option<RecordId> {
 /// If an older node does not give the parts of an approval, this is the summary of the node, in English.
 fn with_titles(language: Language, approval: &Approval, titles: &Titles) -> String {
     let Some(act) = &approval.act else { return language.in_english(&approval.summary) };
-    let proposal = proposal_of(approval).and_then(|id| titles.of(id)).map(|found| language.title(&found.title));
-    sentence(language, act, &approval.resource, proposal.filter(|name| !name.is_empty()))
+    // The sentence is shown under the approval's marking, and the record's may have been raised since.
+    let marking = HighestMarking::of([approval.banner.as_str()]);
+    let found = record_of(approval).and_then(|id| titles.of(id)).filter(|found| marking.covers(&found.banner));
+    let title = found.map(|found| language.title(&found.title));
+    sentence(language, act, &approval.resource, title.filter(|title| !title.is_empty()))
 }
 
 pub(crate) fn party_names(language: Language, parties: &[MemberId]) -> String {
     parties.iter().map(|party| language.member(party.as_str())).collect::<Vec<_>>().join(", ")
 }
 
-/// The subject of an action. `proposal` is the name of the proposal that an opinion is about.
-fn name(language: Language, act: &Act, resource: &str, proposal: Option<String>) -> String {
+/// The subject of an action. `other` is the title of the record that an opinion or a request is about.
+fn name(language: Language, act: &Act, resource: &str, other: Option<String>) -> String {
     let words = Words::of(language);
     match &act.title {
         Some(Title::Text { text }) if !text.is_empty() => text.clone(),
         Some(Title::Opinion { stance, proposal: id }) => {
             let text = if *stance == Stance::Question { words.question } else { words.opinion };
-            fill(text, &[&proposal.unwrap_or_else(|| id.to_string())])
+            fill(text, &[&other.unwrap_or_else(|| id.to_string())])
         }
+        Some(Title::ReleaseRequest { to, .. }) if let Some(other) = other => language.release_request(&other, *to),
         // The English title that a released node makes for an opinion names a stance, even if it is a refusal to delist.
         Some(Title::Text { .. }) | None => match resource.parse::<RecordId>().map(|id| id.kind()) {
             Ok(RecordKind::Opinion) => fill(words.some_opinion, &[resource]),
@@ -227,9 +235,10 @@ fn ballot(language: Language, motion: Option<&Motion>, subject: &str, name: &str
     motion.map_or_else(|| name.to_owned(), |motion| motion::in_words(language, motion, subject))
 }
 
-fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<String>) -> String {
+fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>) -> String {
     let words = Words::of(language);
-    let name = &name(language, act, resource, proposal);
+    let copy = &other.as_deref().map_or_else(|| resource.to_owned(), |title| language.quoted(title));
+    let name = &name(language, act, resource, other);
     let ballot = &ballot(language, act.motion.as_ref(), &act.subject, name);
     let codes = || act.parties.iter().map(MemberId::as_str);
     let (parties, to) = (&language.the_states(codes()), &language.to_states(codes()));
@@ -237,7 +246,7 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         ActKind::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), parties]),
         ActKind::Share => match &act.title {
             Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), to]),
-            Some(Title::DelistingRefusal { request }) => fill(words.refuse_delisting, &[&request.to_string(), to]),
+            Some(Title::DelistingRefusal { .. }) => fill(words.refuse_delisting, &[to]),
             _ => fill(words.share, &[name, parties]),
         },
         ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[to, name]),
@@ -265,8 +274,8 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         ActKind::Keys => words.keys.to_owned(),
         ActKind::Recall => fill(words.recall, &[name]),
         ActKind::RecallLost => words.recall_lost.to_owned(),
-        ActKind::RetainCopy => fill(words.retain, &[resource]),
-        ActKind::StopRetainingCopy => fill(words.stop_retaining, &[resource]),
+        ActKind::RetainCopy => fill(words.retain, &[copy]),
+        ActKind::StopRetainingCopy => fill(words.stop_retaining, &[copy]),
         ActKind::CannotComply => fill(words.cannot_comply, &[resource]),
         ActKind::Policy => fill(words.policy, &[parties]),
         ActKind::Policies => fill(words.policies, &[&act.parties.len().to_string(), parties]),
@@ -333,7 +342,7 @@ mod tests {
             "Partager «\u{a0}une question sur DOE\u{a0}» avec l’Allemagne"
         );
         let request = french(Title::ReleaseRequest { record, to }, "for CA");
-        assert!(request.contains("Canada") && !request.contains("for CA"), "{request}");
+        assert!(request.contains("de DOE au Canada") && !request.contains("for CA"), "{request}");
         let text = format!("question on {PROPOSAL}");
         assert!(french(Title::Text { text: text.clone() }, "").contains(&text));
     }
@@ -353,7 +362,7 @@ mod tests {
             |title| sentence(Language::English, &share(title, "support on FR-P-8K3M9QXT2V4N6R7W"), OPINION, None);
         assert_eq!(
             english(Some(Title::DelistingRefusal { request: OPINION.parse().unwrap() })),
-            format!("Refuse delisting request {OPINION}, and send this answer to Germany")
+            "Refuse a delisting request, and send this answer to Germany"
         );
         assert!(!english(None).contains("support"));
     }

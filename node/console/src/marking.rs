@@ -61,6 +61,14 @@ impl HighestMarking {
         Self { is_not_public: self.is_not_public || other.is_not_public, ..both }
     }
 
+    /// Whether everybody who is cleared for this marking is cleared for that of the line, too.
+    pub(crate) fn covers(&self, banner: &str) -> bool {
+        let other = read(banner);
+        self.marking
+            .as_ref()
+            .is_some_and(|own| own.tier >= other.tier && own.compartments.is_superset(&other.compartments))
+    }
+
     /// `None` if nothing on the page is marked.
     pub(crate) fn tier(&self) -> Option<Tier> {
         self.marking.as_ref().map(|marking| marking.tier)
@@ -148,6 +156,12 @@ mod tests {
         assert_eq!(HighestMarking::of(["?"]).line(), "TOP SECRET");
         let document = serde_json::json!({ "action": [{ "marking": { "tier": "secret" } }], "banner": "OFFICIAL" });
         assert_eq!(HighestMarking::within(Some(&document)).line(), "SECRET");
+    }
+
+    #[test]
+    fn a_higher_tier_or_another_compartment_is_not_covered() {
+        let covers = |banner| HighestMarking::of(["CONFIDENTIAL//TIGER//REL TO DE"]).covers(banner);
+        assert_eq!(["RESTRICTED//ORCON//TIGER", "SECRET", "OFFICIAL//LION"].map(covers), [true, false, false]);
     }
 
     #[test]

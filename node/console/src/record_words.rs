@@ -2,6 +2,7 @@
 
 use comity_client::Coded;
 use comity_client::answer::Record;
+use comity_core::MemberId;
 use comity_core::document::{ReadBody, Stance, Title};
 
 use crate::language::Language;
@@ -31,6 +32,11 @@ impl Language {
 
     pub(crate) fn record_title(self, record: &Record) -> String {
         self.title(&record.title)
+    }
+
+    /// The title of a request for the onward release of the record with this title.
+    pub(crate) fn release_request(self, record: &str, to: MemberId) -> String {
+        fill(Words::of(self).release_request, &[record, &self.to_state(to.as_str())])
     }
 
     pub(crate) fn title_of(self, title: &Title) -> String {

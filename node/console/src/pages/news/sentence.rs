@@ -63,6 +63,8 @@ fn about(language: Language, line: &NewsLine, titles: &Titles) -> String {
     let name = match (&line.entry, line.subject.as_str()) {
         (Some(entry), "") => Some(entry.to_string()),
         (Some(entry), subject) => Some(format!("{subject} ({entry})")),
+        // A ballot has its kind.
+        (None, _) if line.ballot.is_some() => title().filter(|title| !title.is_empty()),
         (None, _) => title().filter(|title| !title.is_empty()).or_else(|| line.record.map(|id| id.to_string())),
     };
     let motion = line.ballot.map(|(_, kind)| kind_name(language, kind).to_owned());

@@ -14,7 +14,7 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     in_dossier: "This record is in a dossier for {}. The recall does not reach that authority: inform it yourselves.", "Ce document figure dans un dossier destiné à {}. Le rappel ne parvient pas à cette autorité : informez-la vous-mêmes.";
-    title: "Recall of {}", "Rappel du document {}";
+    title: "Recall of a record", "Rappel d’un document";
     complete_lead: "Every partner that received this record has confirmed that its node has destroyed it.", "Tous les partenaires ayant reçu ce document ont confirmé sa destruction par leur nœud.";
     awaited_lead: "Some partners have not yet replied. Their nodes receive the recall as soon as they connect to yours. If a partner remains unreachable, contact it through another channel.", "Certains partenaires n’ont pas encore répondu. Leur nœud reçoit le rappel dès qu’il se connecte au vôtre. Si un partenaire reste injoignable, contactez-le par un autre canal.";
     remains_warning: "At least one partner has replied that a copy still exists. Read its reason below, and take the matter up with it directly if necessary.", "Au moins un partenaire a répondu qu’une copie subsiste. Consultez son motif ci-dessous et, au besoin, prenez directement contact avec lui.";
@@ -82,7 +82,7 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
         ..RecordPage::default()
     };
     let marking = HighestMarking::of(marked.iter().map(|record| record.banner.as_str()));
-    Ok(PageContent::new(fill(words.title, &[&record]), marking, &page)?.status(status(language, &recall).note("")))
+    Ok(PageContent::new(words.title, marking, &page)?.status(status(language, &recall).note("")))
 }
 
 fn row(language: Language, party: &RecallParty) -> Vec<Cell> {
