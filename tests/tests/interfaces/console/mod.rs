@@ -2,6 +2,7 @@
 
 mod acknowledge;
 mod approvers;
+mod briefs;
 pub mod browser;
 mod cases;
 mod consequences;
@@ -24,6 +25,7 @@ mod records;
 mod refusals;
 mod relay;
 mod screening;
+mod search;
 mod served;
 mod set_requests;
 mod sets;

@@ -70,18 +70,17 @@ impl Visitor {
 
     /// Logs in with the link of a demonstration.
     pub fn following(link: &str) -> Self {
-        let (address, path) = link.strip_prefix("http://").unwrap().split_once('/').unwrap();
-        let mut visitor = Self {
-            address: address.to_owned(),
-            link: link.to_owned(),
-            cookie: String::new(),
-            serving: None,
-            relay: None,
-        };
-        let entered = visitor.ask("GET", &format!("/{path}"), "");
+        let mut visitor = Self::anonymous(link);
+        let entered = visitor.get(link.split_once(&visitor.address).unwrap().1);
         let cookie = entered.headers.split("set-cookie: ").nth(1).unwrap();
         visitor.cookie = cookie.split(';').next().unwrap().to_owned();
         visitor
+    }
+
+    /// Visits the server of a link without logging in.
+    pub fn anonymous(link: &str) -> Self {
+        let address = link.strip_prefix("http://").unwrap().split_once('/').unwrap().0.to_owned();
+        Self { address, link: link.to_owned(), cookie: String::new(), serving: None, relay: None }
     }
 
     pub fn ask(&self, method: &str, path: &str, form: &str) -> Answer {

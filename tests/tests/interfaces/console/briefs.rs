@@ -1,0 +1,56 @@
+//! What a minister gets on paper.
+
+use comity_core::Role::Operator;
+use comity_core::rule::BallotKind;
+use comity_tests::browser::Browser;
+
+use crate::console::browser::{act_as, axe, look, printed_pages};
+use crate::console::visitor::Visitor;
+use crate::support::Setup;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs chromium, axe-core"]
+async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
+    let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &[(BallotKind::Amend, "no_objection")]).await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let long = "He signed for the precursors of the munitions that were used in April. ".repeat(100);
+    let listing = setup.table("FR", &setup.draft_of("FR", "QASRELI, Bahur", &long).await).await;
+    let amendment = setup
+        .moved("FR", &["proposal", "table", &setup.draft_of("FR", "DOE, Ada", &long).await, "--amends", &entry])
+        .await;
+    setup.ballot("DE", &amendment, |_| true).await;
+    setup.approved("DE", Operator, &["ballot", "hold", &amendment, "--reason", &"We need time. ".repeat(30)]).await;
+    setup.ballot("CA", &amendment, |ballot| ballot["silence"]["holds"][0].is_object()).await;
+
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("ca-operator-desk-1");
+    let [vote, silence] = [&listing, &amendment].map(|ballot| format!("/ballots/{ballot}/brief"));
+    for (page, expected) in [
+        (
+            vote.as_str(),
+            &["QASRELI", "Not yet voted (3): Canada, France, Germany", "Shortened", "Abstain", "signature"][..],
+        ),
+        (&silence, &["Statement of case", "Hold placed (1): Germany", "We need time.", "Next deadline", "Object"]),
+        ("/ballots/agenda", &["QASRELI", "DOE, Ada", "He signed", "Hold placed (1): Germany", "Abstain"]),
+        (&format!("/ballots/{listing}"), &["Do not disclose", &vote]),
+        (&format!("/cases/{listing}"), &["Do not disclose", "Who and why", "Read the whole statement"]),
+    ] {
+        let text = visitor.get(page).text;
+        assert!(expected.iter().all(|words| text.contains(words)), "{expected:?}: {text}");
+        assert_eq!(text.matches("<strong>NOT PUBLIC</strong>").count(), 2, "{text}");
+    }
+
+    let (axe, mut browser, visitor) = (axe(), Browser::start().unwrap(), Visitor::at(&setup).await);
+    let browser = &mut browser;
+    browser.open(&visitor.link).unwrap();
+    browser.arrive_at("/people").unwrap();
+    act_as(browser, &visitor, "ca-operator-desk-1");
+    for (page, name) in [(vote.as_str(), "brief"), (&silence, "brief-with-hold"), ("/ballots/agenda", "agenda")] {
+        look(browser, &axe, &visitor.address, page, name);
+        for language in ["fr", "en"] {
+            browser.open(&format!("http://{}/language?code={language}&from={page}", visitor.address)).unwrap();
+            assert_eq!(printed_pages(browser, &format!("{name}-{language}")), 1, "{name}, {language}");
+        }
+    }
+    look(browser, &axe, &visitor.address, "/help", "help");
+}

@@ -1,0 +1,43 @@
+//! The search box of every page.
+
+use comity_core::Role::Operator;
+
+use crate::console::visitor::{Visitor, keys};
+use crate::support::Setup;
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn the_search_box_opens_ids_and_listed_names_and_puts_no_other_name_into_an_address() {
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "HUSSEIN, Ada").await;
+    let ballot = setup.ok("FR", Operator, &["list", "show", &entry]).await["ballot"].as_str().unwrap().to_owned();
+    let draft = setup.draft_of("FR", "QASRELI, Bahur", "The case.").await;
+    let approval = setup.ok("FR", Operator, &["proposal", "table", &draft]).await["id"].as_str().unwrap().to_owned();
+    let visitor = Visitor::at(&setup).await;
+    let search = |person: &str, text: &str| {
+        visitor.act_as(person);
+        let answer =
+            visitor.ask("POST", "/search", &format!("{}&wanted={text}", keys(&visitor.get("/help").text, "/search")));
+        assert!(
+            answer.goes_on.is_some() || (answer.status == 200 && answer.text.contains("clears nobody")),
+            "{}",
+            answer.text
+        );
+        answer.goes_on.unwrap_or_default()
+    };
+    for (text, to) in [
+        (entry.to_lowercase().replace("-000", "+"), format!("/list/{entry}")),
+        ("Husayn".to_owned(), "/list?all=yes&name=Husayn".to_owned()),
+        (format!("({}).", draft.to_lowercase()), format!("/cases/{draft}")),
+        (approval.clone(), format!("/approvals/{approval}")),
+        (ballot[..10].to_owned(), format!("/ballots/{ballot}")),
+    ] {
+        assert_eq!(search("fr-operator-desk-1", &text), to, "{text}");
+    }
+    for text in ["Qasreli", "", "%22%3E", "CW-2020-0099", "00000000", "FR-O-8K3M9QXT2V4N6R7W", &"a".repeat(100)] {
+        assert_eq!(search("fr-operator-desk-1", text), "", "{text}");
+    }
+    assert_eq!(search("fr-auditor-audit-1", &draft), format!("/audit/record?record={draft}"));
+    assert_eq!(search("fr-admin-ops-1", &entry), format!("/list/{entry}"));
+    assert_eq!([&draft, &ballot].map(|id| search("fr-admin-ops-1", id)), ["", ""]);
+}
