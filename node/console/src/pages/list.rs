@@ -4,7 +4,7 @@ pub(super) mod attach;
 mod by_state;
 mod delist;
 mod end;
-mod entry;
+pub(super) mod entry;
 mod history;
 mod measures;
 mod merge;

@@ -4,19 +4,21 @@
 //! the browser's history.
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotError, Titles};
-use comity_core::approval::ApprovalId;
+use comity_client::answer::{Ballot, BallotError, Entry, Titles};
 use comity_core::document::Title;
 use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
+use comity_core::subject::SubjectKind;
 use comity_core::{RecordId, Role};
+use comity_names::NameSearch;
 
+use super::list::entry;
 use super::record_page::address_of;
 use crate::entry_search;
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
-use crate::parts::Search;
+use crate::parts::{Cell, Search};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -25,13 +27,17 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: PATH,
     call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: None,
-    show: |visit| Box::pin(std::future::ready(show(visit, ""))),
+    show: |visit| Box::pin(std::future::ready(show(visit, "", &[]))),
     send: Some(|visit| Box::pin(send(visit))),
 }];
 
 texts! { struct Words {
     title: "Search", "Recherche";
     nothing: "Nothing was found for “{}”.", "Aucun résultat pour « {} ».";
+    similar: "These entries have that number, or a name like “{}”:",
+        "Ces inscriptions portent ce numéro, ou un nom proche de « {} » :";
+    no_list: "Your node does not hold the agreed list. Search it on the public site.",
+        "Votre nœud ne détient pas la liste commune. Consultez-la sur le site public.";
     what: "The search box at the top of each page finds:", "Le champ de recherche, en haut de chaque page, trouve :";
     names: "a name on the agreed list, or a part of it, in any spelling",
         "un nom de la liste commune, ou une partie de ce nom, quelle qu’en soit la graphie";
@@ -49,6 +55,8 @@ texts! { struct Words {
 pub(crate) const PATH: &str = "/search";
 /// The name of the field in `page.html`.
 const FIELD: &str = "wanted";
+/// They are of Crockford's base 32.
+const APPROVAL_DIGITS: usize = 8;
 /// A shorter word of hexadecimal digits is not taken for the beginning of a ballot's id.
 const BALLOT_DIGITS_MIN: usize = 8;
 
@@ -57,37 +65,44 @@ const BALLOT_DIGITS_MIN: usize = 8;
 struct Explanation {
     words: &'static Words,
     /// Empty before a search.
-    nothing: String,
+    lead: String,
+    entries: Vec<Cell>,
+    has_list: bool,
     can_read_records: bool,
-    can_screen: bool,
 }
 
-fn show(visit: &Visit, not_found: &str) -> Result<PageContent, Problem> {
+fn show(visit: &Visit, typed: &str, entries: &[Entry]) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
-    let nothing = if not_found.is_empty() { String::new() } else { fill(words.nothing, &[not_found]) };
-    let can_read_records = can_read_records(visit);
-    let page =
-        Explanation { words, nothing, can_read_records, can_screen: can_read_records && visit.node().row().voting };
+    let lead = if entries.is_empty() { words.nothing } else { words.similar };
+    let link = |entry: &Entry| {
+        Cell::link(entry::name(entry), format!("/list/{}", entry.id)).note(entry::status(visit.language, entry).text)
+    };
+    let page = Explanation {
+        words,
+        lead: if typed.is_empty() { String::new() } else { fill(lead, &[typed]) },
+        entries: entries.iter().map(link).collect(),
+        has_list: visit.node().row().voting,
+        can_read_records: can_read_records(visit),
+    };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
 async fn send(visit: &Visit) -> Result<Done, Problem> {
     let typed = visit.typed(FIELD);
-    let id = as_id(typed);
+    let (id, mut entries) = (as_id(typed), Vec::new());
     let found = if let Ok(record) = id.parse() {
         of_record(visit, record).await?
-    } else if let Ok(approval) = id.parse::<ApprovalId>() {
-        Some(format!("/approvals/{approval}"))
+    } else if is_approval(&id) && !typed.contains(' ') {
+        Some(format!("/approvals/{id}"))
     } else if id.is_empty() || !visit.node().row().voting {
         None
-    } else if let Some(entries) = of_entries(visit, typed).await? {
-        Some(entries)
     } else {
-        of_ballot(visit, &id).await?
+        (entries, _) = entry_search::page(visit, typed, true, entry_search::CHOICES_MAX, "").await?;
+        if entries.is_empty() { of_ballot(visit, &id).await? } else { of_entries(typed, &entries) }
     };
     Ok(match found {
         Some(to) => Done::go_on(to),
-        None => Done::show(show(visit, typed)?),
+        None => Done::show(show(visit, typed, &entries)?),
     })
 }
 
@@ -95,6 +110,11 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
 fn as_id(typed: &str) -> String {
     let parts = typed.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty());
     Vec::from_iter(parts).join("-").to_ascii_uppercase()
+}
+
+/// The type of these ids takes almost any word, also a name.
+fn is_approval(id: &str) -> bool {
+    id.strip_prefix("A-").is_some_and(|rest| rest.len() == APPROVAL_DIGITS && !rest.contains(['-', 'I', 'L', 'O', 'U']))
 }
 
 fn can_read_records(visit: &Visit) -> bool {
@@ -123,13 +143,15 @@ async fn of_record(visit: &Visit, id: RecordId) -> Result<Option<String>, Proble
     }))
 }
 
-/// A name leads to the list even if it finds one entry, because that may be somebody with a similar name.
-async fn of_entries(visit: &Visit, typed: &str) -> Result<Option<String>, Problem> {
-    let (entries, _) = entry_search::page(visit, typed, true, 1, "").await?;
-    Ok(entries.first().map(|first| match entry_search::entry_number(typed) {
-        Some(number) if number == first.id => format!("/list/{number}"),
-        _ => address("/list", [("all", "yes"), (Search::NAME, typed)]),
-    }))
+/// A name leads to the list even if it finds one entry, because that may be somebody with a similar name. `None` if the
+/// text is more than a part of a listed name.
+fn of_entries(typed: &str, found: &[Entry]) -> Option<String> {
+    if let Some(number) = entry_search::entry_number(typed).filter(|number| found.iter().any(|it| it.id == *number)) {
+        return Some(format!("/list/{number}"));
+    }
+    let search = NameSearch::new(typed)?;
+    let is_listed = found.iter().any(|it| search.is_in(&it.subject, it.subject_kind.unwrap_or(SubjectKind::Person)));
+    is_listed.then(|| address("/list", [("all", "yes"), (Search::NAME, typed)]))
 }
 
 async fn of_ballot(visit: &Visit, digits: &str) -> Result<Option<String>, Problem> {
@@ -154,6 +176,8 @@ mod tests {
     #[test]
     fn an_id_is_read_as_it_is_pasted() {
         assert_eq!(as_id("(fr\u{2011}p\u{2013}8k3m9qxt2v4n6r7w)."), "FR-P-8K3M9QXT2V4N6R7W");
-        assert_eq!(as_id("a 7K3M9QXT\u{200b}"), "A-7K3M9QXT");
+        assert_eq!(as_id("a-7K3M9QXT\u{200b}"), "A-7K3M9QXT");
+        let ids = ["A-7K3M9QXT", "A-HUSSAINI", "A-7K3", "KESSARIN-HALIM"];
+        assert_eq!(ids.map(is_approval), [true, false, false, false]);
     }
 }

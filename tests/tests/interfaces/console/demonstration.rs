@@ -47,8 +47,10 @@ fn button<'a>(tour: &'a str, text: &str) -> [&'a str; 2] {
 fn press(visitor: &Visitor, text: &str, words: &[&str]) -> String {
     let tour = visitor.get("/tour").text;
     let [person, to] = button(&tour, text);
-    let to =
-        visitor.ask("POST", "/people", &format!("{}&person={person}&to={to}", keys(&tour, "/people"))).goes_on.unwrap();
+    let to = visitor
+        .ask("POST", "/people", &format!("{}&person={person}&to={to}", keys(&visitor.get("/people").text, "/people")))
+        .goes_on
+        .unwrap();
     wait_until_blocking(&format!("{words:?} after “{text}”"), || {
         let page = visitor.get(&to).text;
         if words.iter().all(|words| page.contains(words)) { Ok(page) } else { Err(page) }

@@ -34,9 +34,15 @@ async fn the_search_box_opens_ids_and_listed_names_and_puts_no_other_name_into_a
     ] {
         assert_eq!(search("fr-operator-desk-1", &text), to, "{text}");
     }
-    for text in ["Qasreli", "", "%22%3E", "CW-2020-0099", "00000000", "FR-O-8K3M9QXT2V4N6R7W", &"a".repeat(100)] {
+    for text in
+        ["Qasreli", "A+Khayyatt", "", "%22%3E", "CW-2020-0099", "00000000", "FR-O-8K3M9QXT2V4N6R7W", &"a".repeat(100)]
+    {
         assert_eq!(search("fr-operator-desk-1", text), "", "{text}");
     }
+    // A longer name finds the listed one that it contains.
+    let form = format!("{}&wanted=Ada+Mustafa+Hussein", keys(&visitor.get("/help").text, "/search"));
+    let longer = visitor.ask("POST", "/search", &form);
+    assert!(longer.goes_on.is_none() && longer.text.contains(&format!("/list/{entry}")), "{}", longer.text);
     assert_eq!(search("fr-auditor-audit-1", &draft), format!("/audit/record?record={draft}"));
     assert_eq!(search("fr-admin-ops-1", &entry), format!("/list/{entry}"));
     assert_eq!([&draft, &ballot].map(|id| search("fr-admin-ops-1", id)), ["", ""]);

@@ -21,7 +21,7 @@ texts! { struct Words {
 } }
 
 /// The status of an entry, as a tag.
-pub(super) fn status(language: Language, entry: &Entry) -> Cell {
+pub(in crate::pages) fn status(language: Language, entry: &Entry) -> Cell {
     let words = Words::of(language);
     match entry.status {
         EntryStatus::Listed => {
@@ -38,7 +38,7 @@ pub(super) fn status(language: Language, entry: &Entry) -> Cell {
 }
 
 /// The subject's name, or the entry's id if the name was erased.
-pub(super) fn name(entry: &Entry) -> String {
+pub(in crate::pages) fn name(entry: &Entry) -> String {
     if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() }
 }
 
