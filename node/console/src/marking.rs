@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::answer::Ballot;
-use comity_core::list::Motion;
+use comity_client::answer::{Approval, Ballot, BallotState};
+use comity_core::action::{ActKind, SetKind};
 use comity_core::marking::{Caveat, Handling, Marking, Tier};
 use serde_json::Value;
 
@@ -13,7 +13,7 @@ texts! { pub(crate) struct Words {
     highest: "Highest marking on this page:", "Marquage le plus élevé de cette page :";
     none: "Nothing on this page is marked", "Page sans marquage";
     not_public: "NOT PUBLIC", "NON PUBLIC";
-    tabled: "tabled, and for the member states only", "déposé, et réservé aux États membres";
+    tabled: "for the member states only", "réservé aux États membres";
     orcon: "ORCON: no onward release without the originator’s consent",
         "ORCON : aucune transmission à un tiers sans l’accord de l’État d’origine";
 } }
@@ -39,15 +39,25 @@ impl HighestMarking {
         Self::covering(markings)
     }
 
-    /// That of the names and texts of ballots.
-    pub(crate) fn of_ballots<'a>(ballots: impl IntoIterator<Item = &'a Ballot>) -> Self {
-        let is_unpublished = |ballot: &Ballot| ballot.proposal.is_some() && ballot.is_open();
-        Self { marking: None, is_not_public: ballots.into_iter().any(is_unpublished) }
+    /// That of what was tabled and has not been adopted, if the page has any.
+    pub(crate) fn not_public(has_any: bool) -> Self {
+        Self { marking: None, is_not_public: has_any }
     }
 
-    /// That of the names and texts of motions that are not decided.
-    pub(crate) fn of_motions<'a>(motions: impl IntoIterator<Item = &'a Motion>) -> Self {
-        Self { marking: None, is_not_public: motions.into_iter().any(|motion| motion.proposal().is_some()) }
+    /// That of the names and texts of ballots.
+    pub(crate) fn of_ballots<'a>(ballots: impl IntoIterator<Item = &'a Ballot>) -> Self {
+        Self::not_public(ballots.into_iter().any(|ballot| ballot.state != BallotState::Adopted))
+    }
+
+    /// That of their records and ballots. An approval does not say whether its ballot was adopted since.
+    pub(crate) fn of_approvals<'a>(approvals: impl IntoIterator<Item = &'a Approval>) -> Self {
+        approvals.into_iter().fold(Self::default(), |all, approval| {
+            let is_about_ballots = approval.act.as_ref().is_some_and(|act| match act.kind {
+                ActKind::Set(kind) => !matches!(kind, SetKind::Measure | SetKind::EndMeasure | SetKind::Review),
+                _ => act.motion.is_some(),
+            });
+            all.and(&Self::of([approval.banner.as_str()])).and(&Self::not_public(is_about_ballots))
+        })
     }
 
     fn covering(markings: impl IntoIterator<Item = Marking>) -> Self {
@@ -61,12 +71,14 @@ impl HighestMarking {
         Self { is_not_public: self.is_not_public || other.is_not_public, ..both }
     }
 
-    /// Whether everybody who is cleared for this marking is cleared for that of the line, too.
+    /// Whether it has at least the tier, the caveats and the compartments of a line.
     pub(crate) fn covers(&self, banner: &str) -> bool {
         let other = read(banner);
-        self.marking
-            .as_ref()
-            .is_some_and(|own| own.tier >= other.tier && own.compartments.is_superset(&other.compartments))
+        self.marking.as_ref().is_some_and(|own| {
+            own.tier >= other.tier
+                && own.caveats.is_superset(&other.caveats)
+                && own.compartments.is_superset(&other.compartments)
+        })
     }
 
     /// `None` if nothing on the page is marked.
@@ -159,14 +171,17 @@ mod tests {
     }
 
     #[test]
-    fn a_higher_tier_or_another_compartment_is_not_covered() {
+    fn a_higher_tier_a_caveat_or_another_compartment_is_not_covered() {
         let covers = |banner| HighestMarking::of(["CONFIDENTIAL//TIGER//REL TO DE"]).covers(banner);
-        assert_eq!(["RESTRICTED//ORCON//TIGER", "SECRET", "OFFICIAL//LION"].map(covers), [true, false, false]);
+        assert_eq!(
+            ["RESTRICTED//TIGER", "SECRET", "OFFICIAL//LION", "OFFICIAL//ORCON"].map(covers),
+            [true, false, false, false]
+        );
     }
 
     #[test]
     fn a_tabled_name_is_never_under_a_banner_that_allows_its_disclosure() {
-        let tabled = HighestMarking::of_motions(&[Motion::List { proposal: "FR-P-8K3M9QXT2V4N6R7W".parse().unwrap() }]);
+        let tabled = HighestMarking::not_public(true);
         let banners = ["", "PUBLIC", "SECRET//ORCON"].map(|it| HighestMarking::of([it]).and(&tabled));
         let banners = banners.map(|it| it.banner(Language::English)).map(|it| (it.line, it.note.contains("consent")));
         let expected = [("NOT PUBLIC", false), ("NOT PUBLIC", false), ("SECRET//ORCON", true)];

@@ -79,7 +79,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = ApprovalFilter { decided: true, about: None };
     let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(OLDER)).await?;
-    let marking = HighestMarking::of(approvals.iter().map(|approval| approval.banner.as_str()));
+    let marking = HighestMarking::of_approvals(&approvals);
     let titles = visit.approval_sentences(&approvals).await;
     let rows = approvals.iter().zip(titles).map(|(approval, title)| {
         vec![

@@ -74,7 +74,7 @@ impl Asked {
     }
 
     pub(super) fn marking(&self) -> HighestMarking {
-        HighestMarking::of(self.0.iter().map(|approval| approval.banner.as_str()))
+        HighestMarking::of_approvals(&self.0)
     }
 
     async fn links(&self, visit: &Visit) -> Vec<Cell> {

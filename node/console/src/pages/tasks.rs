@@ -6,7 +6,6 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::{Task, TaskFilter, Tasks};
-use comity_core::list::Motion;
 use comity_core::rpc::Rpc;
 use comity_core::task::{Incomplete, TaskKind, Tick};
 use jiff::Timestamp;
@@ -107,21 +106,19 @@ impl TaskTable {
             notices,
             more: token.map(|token| address("/tasks", [(NextPage::TOKEN, token)])).unwrap_or_default(),
             marking: HighestMarking::of(tasks.iter().map(|task| task.banner.as_str()))
-                .and(&HighestMarking::of_motions(tasks.iter().filter_map(open_motion))),
+                .and(&HighestMarking::not_public(tasks.iter().any(is_on_ballot)))
+                .and(&HighestMarking::of_approvals(tasks.iter().filter_map(|task| task.approval.as_deref()))),
         }
     }
 }
 
-/// The motion of the open ballot that a task is about.
-fn open_motion(task: &Task) -> Option<&Motion> {
-    match task.kind.code.as_ref()? {
-        TaskKind::Vote { motion, .. }
-        | TaskKind::Acknowledge { motion, .. }
-        | TaskKind::SilenceRuns { motion, .. }
-        | TaskKind::OwnHoldEnds { motion, .. }
-        | TaskKind::HoldOnProposal { motion, .. } => Some(motion),
-        _ => task.approval.as_ref()?.act.as_ref()?.motion.as_ref(),
-    }
+/// Whether a task names an open ballot.
+fn is_on_ballot(task: &Task) -> bool {
+    use TaskKind::{Acknowledge, HoldOnProposal, OwnHoldEnds, SilenceRuns, Vote};
+    matches!(
+        task.kind.code,
+        Some(Vote { .. } | Acknowledge { .. } | SilenceRuns { .. } | OwnHoldEnds { .. } | HoldOnProposal { .. })
+    )
 }
 
 /// The first page of the tasks that a filter selects.

@@ -154,7 +154,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             .collect(),
     };
     let markings = items.iter().map(|item| HighestMarking::within(item.details_json.as_ref()));
-    let marking = markings.fold(HighestMarking::of([approval.banner.as_str()]), |all, one| all.and(&one));
+    let marking = markings.fold(HighestMarking::of_approvals([&approval]), |all, one| all.and(&one));
     PageContent::new(visit.approval(&approval).await, marking, &content)
 }
 

@@ -115,7 +115,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         },
         decision: Decision::new(visit, approval, &title, offer),
     };
-    PageContent::new(title, HighestMarking::of([approval.banner.as_str()]), &page)
+    PageContent::new(title, HighestMarking::of_approvals([approval]), &page)
 }
 
 /// Items that another approver has submitted meanwhile are no longer struck.

@@ -69,7 +69,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let groups = approval.details.iter().flat_map(|details| policies::groups(language, details));
     let refused = Box::pin(DelistingRequest::refused_by(visit.node(), &approval)).await?;
     let marking =
-        HighestMarking::within(approval.details_json.as_ref()).and(&HighestMarking::of([approval.banner.as_str()]));
+        HighestMarking::within(approval.details_json.as_ref()).and(&HighestMarking::of_approvals([&approval]));
     let marking = refused
         .iter()
         .fold(marking, |marking, (request, _)| marking.and(&HighestMarking::of([request.banner.as_str()])));
@@ -87,8 +87,6 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })
     };
     let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
-    let motion = approval.act.iter().filter(|_| source.is_pending).filter_map(|act| act.motion.as_ref());
-    let marking = marking.and(&HighestMarking::of_motions(motion));
     let widening = Box::pin(Widening::of(visit, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
     let mut page = One {
