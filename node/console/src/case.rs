@@ -1,5 +1,7 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
+use std::collections::HashSet;
+
 use comity_core::network::Relation;
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source};
 use comity_core::subject::{
@@ -155,6 +157,20 @@ impl Case {
             (old != new).then(|| Row::new(label.clone(), &old, &new))
         });
         Change::of_rows(language, title, rows.collect())
+    }
+
+    /// The values and paragraphs that only the later text has, each after its label.
+    pub(crate) fn additions(language: Language, before: &PublicPart, after: &PublicPart) -> Vec<String> {
+        let [before, after] = [before, after].map(|part| {
+            let mut pieces = Vec::new();
+            for (label, values) in Self::new(language, part).lines() {
+                let paragraphs = values.iter().flat_map(|value| value.split("\n\n"));
+                pieces.extend(paragraphs.map(|it| fill(Words::of(language).labelled, &[&label, it.trim()])));
+            }
+            pieces
+        });
+        let before = HashSet::<String>::from_iter(before);
+        after.into_iter().filter(|piece| !before.contains(piece)).collect()
     }
 
     /// Each fact, with its values as lines.
@@ -322,6 +338,12 @@ mod tests {
         let unfinished = part(&["A"], &format!("{} les motifs.", Proposal::TO_BE_COMPLETED));
         let shown = &Case::new(Language::French, &unfinished).statement[0].text;
         assert!(shown.starts_with("À compléter") && shown.ends_with(": les motifs."), "{shown}");
+    }
+
+    #[test]
+    fn additions_are_the_new_values_and_paragraphs() {
+        let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed.\n\nHe paid."));
+        assert_eq!(Case::additions(Language::English, &old, &new), ["Names: C (alias)", "Statement of case: He paid."]);
     }
 
     #[test]

@@ -27,10 +27,10 @@ texts! { struct Words {
     share: "Your ministry may share it with partners of its choice, who can ask questions and give opinions.",
         "Votre ministère peut la partager avec les partenaires de son choix, qui peuvent poser des questions et \
         donner leur avis.";
-    table: "Your ministry tables it, which puts it to a ballot. All states then get the name and the statement of \
-        case, but neither your assessment nor your sources.",
-        "Votre ministère la dépose, ce qui ouvre un scrutin. Tous les États reçoivent alors le nom et l’exposé des \
-        motifs, mais ni votre évaluation ni vos sources.";
+    table: "Your ministry tables it, which puts it to a ballot. All states then get the part for publication: the \
+        subject’s particulars and the statement of case, but neither your assessment nor your sources.",
+        "Votre ministère la dépose, ce qui ouvre un scrutin. Tous les États reçoivent alors la partie à publier : \
+        l’identité et l’exposé des motifs, mais ni votre évaluation ni vos sources.";
     list: "If the states adopt it, it becomes an entry on the agreed list, which is public.",
         "Si les États l’adoptent, elle devient une inscription sur la liste commune, qui est publique.";
     measures: "Each state records its own measures on the entry, such as an asset freeze.",
@@ -47,17 +47,17 @@ texts! { struct Words {
         "Un nombre déterminé d’États doit voter pour. S’il les faut tous, l’abstention équivaut à un veto.";
     silence: "Silence procedure", "Approbation tacite";
     silence_text: "The motion is adopted unless a state objects in time. A state’s silence counts only if it has \
-        acknowledged the ballot.",
+        acknowledged the ballot, and the motion lapses if too few states have.",
         "La proposition est adoptée si aucun État ne fait objection dans le délai. Le silence d’un État ne compte \
-        que s’il a accusé réception.";
+        que s’il a accusé réception, et la proposition est caduque si trop peu d’États l’ont fait.";
     hold: "Hold", "Mise en attente";
     hold_text: "It stops the silence period for a limited time, while a state examines the motion.",
         "Elle suspend ce délai pour un temps limité, pendant qu’un État examine la proposition.";
     reverse: "Reverse silence", "Approbation tacite inversée";
-    reverse_text: "If its proposer asks for it, or all measures have ended, an entry is delisted unless all other \
-        states vote to keep it.",
-        "À la demande de l’État qui l’a proposée, ou si toutes les mesures ont pris fin, une inscription est radiée, \
-        sauf si tous les autres États votent son maintien.";
+    reverse_text: "Some delistings, such as one that the entry’s own proposer tables, are adopted when their period \
+        ends, unless all other states vote to keep the entry or cannot be reached.",
+        "Certaines radiations, comme celle que dépose l’État à l’origine de l’inscription, sont adoptées à la fin du \
+        délai, sauf si tous les autres États votent son maintien ou sont injoignables.";
     markings: "Markings", "Marquages";
     banner: "The line at the top and bottom of a page is the highest marking of anything on it.",
         "La ligne en haut et en bas d’une page donne le marquage le plus élevé de son contenu.";

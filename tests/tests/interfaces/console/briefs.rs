@@ -30,8 +30,11 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
             vote.as_str(),
             &["QASRELI", "Not yet voted (3): Canada, France, Germany", "Shortened", "Abstain", "signature"][..],
         ),
-        (&silence, &["Statement of case", "Hold placed (1): Germany", "We need time.", "Next deadline", "Object"]),
-        ("/ballots/agenda", &["QASRELI", "DOE, Ada", "He signed", "Hold placed (1): Germany", "Abstain"]),
+        (&silence, &["New in the entry", "Hold placed (1): Germany", "We need time.", "Next deadline", "Object"]),
+        (
+            "/ballots/agenda",
+            &["QASRELI", "DOE, Ada", "He signed", "Silence procedure", "Hold placed (1): Germany", "Abstain"],
+        ),
         (&format!("/ballots/{listing}"), &["Do not disclose", &vote]),
         (&format!("/cases/{listing}"), &["Do not disclose", "Who and why", "Read the whole statement"]),
     ] {
@@ -39,6 +42,9 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
         assert!(expected.iter().all(|words| text.contains(words)), "{expected:?}: {text}");
         assert_eq!(text.matches("<strong>NOT PUBLIC</strong>").count(), 2, "{text}");
     }
+
+    visitor.send(&format!("/ballots/{listing}"), "choice=yes");
+    assert!(visitor.get("/approvals").text.contains("NOT PUBLIC"));
 
     let (axe, mut browser, visitor) = (axe(), Browser::start().unwrap(), Visitor::at(&setup).await);
     let browser = &mut browser;

@@ -219,7 +219,8 @@ fn sees(language: Language, touch: &Touch) -> Cell {
         Some(policy) => fill(Words::of(language).failed_policy, &[policy]),
         None if policy.starts_with(ISSUED_PREFIX) => {
             let issued = policy.trim_start_matches(ISSUED_PREFIX).parse().ok();
-            fill(Words::of(language).issued, &[&language.time(issued)])
+            // A saved table has no footer that names the zone.
+            fill(Words::of(language).issued, &[&format!("{} ({})", language.time(issued), language.zone())])
         }
         None => policy
             .strip_prefix(comity_core::dossier::AUTHORITY_PREFIX)

@@ -29,6 +29,9 @@ texts! { struct Words {
     no_note: "Your state opposes the motion.", "Votre État s’oppose à la proposition.";
     abstain_note: "Your state takes no side, which does not count as support.",
         "Votre État ne prend pas position, ce qui ne vaut pas soutien.";
+    keep_note: "Your state opposes the delisting.", "Votre État s’oppose à la radiation.";
+    no_opposition_note: "Your state does not oppose the delisting, which counts as agreeing when the period ends.",
+        "Votre État ne s’oppose pas à la radiation, ce qui vaut accord à l’expiration du délai.";
     notice_note: "Your state’s silence then counts as consent, unless it places a hold or objects. No approval is \
         needed.",
         "Le silence de votre État vaut ensuite accord, sauf mise en attente ou objection de sa part. Aucune \
@@ -146,10 +149,13 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
             }
             add(BallotAnswer::Object, "object", words.object, words.object_note);
         } else {
-            let no = if ballot.reverse_silence_until.is_some() { words.keep } else { words.no };
+            let (no, no_note, abstain_note) = match ballot.reverse_silence_until {
+                Some(_) => (words.keep, words.keep_note, words.no_opposition_note),
+                None => (words.no, words.no_note, words.abstain_note),
+            };
             add(vote(list::Choice::Yes), "yes", words.yes, words.yes_note);
-            add(vote(list::Choice::No), "no", no, words.no_note);
-            add(vote(list::Choice::Abstain), "abstain", words.abstain, words.abstain_note);
+            add(vote(list::Choice::No), "no", no, no_note);
+            add(vote(list::Choice::Abstain), "abstain", words.abstain, abstain_note);
         }
     }
     if ballot.proposer == own {

@@ -5,12 +5,12 @@ use std::collections::HashMap;
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
-use comity_core::list::{self, EntryId};
+use comity_core::list::{self, EntryId, Motion};
 use comity_core::proposal::PublicPart;
 
 use super::read::{read, title};
 use super::show::{rule, what_is_next};
-use super::{answer, names, position};
+use super::{answer, names, next, position};
 use crate::case::Case;
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
@@ -32,7 +32,7 @@ texts! { struct Words {
     why: "Why", "Pourquoi";
     cut: "Shortened: the ballot has the whole text.", "Texte abrégé : le scrutin contient le texte intégral.";
     no_text: "The text is not available.", "Le texte n’est pas disponible.";
-    changes: "What changes", "Ce qui change";
+    additions: "New in the entry", "Nouveau dans l’inscription";
     sought: "Measures sought", "Mesures demandées";
     proposer: "Tabled by", "Déposé par";
     rule: "Decision rule", "Règle de décision";
@@ -47,7 +47,7 @@ texts! { struct Words {
 } }
 
 /// How many characters fit on a sheet beside the headings, with room for short lines.
-const SHEET_CHARS: usize = 3_400;
+const SHEET_CHARS: usize = 2_400;
 /// How much of its reasons a ballot has on the agenda, and at least in its brief.
 const WHY_CHARS: usize = 240;
 /// How many states' reasons a brief has, and how much of each.
@@ -77,6 +77,8 @@ struct AgendaItem {
     title: Cell,
     who: String,
     why: String,
+    /// What an amendment adds, and what silence does.
+    notes: Vec<String>,
     /// The proposer, the positions and the deadline.
     standing: Vec<String>,
     answers: Vec<Choice>,
@@ -89,21 +91,17 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (mut ballot, tabled) = read(visit).await?;
     let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
-    let texts = texts_of(visit, std::slice::from_ref(&ballot)).await?;
-    let present = ballot.entry.as_ref().and_then(|entry| texts.get(entry));
-    let (mut changes, mut sought) = (Vec::new(), Vec::new());
+    let texts = texts_of(visit, std::slice::from_ref(&tabled)).await?;
+    let mut sought = Vec::new();
     if let TabledText::Subject(part) = tabled.text() {
-        let change = present.filter(|_| ballot.is_open()).map(|old| Case::change(language, "", old, part));
-        changes.extend(change.into_iter().flat_map(|change| change.rows).map(|row| row.field));
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
     }
-    let line = |label, items: Vec<String>| {
-        (!items.is_empty()).then(|| Fact::new(label, Excerpt::of(&items.join(", "), WHY_CHARS).text))
-    };
+    let sought = (!sought.is_empty()).then(|| Excerpt::of(&sought.join(", "), WHY_CHARS).text);
+    let additions = additions(language, &ballot, &tabled, &texts, 2 * WHY_CHARS);
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
     let after = [
-        line(words.changes, changes),
-        line(words.sought, sought),
+        Fact::several(words.additions, additions),
+        Fact::several(words.sought, sought),
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
         Fact::several(words.positions, positions),
@@ -113,7 +111,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
     let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
     cautions.iter_mut().for_each(|caution| caution.note = Excerpt::of(&caution.note, WHY_CHARS).text);
-    let who = who(language, &tabled, present);
+    let who = who(language, &tabled, &texts);
     // The reasons get what the rest leaves of the sheet.
     let cells = after.iter().flat_map(|fact| &fact.values).chain(&cautions).flat_map(|cell| [&cell.text, &cell.note]);
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
@@ -136,16 +134,22 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
     let (mut ballots, has_more) = Ballot::list_with_texts(visit.node(), &filter, AGENDA_MAX).await?;
     ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
-    let (texts, mut items) = (texts_of(visit, &ballots).await?, Vec::new());
-    for ballot in &ballots {
-        let tabled = ballot.tabled(visit.node())?;
+    let tabled = ballots.iter().map(|ballot| ballot.tabled(visit.node())).collect::<Result<Vec<_>, _>>()?;
+    let (texts, mut items) = (texts_of(visit, &tabled).await?, Vec::new());
+    for (ballot, tabled) in ballots.iter().zip(tabled) {
         let labelled = |label, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
         let deadline = labelled(words.deadline, &deadline(language, ballot));
+        let additions =
+            additions(language, ballot, &tabled, &texts, WHY_CHARS).map(|it| labelled(words.additions, &it));
+        // Unlike a vote, these can end without any answer.
+        let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
+            .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")));
         items.push(AgendaItem {
             title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
-            who: who(language, &tabled, ballot.entry.as_ref().and_then(|entry| texts.get(entry))),
+            who: who(language, &tabled, &texts),
             why: why(language, &tabled, WHY_CHARS).text,
+            notes: additions.into_iter().chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
             answers: answers(visit, ballot),
         });
@@ -164,19 +168,34 @@ fn as_of(language: Language) -> String {
     fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
 }
 
-async fn texts_of(visit: &Visit, ballots: &[Ballot]) -> Result<Texts, Problem> {
-    let ids = Vec::from_iter(ballots.iter().filter_map(|ballot| ballot.entry.clone()));
+/// The entries that a motion is about.
+fn entries(motion: &Motion) -> Vec<&EntryId> {
+    match motion {
+        Motion::Merge { entry, into } => vec![entry, into],
+        other => Vec::from_iter(other.entry()),
+    }
+}
+
+async fn texts_of(visit: &Visit, tabled: &[Tabled]) -> Result<Texts, Problem> {
+    let ids = Vec::from_iter(tabled.iter().flat_map(|it| entries(it.motion())).cloned());
     let entries = Entry::with_texts(visit.node(), &ids).await?;
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
 }
 
-/// By the tabled text, or else by that of the entry. Empty for a motion about members or rules.
-fn who(language: Language, tabled: &Tabled, present: Option<&PublicPart>) -> String {
-    let text = match tabled.text() {
-        TabledText::Subject(part) => Some(&**part),
-        TabledText::Statement(_) | TabledText::Missing => present,
-    };
-    text.map(|part| gist::who(language, &part.subject)).unwrap_or_default()
+/// By the tabled text, or else by those of the entries. Empty for a motion about members or rules.
+fn who(language: Language, tabled: &Tabled, texts: &Texts) -> String {
+    if let TabledText::Subject(part) = tabled.text() {
+        return gist::who(language, &part.subject);
+    }
+    let subjects = entries(tabled.motion()).into_iter().filter_map(|entry| texts.get(entry)).map(|part| &part.subject);
+    language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
+}
+
+/// What an open amendment adds to its entry, if anything.
+fn additions(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts, max_chars: usize) -> Option<String> {
+    let (Motion::Amend { entry, .. }, TabledText::Subject(new)) = (tabled.motion(), tabled.text()) else { return None };
+    let additions = Case::additions(language, texts.get(entry).filter(|_| ballot.is_open())?, new);
+    (!additions.is_empty()).then(|| Excerpt::of(&additions.join(" · "), max_chars).text)
 }
 
 fn why(language: Language, tabled: &Tabled, max_chars: usize) -> Excerpt {
