@@ -8,7 +8,7 @@ use comity_testkit::wait_until_blocking;
 use comity_tests::browser::Browser;
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::console::browser::{PICTURES, act_as, axe, look, text};
+use crate::console::browser::{PICTURES, act_as, axe, look, path, text};
 use crate::console::visitor::{Visitor, keys};
 use crate::support::program;
 
@@ -148,10 +148,13 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     assert!((1.0..900.0).contains(&browser.find(lowest).unwrap().as_f64().unwrap()), "actions on the first screen");
     let lost = "[...document.querySelectorAll('main a[href^=\"#\"]')].filter(it => !document.querySelector(it.hash))";
     assert_eq!(browser.find(&format!("{lost}.map(it => it.hash).join()")).unwrap(), "");
+    let case = path(browser);
     if let Some(folder) = std::env::var_os(PICTURES) {
         browser.look_like(1200, 900, false).unwrap();
         let console = |path: &str| format!("http://{}{path}", visitor.address);
-        for (name, page) in [("console", console("/")), ("site", format!("{site}en/states.html"))] {
+        for (name, page) in
+            [("console", console("/")), ("case", console(&case)), ("site", format!("{site}en/states.html"))]
+        {
             browser.open(&page).unwrap();
             browser.picture(&PathBuf::from(&folder).join(format!("manual-{name}.png"))).unwrap();
         }
