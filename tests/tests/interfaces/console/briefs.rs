@@ -55,6 +55,8 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
         look(browser, &axe, &visitor.address, page, name);
         for language in ["fr", "en"] {
             browser.open(&format!("http://{}/language?code={language}&from={page}", visitor.address)).unwrap();
+            // The positions of forty states must fit, too.
+            browser.find("document.querySelector('.brief dd + dd')?.append(', Netherlands'.repeat(37))").unwrap();
             assert_eq!(printed_pages(browser, &format!("{name}-{language}")), 1, "{name}, {language}");
         }
     }

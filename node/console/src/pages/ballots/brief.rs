@@ -61,6 +61,8 @@ const AGENDA_MAX: usize = 1_000;
 struct Brief {
     words: &'static Words,
     facts: Vec<Fact>,
+    /// Whether it needs smaller print to fit.
+    is_dense: bool,
     answers: Vec<Choice>,
 }
 
@@ -122,7 +124,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let shared = super::words::Words::of(language);
     let above = [(shared.title, "/ballots".to_owned()), (&title, address(&ballot))];
     let breadcrumbs = above.map(|(text, to)| (text.to_owned(), to)).into();
-    Ok(PageContent::new(title, marking, &Brief { words, facts, answers })?
+    Ok(PageContent::new(title, marking, &Brief { words, facts, is_dense: room < 2 * WHY_CHARS, answers })?
         .caption(format!("{} – {}", shared.brief, as_of(language)))
         .cautions(cautions)
         .status(position::status(language, &ballot))

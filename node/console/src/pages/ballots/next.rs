@@ -13,6 +13,7 @@ texts! { struct Words {
     unknown: "This version of the console does not recognise its status.", "Cette version de la console ne reconnaît pas son statut.";
     missing: "Votes in favour still needed: {}.", "Voix favorables encore nécessaires : {}.";
     waits_for: "Yet to vote: {}.", "N’ont pas encore voté : {}.";
+    states: "{} states", "{} États";
     all_voted: "All states have voted, but may still change their vote.", "Tous les États ont voté, mais peuvent encore modifier leur vote.";
     reverse: "The period for opposing the delisting ends on {}. The entry stays if all other states vote to keep it: {} of {} have done so.", "Le délai pour s’opposer à la radiation expire le {}. L’inscription est maintenue si tous les autres États votent en ce sens : {} sur {} l’ont fait.";
     complete: "The silence period ends on {}.", "Le délai d’opposition expire le {}.";
@@ -28,6 +29,9 @@ texts! { struct Words {
     early: "Votes in favour still needed to delist it immediately: {}.", "Voix favorables encore nécessaires pour une radiation immédiate : {}.";
     unheard: "Currently unreachable, so their silence does not count as consent: {}.", "Actuellement injoignables, leur silence ne valant donc pas accord : {}.";
 } }
+
+/// More states that have yet to answer are only counted. The ballot's page has each one's position.
+const NAMED_MAX: usize = 8;
 
 pub(in crate::pages) fn sentences(language: Language, ballot: &Ballot) -> Vec<String> {
     let words = Words::of(language);
@@ -51,13 +55,15 @@ fn step(language: Language, next: Next) -> Vec<String> {
         Next::Votes { yes_missing, waits_for } => {
             let waits = match waits_for.as_slice() {
                 [] => words.all_voted.to_owned(),
-                members => fill(words.waits_for, &[&names(language, members)]),
+                members => fill(words.waits_for, &[&names_or_count(language, members)]),
             };
             return vec![fill(words.missing, &[&yes_missing.to_string()]), waits];
         }
         Next::NoticeNeeded { more: 1, until } => fill(words.one_notice_needed, &[&end(until)]),
         Next::NoticeNeeded { more, until } => fill(words.notice_needed, &[&more.to_string(), &end(until)]),
-        Next::NoticeOpen { absent, until } => fill(words.notice_open, &[&end(until), &names(language, &absent)]),
+        Next::NoticeOpen { absent, until } => {
+            fill(words.notice_open, &[&end(until), &names_or_count(language, &absent)])
+        }
         Next::Held { holds, days_left } => {
             let held = |(member, until): (MemberId, _)| {
                 fill(words.held, &[&language.of_state(member.as_str()), &language.end(until)])
@@ -84,4 +90,11 @@ fn step(language: Language, next: Next) -> Vec<String> {
 /// The names of states, separated by commas.
 fn names(language: Language, members: &[MemberId]) -> String {
     members.iter().map(|member| language.member(member.as_str()).to_owned()).collect::<Vec<_>>().join(", ")
+}
+
+fn names_or_count(language: Language, members: &[MemberId]) -> String {
+    match members.len() {
+        ..=NAMED_MAX => names(language, members),
+        count => fill(Words::of(language).states, &[&count.to_string()]),
+    }
 }
