@@ -59,8 +59,11 @@ struct IndexedWord {
 enum Form {
     /// With its place in [`Index::spellings`].
     Spelled(Range<u32>, Script, bool),
-    Ready(Box<(Arc<Word>, OnceLock<Box<[Alike]>>)>),
+    Ready(Box<(Arc<Word>, KeptSearch)>),
 }
+
+/// The words that are like a listed one, once it has been asked for.
+type KeptSearch = OnceLock<Box<[Alike]>>;
 
 /// A word that is like another.
 #[derive(Clone, Copy)]

@@ -106,7 +106,7 @@ async fn save(
         return Err(Problem::Fields(errors));
     }
     PartyGroups::set(visit.node(), name, &Vec::from_iter(members)).await?;
-    Ok(Done::new(group::address(name), fill(Words::of(visit.language).saved, &[&visit.language.group(&name)])))
+    Ok(Done::new(group::address(name), fill(Words::of(visit.language).saved, &[&visit.language.group(name)])))
 }
 
 /// The members that were ticked or typed, without the person's own state, and the errors.
