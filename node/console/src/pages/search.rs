@@ -54,7 +54,7 @@ texts! { struct Words {
 
 pub(crate) const PATH: &str = "/search";
 /// The name of the field in `page.html`.
-const FIELD: &str = "wanted";
+const FIELD: &str = "name_or_number";
 /// They are of Crockford's base 32.
 const APPROVAL_DIGITS: usize = 8;
 /// A shorter word of hexadecimal digits is not taken for the beginning of a ballot's id.

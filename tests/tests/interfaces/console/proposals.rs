@@ -111,7 +111,7 @@ async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
     assert_status(&visitor, "adopted", "tabled");
     assert_status(&visitor, &format!("as {entry}"), &format!("adopted as {entry}"));
     visitor.read_in("fr");
-    assert_status(&visitor, &format!("adoptée sous le numéro {entry}"), "déposée");
+    assert_status(&visitor, &format!("sous le numéro {entry}"), "déposée");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -16,8 +16,11 @@ async fn the_search_box_opens_ids_and_listed_names_and_puts_no_other_name_into_a
     let visitor = Visitor::at(&setup).await;
     let search = |person: &str, text: &str| {
         visitor.act_as(person);
-        let answer =
-            visitor.ask("POST", "/search", &format!("{}&wanted={text}", keys(&visitor.get("/help").text, "/search")));
+        let answer = visitor.ask(
+            "POST",
+            "/search",
+            &format!("{}&name_or_number={text}", keys(&visitor.get("/help").text, "/search")),
+        );
         assert!(
             answer.goes_on.is_some() || (answer.status == 200 && answer.text.contains("clears nobody")),
             "{}",
@@ -40,7 +43,7 @@ async fn the_search_box_opens_ids_and_listed_names_and_puts_no_other_name_into_a
         assert_eq!(search("fr-operator-desk-1", text), "", "{text}");
     }
     // A longer name finds the listed one that it contains.
-    let form = format!("{}&wanted=Ada+Mustafa+Hussein", keys(&visitor.get("/help").text, "/search"));
+    let form = format!("{}&name_or_number=Ada+Mustafa+Hussein", keys(&visitor.get("/help").text, "/search"));
     let longer = visitor.ask("POST", "/search", &form);
     assert!(longer.goes_on.is_none() && longer.text.contains(&format!("/list/{entry}")), "{}", longer.text);
     assert_eq!(search("fr-auditor-audit-1", &draft), format!("/audit/record?record={draft}"));
