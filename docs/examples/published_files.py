@@ -127,7 +127,7 @@ def check(folder, proven, read_json, need):
         need(not path.is_symlink() and (path.is_file() or path.is_dir()), f"{path}: a symbolic link or a special file")
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
-    need(proven.edition in (1, 5, 6, 7), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition in (1, 5, 6, 7, 8), f"index.json: edition {proven.edition} is not known here")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]
     need(in_order, "index.json: the deltas do not lead to the position that it names")

@@ -8,14 +8,13 @@ use comity_core::{MemberId, Timestamp};
 /// A member, its measure, and the date on which the member ended it.
 pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>);
 
-/// The version of the rules for writing a folder. The index names it. New folders always use the newest.
+/// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All editions here are released, so the next change to a file or page adds one. Write a change to a data
-/// file as `if edition >= Edition::Eighth`. Pages are made in the newest edition only, so their code never asks for
-/// the edition.
+/// newest. All but the eighth are released. Write a change to a data file as `if edition >= Edition::Eighth`. Pages
+/// are made in the newest edition only, so their code never asks for the edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Edition {
+pub enum Edition {
     /// Every measure that was not ended is in force. There is no site.
     First = 1,
     /// A measure is not in force if it begins later, has passed its last day, or imposes nothing. `targets.simple.csv`
@@ -25,18 +24,26 @@ pub(crate) enum Edition {
     Sixth = 6,
     /// The site has the design of the console. Links are typed edges that end at entries, and are in `links.csv`.
     Seventh = 7,
+    /// The events of one attack have a common key, and a successor is a `Succession`.
+    Eighth = 8,
 }
 
 impl Edition {
-    pub(crate) const NEWEST: Self = Self::Seventh;
+    /// The edition of a new folder, and of every site.
+    pub const NEWEST: Self = Self::Eighth;
+    /// The oldest edition that is still published, without a site, for readers who have not upgraded.
+    pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
-    pub(crate) const fn number(self) -> u32 {
+    /// Its number in `index.json`.
+    pub const fn number(self) -> u32 {
         self as u32
     }
 
     /// `None` for an edition that this version does not know.
-    pub(crate) fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh].into_iter().find(|edition| edition.number() == number)
+    pub fn of(number: u32) -> Option<Self> {
+        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth]
+            .into_iter()
+            .find(|edition| edition.number() == number)
     }
 
     /// Whether a document is published as forged.

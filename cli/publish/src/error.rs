@@ -73,6 +73,9 @@ pub enum PublishError {
     /// Somebody changed a published file.
     #[error("{path}: somebody changed or removed it since it was published", path = .0.display())]
     Edited(PathBuf),
+    /// Pages are made in the newest edition only.
+    #[error("edition {0} can be written only without the site")]
+    SiteInOlderEdition(u32),
     /// A page could not be made.
     #[error("a page could not be made: {0}")]
     Page(#[from] askama::Error),

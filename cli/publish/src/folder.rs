@@ -9,6 +9,7 @@ use std::thread;
 
 use crate::access::FolderAccess;
 use crate::before::OldFolder;
+use crate::edition::Edition;
 use crate::error::{PublishError, at};
 use crate::exchange;
 use crate::files::INDEX;
@@ -39,6 +40,17 @@ pub enum Pages {
     AsBefore,
     With,
     Without,
+}
+
+impl Pages {
+    /// Whether the folder gets a site. `by_default` says whether it is new or has one.
+    pub(crate) const fn are_included(self, by_default: bool) -> bool {
+        match self {
+            Self::AsBefore => by_default,
+            Self::With => true,
+            Self::Without => false,
+        }
+    }
 }
 
 /// The result of a publication.
@@ -109,11 +121,10 @@ pub(crate) fn replace(
     let positions = positions(&dir, before.as_ref().map(|before| &before.index), proven)?;
     let old_pages = before.iter().flat_map(|before| &before.pages).flat_map(SitePages::iter);
     exchange::check_subfolders(&dir, folders_of(old_pages.map(|(page, _)| page)))?;
-    let has_pages = match how.pages {
-        Pages::AsBefore => before.as_ref().is_none_or(|before| before.pages.is_some()),
-        Pages::With => true,
-        Pages::Without => false,
-    };
+    let has_pages = how.pages.are_included(before.as_ref().is_none_or(|before| before.pages.is_some()));
+    if has_pages && proven.edition() != Edition::NEWEST {
+        return Err(PublishError::SiteInOlderEdition(proven.edition().number()));
+    }
     // If edited files are replaced, nothing is copied from the old folder.
     let before = before.filter(|_| !how.replaces_edited);
     let known = ready.known.as_ref().filter(|_| before.as_ref().is_some_and(|before| before.is_known));
@@ -122,8 +133,9 @@ pub(crate) fn replace(
     }
     // Withholding an entry erases its earlier texts, although the log has not grown.
     let withholds_same = |before: &&OldFolder| before.index.withheld.iter().eq(proven.list().list.withheld());
-    let since =
-        known.and(before.as_ref()).filter(withholds_same).and_then(|before| Since::new(proven, before.index.size));
+    let has_same_edition = |before: &&OldFolder| before.index.edition_number() == proven.edition().number();
+    let reusable = known.and(before.as_ref()).filter(withholds_same).filter(has_same_edition);
+    let since = reusable.and_then(|before| Since::new(proven, before.index.size));
     let earlier = since.as_ref().zip(known).zip(before.as_ref()).map(|((since, known), before)| {
         let entries = proven.list().list.entries();
         let relinked = proven.link_history().relinked(before.index.size, proven.list().size);

@@ -158,9 +158,7 @@ impl Index {
     /// `None` if one of these lines cannot be read.
     pub(crate) fn from_readable_lines(bytes: &[u8], proven: &Proven) -> Option<Self> {
         let text = String::from_utf8_lossy(bytes);
-        let values = |name: &'static str| {
-            text.lines().filter_map(move |line| Some(line.strip_prefix(name)?.trim_matches([' ', '"', ','])))
-        };
+        let values = |name| readable_values(&text, name);
         let positions: Vec<u64> = values("      \"to\":").map(|to| to.parse().ok()).collect::<Option<_>>()?;
         let unknown = |_: &Part| Ok::<_, Infallible>((Tally::default(), Written { size: 0, sha256: Hex32([0; 32]) }));
         let Ok(named) = Self::make(proven, &positions, unknown);
@@ -172,6 +170,13 @@ impl Index {
             ..named
         };
         index.positions().map(|_| index)
+    }
+
+    /// The number of the edition that an index names, even if its other lines are damaged.
+    pub(crate) fn readable_edition(bytes: &[u8]) -> u32 {
+        let text = String::from_utf8_lossy(bytes);
+        let named = readable_values(&text, "  \"edition\":").find_map(|number| number.parse().ok());
+        named.unwrap_or(Edition::First.number())
     }
 
     /// The contents of the file, with one field on each line.
@@ -193,6 +198,11 @@ impl Index {
         let in_order = positions.is_sorted_by(|a, b| a < b) && positions.last() == Some(&self.size);
         in_order.then_some(positions)
     }
+}
+
+/// The values of the lines of an index that begin with `name`.
+fn readable_values<'a>(index: &'a str, name: &'a str) -> impl Iterator<Item = &'a str> {
+    index.lines().filter_map(move |line| Some(line.strip_prefix(name)?.trim_matches([' ', '"', ','])))
 }
 
 impl Counts {

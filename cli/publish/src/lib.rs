@@ -14,6 +14,7 @@ mod csv;
 mod delta;
 mod edges;
 mod edition;
+mod edition_choice;
 mod error;
 mod exchange;
 mod feed;
@@ -45,6 +46,8 @@ mod zip;
 
 pub use self::before::INDEX_MAX_BYTES;
 pub use self::delta::{Tally, write_delta};
+pub use self::edition::Edition;
+pub use self::edition_choice::EditionChoice;
 pub use self::error::PublishError;
 pub use self::files::INDEX;
 pub use self::folder::{How, Made, Pages, Published, publish, publish_after};

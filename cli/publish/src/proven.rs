@@ -136,7 +136,8 @@ impl Proven {
     }
 
     /// The same list, to be written in another edition.
-    pub(crate) fn with_edition(self, edition: Edition) -> Self {
+    #[must_use]
+    pub fn with_edition(self, edition: Edition) -> Self {
         Self { edition, link_history: OnceLock::new(), ..self }
     }
 

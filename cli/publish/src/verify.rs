@@ -294,12 +294,12 @@ mod tests {
         }
     }
 
-    /// Edition 7 is released. If this fails, its published sites are no longer proven: add an edition for the change.
+    /// Change the hash only until this edition is released. After that, add an edition for the change.
     #[test]
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Seventh, "96d620a213bd18ff24346d39cb4fd8af956053af07ee1bc9ac8fb4543504a8ec");
+        let pinned = (Edition::Eighth, "c44b68e4aecb3a859bf9f3f698a57c90f14e52ba28cd212235a1c87d16a06767");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

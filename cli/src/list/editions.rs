@@ -8,7 +8,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use comity_client::write_whole;
-use comity_publish::Index;
+use comity_publish::{Edition, VerifiedFolder};
 
 use super::proven::verify_proof_alone;
 use crate::exit::Exit;
@@ -17,7 +17,12 @@ use crate::session::Session;
 
 /// Refuses a verified folder if a newer edition was verified at its position or before. Otherwise remembers it. If the
 /// state folder cannot be used, this only warns, so that a machine without one can still verify.
-pub(super) fn check_and_remember(session: &mut Session<'_>, dir: &Path, index: &Index) -> Result<(), Failure> {
+pub(super) fn check_and_remember(
+    session: &mut Session<'_>,
+    dir: &Path,
+    folder: &VerifiedFolder,
+) -> Result<(), Failure> {
+    let index = &folder.index;
     let found = Seen { edition: index.edition_number(), position: index.size };
     let newer = session.state_folder().and_then(|state| {
         let memory = state.join("verified-editions").join(index.federation.to_string());
@@ -25,6 +30,8 @@ pub(super) fn check_and_remember(session: &mut Session<'_>, dir: &Path, index: &
     });
     match newer {
         Ok(None) => Ok(()),
+        // Members publish such a folder beside the newest edition, and all of it is proven.
+        Ok(Some(_)) if folder.pages == 0 && found.edition >= Edition::OLDEST_PUBLISHED.number() => Ok(()),
         Ok(Some(newer)) => {
             let message = format!(
                 "{}: NOT PROVEN: it is of edition {} at position {}, and this machine has verified edition {} of this list at position {}. Fetch the folder from a member that publishes the newer edition, or verify only the entries",

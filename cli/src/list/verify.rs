@@ -84,7 +84,7 @@ fn accept_folder(
     folder: &VerifiedFolder,
     require_pages: bool,
 ) -> Result<(), Failure> {
-    editions::check_and_remember(session, dir, &folder.index)?;
+    editions::check_and_remember(session, dir, folder)?;
     if require_pages && !folder.pages_proven {
         return Err(unproven_pages(dir, folder));
     }

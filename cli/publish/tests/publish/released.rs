@@ -46,12 +46,10 @@ fn data_files_that_released_programs_write_are_proven() {
         fs::write(home.join("genesis.json"), &coalition.history.federation.bytes).unwrap();
         fs::write(home.join("list.json"), coalition.export(Depth::Public)).unwrap();
         let publish = "--state state list publish list --from list.json --genesis genesis.json".split(' ');
-        // Only the pages of the newest edition can be proven.
-        let site = (edition == 7).then_some("--site");
-        let output = Command::new(home.join("comity")).args(publish).args(site).current_dir(home).output().unwrap();
+        let output = Command::new(home.join("comity")).args(publish).current_dir(home).output().unwrap();
         assert!(output.status.success(), "{release}: {}", String::from_utf8_lossy(&output.stderr));
         let verified = verify(&home.join("list"), &coalition.history.federation.genesis, &Known::FOUNDERS).unwrap();
-        assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition, site.is_some()), "{release}");
+        assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition, false), "{release}");
         let python = need(Need::Python);
         let (taken, said) = independent::verify(&python, &home.join("list"), &home.join("genesis.json"));
         assert!(taken, "{release}: {said}");

@@ -8,7 +8,7 @@ use comity_client::list_file;
 use comity_core::counted;
 use comity_core::export::ListExport;
 use comity_core::genesis::Genesis;
-use comity_publish::{FollowedFolder, FollowedList, How, Index, Pages, PublishError};
+use comity_publish::{Edition, EditionChoice, FollowedFolder, FollowedList, How, Index, Pages, PublishError};
 use serde::Serialize;
 
 use super::checked;
@@ -66,6 +66,14 @@ pub(super) async fn once(
     if followed.is_none() {
         session.output.working("verifying and writing the list");
     }
+    let pages = match (options.site, options.files_only) {
+        (true, _) => Pages::With,
+        (_, true) => Pages::Without,
+        _ => Pages::AsBefore,
+    };
+    let named = options.edition.map(|edition| EditionChoice { edition, is_raised_for_site: false });
+    let choice = named.unwrap_or_else(|| EditionChoice::of(&options.dir, pages));
+    list.set_edition(choice.edition);
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
     match options.from {
@@ -75,11 +83,6 @@ pub(super) async fn once(
         }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
     }
-    let pages = match (options.site, options.files_only) {
-        (true, _) => Pages::With,
-        (_, true) => Pages::Without,
-        _ => Pages::AsBefore,
-    };
     let how = How { pages, replaces_edited: options.replace_edited };
     let dir = &options.dir;
     let kept = checked::folder(session, dir);
@@ -107,6 +110,9 @@ pub(super) async fn once(
         page.field(
             "site",
             match view.pages {
+                0 if choice.edition < Edition::NEWEST => {
+                    format!("no pages: the files have edition {}, for older readers", choice.edition.number())
+                }
                 0 => "no pages: comity list publish DIR --site adds them".to_owned(),
                 pages => format!("{pages} files: open {}", dir.join("index.html").display()),
             },
@@ -117,12 +123,25 @@ pub(super) async fn once(
         }
         page.finish()
     })?;
+    if choice.is_raised_for_site {
+        session.output.note(&format!(
+            "warning: the folder now has edition {}, which comity 0.4.0 and older refuse. For banks and others who \
+             have not upgraded, publish a second folder:  {}",
+            choice.edition.number(),
+            for_older_readers()
+        ));
+    }
     // Update the cache last, so that it does not delay the publication.
     let known = known.as_ref().or_else(|| followed.and_then(|folder| folder.known()));
     if let (Some(path), Some(known)) = (kept, known) {
         checked::write(&path, known);
     }
     Ok(view.index.size)
+}
+
+/// The command that publishes a folder for readers who have not upgraded.
+fn for_older_readers() -> String {
+    format!("comity list publish ANOTHER-DIR --files-only --edition {}", Edition::OLDEST_PUBLISHED.number())
 }
 
 fn refused(dir: &Path, error: &PublishError) -> NotPublished {
@@ -145,6 +164,7 @@ fn refused(dir: &Path, error: &PublishError) -> NotPublished {
         PublishError::Edited(_) | PublishError::Pages { .. } => {
             (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
         }
+        PublishError::SiteInOlderEdition(_) => (Exit::Usage, for_older_readers()),
         PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
         _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),
     };

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_publish::Edition;
 
 use crate::known_voters::ComparedOption;
 
@@ -26,10 +27,20 @@ pub(crate) struct PublishOptions {
     /// Publish the data files without the pages of the site
     #[arg(long, conflicts_with = "site")]
     pub(super) files_only: bool,
+    /// The version of the published format: 8, or with --files-only 7, which comity 0.4.0 reads [default: 8, but an
+    /// older folder without the site stays at 7]
+    #[arg(long, value_name = "N", value_parser = edition)]
+    pub(super) edition: Option<Edition>,
     /// Replace files that somebody changed since they were published
     #[arg(long)]
     pub(super) replace_edited: bool,
     /// Keep the folder up to date until Ctrl-C, within five minutes of each decision
     #[arg(long, conflicts_with = "from")]
     pub(super) watch: bool,
+}
+
+fn edition(typed: &str) -> Result<Edition, String> {
+    let [oldest, newest] = [Edition::OLDEST_PUBLISHED, Edition::NEWEST].map(Edition::number);
+    let number = typed.parse().ok().filter(|number| *number >= oldest);
+    number.and_then(Edition::of).ok_or_else(|| format!("expected an edition from {oldest} to {newest}"))
 }

@@ -59,7 +59,7 @@ fn changes(delta: &str) -> Vec<Value> {
 
 #[test]
 fn the_pages_of_an_older_edition_are_not_proven() {
-    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64)] {
+    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64), (SEVENTH, 7, 64)] {
         let machine = Machine::with(release);
         let assert_unproven = || {
             let said = machine.ok("verify list");
@@ -78,23 +78,48 @@ fn the_pages_of_an_older_edition_are_not_proven() {
     }
 }
 
-/// A site is proven only if today's version makes the same bytes from its proof.
 #[test]
-fn the_released_site_of_the_newest_edition_is_proven() {
+fn a_folder_without_a_site_keeps_its_edition_and_one_with_a_site_warns_once() {
     let machine = Machine::with(SEVENTH);
-    assert_eq!(machine.ok("verify list --require-pages").lines().next(), Some(PROVEN));
-    machine.forge(PAGE, "forged");
-    machine.refused("verify list", &format!("{PAGE}, line 1: not what follows from the proof"));
+    let released = machine.read("index.json");
+    // The edition afterwards, and whether the option for older readers was named.
+    let publish = |options: &str| {
+        let (code, _, err) = machine.run(&program(), &format!("publish list{options} --from proof.json"));
+        machine.ok("verify list");
+        let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
+        (code, index["edition"].as_u64().unwrap(), flat(&err).contains("--files-only --edition 7"))
+    };
+    assert_eq!(publish(""), (0, 8, true));
+    assert_eq!(publish(""), (0, 8, false));
+    assert_eq!(publish(" --edition 7"), (2, 8, true));
+    assert_eq!(publish(" --files-only --edition 6"), (2, 8, false));
+    assert_eq!(publish(" --files-only --edition 7"), (0, 7, false));
+    assert_eq!(machine.read("index.json"), released);
+    assert_eq!(publish(""), (0, 7, false));
+    machine.replace("index.json", "{", "damaged");
+    assert_eq!(publish(" --replace-edited"), (0, 7, false));
+    assert_eq!(publish(" --edition 8"), (0, 8, false));
+    assert_eq!(publish(""), (0, 8, false));
 }
 
 #[test]
 #[ignore = "slow; needs xz, outside test data"]
-fn the_released_program_of_the_newest_edition_proves_todays_site() {
-    let machine = Machine::with(SIXTH);
-    let old = Programs::unpack(&Release::named(SEVENTH));
-    machine.publish("list --site");
-    let (code, out, err) = machine.run(&old.comity, "verify list --require-pages");
-    assert_eq!((code, out.lines().next()), (0, Some(PROVEN)), "{err}");
+fn the_released_program_screens_against_the_folder_for_older_readers() {
+    let (machine, old) = (Machine::with(SEVENTH), Programs::unpack(&Release::named(SEVENTH)));
+    machine.publish("list");
+    machine.publish("older --files-only --edition 7");
+    let names = machine.read("names.txt");
+    fs::write(machine.path("customers.csv"), format!("id,name\n1,\"{}\"\n", names.lines().next().unwrap())).unwrap();
+    let screen = |folder: &str| {
+        let arguments =
+            format!("--state bank screen --customers customers.csv --folder {folder} --genesis genesis.json");
+        let output = Command::new(&old.comity).args(arguments.split(' ')).current_dir(&machine.home).output().unwrap();
+        flat(&String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
+    };
+    let [refused, screened] = ["list", "older"].map(screen);
+    assert!(refused.contains("edition 8, which this version does not know"), "{refused}");
+    assert!(screened.contains("CW-2026-0001"), "{screened}");
+    assert_eq!(machine.run(&old.comity, "verify older").0, 0);
 }
 
 #[test]
@@ -164,7 +189,7 @@ fn unreleased_and_unknown_editions_are_refused_with_advice() {
 
 #[test]
 fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
-    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6)] {
+    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6), (SEVENTH, 7)] {
         let machine = Machine::with(release);
         machine.publish("newer");
         // Only a folder that passes is remembered.
@@ -173,7 +198,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         let position = &machine.json("verify list")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
-        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 7");
+        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 8");
         machine.refused("verify list", &problem);
         machine.ok("verify list/proof.json");
 
@@ -221,7 +246,7 @@ fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_fold
         assert_old("verify list/proof.json", 0, "PROVEN");
         assert_old("publish again --from proof.json", 0, "Published");
         if release == SIXTH {
-            assert_old("verify again", 8, "this machine has verified edition 7");
+            assert_old("verify again", 8, "this machine has verified edition 8");
         } else {
             assert_old("verify again", 0, "PROVEN");
         }
