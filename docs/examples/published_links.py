@@ -19,6 +19,7 @@ SCHEMAS: list[tuple[str, str, tuple[str, ...], str, tuple[str, ...], str]] = [
     ("Membership", "member", LEGAL, "organization", BODY, "member_of/has_member part_of/includes"),
     ("Representation", "agent", LEGAL, "client", LEGAL, "acts_for/acts_through front_for/has_front procures_for/procures_through"),
 ]
+SINCE_EIGHTH = [("Succession", "predecessor", LEGAL, "successor", LEGAL, "predecessor_of/successor_of")]
 NUMBER = re.compile(r"[A-Z]{1,8}-[0-9]{4}-([0-9]{4}|[1-9][0-9]{4,6})")
 
 
@@ -49,10 +50,10 @@ def key_of(link: Json) -> tuple[str, str]:
     return ("number", record["id"]) if record else ("name", link["name"])
 
 
-def rows_for(kind: str, link: Json) -> list[tuple[str, str, str, str, tuple[str, ...]]]:
+def rows_for(edition: int, kind: str, link: Json) -> list[tuple[str, str, str, str, tuple[str, ...]]]:
     """The rows that fit a link and its own entry: schema, role, own property, the other end's property and kinds."""
     relation, rows = SYNONYMS.get(link["relation"], link["relation"]), []
-    for schema, source, sources, target, targets, pairs in SCHEMAS:
+    for schema, source, sources, target, targets, pairs in [*SCHEMAS, *(SINCE_EIGHTH if edition >= 8 else [])]:
         for role, inverse in (pair.split("/") for pair in pairs.split()):
             if relation == role and kind in sources:
                 rows.append((schema, role, source, target, targets))
@@ -103,7 +104,8 @@ class Links:
             entry = [entry for entry in self.subjects if entry in found][-1]
             return End(f"{entry}-delisted", "delisted", self.subjects[entry]["kind"], f"{entry} (delisted)", [])
         links = self.by_key[how, what]
-        implied = {row[4][0] for kind, link in links for row in rows_for(kind, link) if row[4] in (PERSON, BODY)}
+        rows = (row for kind, link in links for row in rows_for(self.proven.edition, kind, link))
+        implied = {row[4][0] for row in rows if row[4] in (PERSON, BODY)}
         digest = hashlib.sha256(f"{how} {what}".encode()).hexdigest()[:32]
         kind, referents = implied.pop() if len(implied) == 1 else "unknown", [what] if how == "record" else []
         return End(f"{self.proven.genesis['entry_prefix']}-unlisted-{digest}", "name_only", kind, links[0][1]["name"], referents)
@@ -113,7 +115,8 @@ class Links:
         for serial, link in enumerate(subject.get("links", []), 1):
             end, stated = self.end(*key_of(link)), link["relation"]
             if end and end.id != entry:
-                fitting = (row[:4] for row in rows_for(subject["kind"], link) if end.kind in row[4])
+                rows = rows_for(self.proven.edition, subject["kind"], link)
+                fitting = (row[:4] for row in rows if end.kind in row[4])
                 schema, role, own, other = next(fitting, ("UnknownLink", stated, "subject", "object"))
                 edges.append(Edge(f"{entry}-link-{serial}", SYNONYMS.get(stated, stated), schema, {own: entry, other: end.id, "role": role}, end))
         return edges

@@ -41,8 +41,8 @@ pub(crate) fn of<'a>(proven: &Proven, links: &Links<'_>, standing: &'a Standing<
             }
         };
         let stub = stub.map(|(name, record)| ftm::stub(id.clone(), kind, &name, record));
-        let entity =
-            ftm::edge(format!("{own}-link-{number}"), (&own, subject.kind), link.relation.as_str(), (&id, kind));
+        let (edition, relation) = (proven.edition().number(), link.relation.as_str());
+        let entity = ftm::edge(edition, format!("{own}-link-{number}"), (&own, subject.kind), relation, (&id, kind));
         Some(Edge { entity, stub, link, target, target_id: id })
     };
     (1..).zip(&subject.links).filter_map(edge).collect()

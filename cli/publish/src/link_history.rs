@@ -11,6 +11,8 @@ use comity_core::proposal::PublicPart;
 use comity_core::subject::{Link, SourceRecord, SubjectKind};
 use comity_core::{ftm, sha256};
 
+use crate::edition::Edition;
+
 /// What a link names. Links with the same key lead to the same subject.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 enum Key {
@@ -77,7 +79,11 @@ struct Text {
 }
 
 impl LinkHistory {
-    pub(crate) fn new(list: &PublicList, earlier_texts: impl Fn(&PublicEntry) -> Vec<PublicPart>) -> Self {
+    pub(crate) fn new(
+        list: &PublicList,
+        edition: Edition,
+        earlier_texts: impl Fn(&PublicEntry) -> Vec<PublicPart>,
+    ) -> Self {
         let mut history = Self::default();
         for entry in list.entries() {
             if list.is_annulled(&entry.id) {
@@ -87,20 +93,21 @@ impl LinkHistory {
                     .extend(entry.history.iter().filter(|(_, it)| annuls(&it.event)).map(|(leaf, _)| leaf));
                 history.annulled.insert(entry.id.clone());
             } else {
-                history.add(entry, earlier_texts(entry).iter().chain(&entry.public_part));
+                history.add(entry, edition, earlier_texts(entry).iter().chain(&entry.public_part));
             }
         }
         history
     }
 
-    fn add<'a>(&mut self, entry: &PublicEntry, mut parts: impl Iterator<Item = &'a PublicPart>) {
+    fn add<'a>(&mut self, entry: &PublicEntry, edition: Edition, mut parts: impl Iterator<Item = &'a PublicPart>) {
         let mut life = Life::default();
         for (leaf, publication) in &entry.history {
             match &publication.event {
                 PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
                     life.texts.extend(parts.next().map(|PublicPart { subject, .. }| {
                         let link = |it: &Link| {
-                            (Key::of(it), it.name.clone(), ftm::implied_kind(subject.kind, it.relation.as_str()))
+                            let kind = ftm::implied_kind(edition.number(), subject.kind, it.relation.as_str());
+                            (Key::of(it), it.name.clone(), kind)
                         };
                         let links = subject.links.iter().map(link).collect();
                         Text { leaf: *leaf, kind: subject.kind, records: subject.source_records.clone(), links }

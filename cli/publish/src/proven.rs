@@ -149,7 +149,7 @@ impl Proven {
     /// Empty for the editions that do not resolve links.
     pub(crate) fn link_history(&self) -> &LinkHistory {
         self.link_history.get_or_init(|| match self.edition >= Edition::Seventh {
-            true => LinkHistory::new(&self.list.list, |entry| self.earlier_texts(entry)),
+            true => LinkHistory::new(&self.list.list, self.edition, |entry| self.earlier_texts(entry)),
             false => LinkHistory::default(),
         })
     }

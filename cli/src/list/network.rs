@@ -9,7 +9,7 @@ use clap::Args;
 use comity_client::{list_file, read_genesis};
 use comity_core::export::Known;
 use comity_core::list::EntryId;
-use comity_core::network::Network;
+use comity_core::network::{EndStatus, Network};
 
 use self::walk::Walk;
 use super::export;
@@ -27,6 +27,9 @@ pub(crate) struct NetworkOptions {
     /// How many links to follow from it
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=20), value_name = "N")]
     steps: u8,
+    /// Also follow the links of delisted entries, as their last texts have them
+    #[arg(long)]
+    former: bool,
     /// Write a graph for Graphviz
     #[arg(long)]
     dot: bool,
@@ -41,7 +44,7 @@ pub(crate) struct NetworkOptions {
 }
 
 pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> Result<(), Failure> {
-    let NetworkOptions { entry, steps, dot, from, genesis, compared } = options;
+    let NetworkOptions { entry, steps, former, dot, from, genesis, compared } = options;
     if dot && session.output.format() != Format::Table {
         return Err(Failure::usage("--dot is a format of its own: leave out -o"));
     }
@@ -66,11 +69,15 @@ pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> R
         }
     };
     let network = Network::of(&verified.list);
+    let network = if former { network.including_delisted() } else { network };
     let walk = Walk::new(&network, &entry, steps).ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("entry {entry}: it is not in the agreed list"))
             .next("comity list list --all")
     })?;
     session.output.show(&walk, |_| if dot { walk.dot() } else { walk.tree() })?;
+    if !former && network.end(&entry).is_some_and(|start| start.status == EndStatus::Delisted) {
+        session.output.note("this entry is delisted: add --former to see its links");
+    }
     session.output.note("a link by itself lists nobody");
     Ok(())
 }

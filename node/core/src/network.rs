@@ -124,30 +124,41 @@ impl Network {
             let text = if standing == Standing::Annulled { Arc::default() } else { text };
             (id, (standing, text))
         };
-        let mut network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
+        let network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
         let mut holders: HashMap<_, BTreeSet<_>> = HashMap::new();
         for (id, (_, text)) in &network.entries {
             for record in &text.records {
                 holders.entry(record.clone()).or_default().extend(network.after_merges(id).cloned());
             }
         }
-        network.holders = holders;
+        Self { holders, ..network }.with_ties_of(&[EndStatus::Listed])
+    }
+
+    /// The same network, in which delisted entries have ties, too: those of their last texts, and those to them.
+    #[must_use]
+    pub fn including_delisted(self) -> Self {
+        self.with_ties_of(&[EndStatus::Listed, EndStatus::Delisted])
+    }
+
+    /// Makes the ties of the entries that have one of these statuses. A merged entry has none.
+    fn with_ties_of(self, statuses: &[EndStatus]) -> Self {
         let mut ties: BTreeMap<EntryId, BTreeSet<Tie>> = BTreeMap::new();
-        for (id, (_, text)) in network.entries.iter().filter(|(id, _)| network.is_listed(id)) {
+        for (id, (_, text)) in self.entries.iter().filter(|(id, _)| self.after_merges(id) == Some(id)) {
+            let Some(own) = self.end(id).filter(|own| statuses.contains(&own.status)) else { continue };
             for link in &text.links {
-                let (relation, end) = (Relation::of(link.relation.as_str()), network.end_of(link));
+                let (relation, end) = (Relation::of(link.relation.as_str()), self.end_of(link));
                 match &end.entry {
                     Some(other) if other == id => continue,
-                    Some(other) if end.status == EndStatus::Listed => {
-                        let back = network.end(id).map(|end| Tie { relation: relation.inverse(), end });
-                        ties.entry(other.clone()).or_default().extend(back);
+                    Some(other) if statuses.contains(&end.status) => {
+                        let back = Tie { relation: relation.inverse(), end: own.clone() };
+                        ties.entry(other.clone()).or_default().insert(back);
                     }
                     _ => {}
                 }
                 ties.entry(id.clone()).or_default().insert(Tie { relation, end });
             }
         }
-        Self { ties: ties.into_iter().map(|(id, ties)| (id, Vec::from_iter(ties))).collect(), ..network }
+        Self { ties: ties.into_iter().map(|(id, ties)| (id, Vec::from_iter(ties))).collect(), ..self }
     }
 
     /// The network of a proven list.
@@ -167,7 +178,7 @@ impl Network {
         (entry.id.clone(), standing, text.unwrap_or_default())
     }
 
-    /// Sorted by relation, status and name. An entry that is not listed has none.
+    /// An entry's ties by relation, status and name. A former entry has none, but see [`Self::including_delisted`].
     pub fn ties(&self, entry: &EntryId) -> &[Tie] {
         self.ties.get(entry).map_or(&[], Vec::as_slice)
     }

@@ -243,10 +243,14 @@ fn referents_name_official_records_and_former_ids() {
 #[test]
 fn each_end_of_a_published_edge_gets_the_relation_in_its_own_direction() {
     let kind = comity_core::subject::SubjectKind::Person;
-    for relations in
-        [["front_for", "has_front"], ["commanded_by", "commands"], ["employs", "employed_by"], ["feeds", "linked_to"]]
-    {
-        let edge = comity_core::ftm::edge("e".into(), ("p-1", kind), relations[0], ("p-2", Some(kind)));
+    for relations in [
+        ["front_for", "has_front"],
+        ["commanded_by", "commands"],
+        ["employs", "employed_by"],
+        ["successor_of", "predecessor_of"],
+        ["feeds", "linked_to"],
+    ] {
+        let edge = comity_core::ftm::edge(8, "e".into(), ("p-1", kind), relations[0], ("p-2", Some(kind)));
         let (all, _) =
             list(&[person("p-1", "Ali Sample", true), json!(edge), person("p-2", "Other Sample", true)]).unwrap();
         assert_eq!([0, 1].map(|at| all[at].subject.links[0].relation.as_str()), relations);

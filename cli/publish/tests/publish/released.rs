@@ -24,6 +24,9 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.history.decide(member("FR"), list_by_votes);
     let ada = coalition.list(&everything("Ada"));
     let [bob, double, wrong] = ["Bob", "Double", "Wrong"].map(|name| coalition.list(&person(name)));
+    let mut successor = person("Successor");
+    successor["subject"]["links"] = serde_json::json!([{ "relation": "successor_of", "name": ada }]);
+    coalition.list(&successor);
     coalition.attach("DE", &double, "moved");
     coalition.attach_so("FR", &ada, "later", |measure| measure.from = "2099".parse().unwrap());
     coalition.attach_so("FR", &ada, "over", |measure| measure.until = Some("2026-11-02".parse().unwrap()));

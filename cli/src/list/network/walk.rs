@@ -41,8 +41,8 @@ impl<'a> Walk<'a> {
                 network.ties(&from).iter().filter(|tie| tie.end.entry.as_ref().is_none_or(|it| !done.contains(it)))
             {
                 let is_first = tie.end.entry.as_ref().is_none_or(|end| reached.insert(end));
-                let goes_on = is_first && step < steps && tie.end.status == EndStatus::Listed;
-                next.extend(tie.end.entry.clone().filter(|_| goes_on).map(|end| (end, step + 1)));
+                let goes_on = |end: &EntryId| is_first && step < steps && !network.ties(end).is_empty();
+                next.extend(tie.end.entry.clone().filter(goes_on).map(|end| (end, step + 1)));
                 links.push(Step { step, from: from.clone(), tie, is_first });
             }
             done.insert(from);
@@ -125,5 +125,26 @@ mod tests {
         let link =
             json!({ "step": 1, "from": id(1), "relation": "owns", "entry": id(2), "name": "B", "status": "listed" });
         assert_eq!(json!(walk(1))["links"][1], link);
+    }
+
+    #[test]
+    fn a_chain_of_successors_leads_through_delisted_entries_and_never_through_an_annulled_one() {
+        let id = |number: usize| format!("CW-2026-000{number}").parse::<EntryId>().unwrap();
+        let standings =
+            [Standing::Listed, Standing::Delisted, Standing::Delisted, Standing::Annulled, Standing::Listed];
+        let network = Network::new((1..).zip(standings).map(|(number, standing)| {
+            let links = json!([{ "relation": "successor_of", "name": id(number + 1) }]);
+            let names = json!([{ "full": format!("Front {number}"), "kind": "primary" }]);
+            let subject = json!({ "kind": "organization", "names": names, "links": links });
+            (id(number), standing, LinkedText::of(&serde_json::from_value(subject).unwrap()))
+        }));
+        let reached = |network: &Network, from| {
+            Vec::from_iter(Walk::new(network, &id(from), 20).unwrap().links.iter().map(|it| it.tie.end.name.clone()))
+        };
+        assert_eq!(reached(&network, 1), ["Front 2"]);
+        let network = network.including_delisted();
+        assert_eq!(reached(&network, 1), ["Front 2", "Front 3", "CW-2026-0004"]);
+        assert_eq!(reached(&network, 3), ["Front 2", "CW-2026-0004", "Front 1"]);
+        assert_eq!(reached(&network, 4), [""; 0]);
     }
 }

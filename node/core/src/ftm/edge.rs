@@ -15,14 +15,16 @@ enum Range {
     Asset,
 }
 
-/// A schema, the ranges of its source and its target, and what the source can be to the target. The first that fits is taken.
-const SCHEMAS: [(&str, [Range; 2], &[&str]); 6] = [
-    ("Ownership", [Range::LegalEntity, Range::Asset], &["owns"]),
-    ("Control", [Range::LegalEntity; 2], &["owns", "controls", "owns_or_controls", "commands", "subsidiary"]),
-    ("Directorship", [Range::LegalEntity, Range::Organization], &["director_of"]),
-    ("Employment", [Range::Person, Range::Organization], &["employed_by"]),
-    ("Membership", [Range::LegalEntity, Range::Organization], &["member_of", "part_of"]),
-    ("Representation", [Range::LegalEntity; 2], &["acts_for", "front_for", "procures_for"]),
+/// The first edition of the published format with the row, a schema, the ranges of its source and its target, and
+/// what the source can be to the target. The first that fits is taken.
+const SCHEMAS: [(u32, &str, [Range; 2], &[&str]); 7] = [
+    (7, "Ownership", [Range::LegalEntity, Range::Asset], &["owns"]),
+    (7, "Control", [Range::LegalEntity; 2], &["owns", "controls", "owns_or_controls", "commands", "subsidiary"]),
+    (7, "Directorship", [Range::LegalEntity, Range::Organization], &["director_of"]),
+    (7, "Employment", [Range::Person, Range::Organization], &["employed_by"]),
+    (7, "Membership", [Range::LegalEntity, Range::Organization], &["member_of", "part_of"]),
+    (7, "Representation", [Range::LegalEntity; 2], &["acts_for", "front_for", "procures_for"]),
+    (8, "Succession", [Range::LegalEntity; 2], &["predecessor_of"]),
 ];
 
 impl Range {
@@ -48,10 +50,11 @@ struct Candidate {
     other: Range,
 }
 
-fn candidates(own: SubjectKind, relation: &str) -> impl Iterator<Item = Candidate> {
+fn candidates(edition: u32, own: SubjectKind, relation: &str) -> impl Iterator<Item = Candidate> {
     let forward = Relation::of(relation);
     let backward = forward.inverse();
-    SCHEMAS.into_iter().filter_map(move |(schema, [source, target], roles)| {
+    let schemas = SCHEMAS.into_iter().filter(move |(since, ..)| *since <= edition);
+    schemas.filter_map(move |(_, schema, [source, target], roles)| {
         let role = *roles.iter().find(|role| forward.code == **role || backward.code == **role)?;
         let is_reversed = forward.code != role;
         let (this, other) = if is_reversed { (target, source) } else { (source, target) };
@@ -61,21 +64,28 @@ fn candidates(own: SubjectKind, relation: &str) -> impl Iterator<Item = Candidat
 
 /// Whether edges of a schema are written with this role.
 pub(super) fn has_role(schema: &str, role: &str) -> bool {
-    SCHEMAS.iter().any(|(name, _, roles)| *name == schema && roles.contains(&role))
+    SCHEMAS.iter().any(|(_, name, _, roles)| *name == schema && roles.contains(&role))
 }
 
 /// The kind of subject that the other end of a link must be, if the relation says so.
-pub fn implied_kind(own: SubjectKind, relation: &str) -> Option<SubjectKind> {
-    candidates(own, relation).find_map(|candidate| match candidate.other {
+pub fn implied_kind(edition: u32, own: SubjectKind, relation: &str) -> Option<SubjectKind> {
+    candidates(edition, own, relation).find_map(|candidate| match candidate.other {
         Range::Organization => Some(SubjectKind::Organization),
         Range::Person => Some(SubjectKind::Person),
         Range::LegalEntity | Range::Asset => None,
     })
 }
 
-/// Each end is an id and a kind. The `role` says what the edge's source is to its target.
-pub fn edge(id: String, own: (&str, SubjectKind), relation: &str, other: (&str, Option<SubjectKind>)) -> Entity {
-    let found = candidates(own.1, relation).find(|candidate| candidate.other.has(other.1));
+/// The edge for a link in an edition of the published format. Each end is an id and a kind. The `role` says what the
+/// edge's source is to its target.
+pub fn edge(
+    edition: u32,
+    id: String,
+    own: (&str, SubjectKind),
+    relation: &str,
+    other: (&str, Option<SubjectKind>),
+) -> Entity {
+    let found = candidates(edition, own.1, relation).find(|candidate| candidate.other.has(other.1));
     let (schema, role, is_reversed) =
         found.map_or((link::UNKNOWN, relation, false), |it| (it.schema, it.role, it.is_reversed));
     let mut edge = Entity::new(id, schema);
@@ -106,13 +116,21 @@ mod tests {
             (Organization, "parent_company", None, ["Control", "controlled", "subsidiary"]),
             (Organization, "employs", Some(Person), ["Employment", "employer", "employed_by"]),
             (Organization, "front_for", None, ["Representation", "agent", "front_for"]),
+            (Organization, "successor_of", None, ["Succession", "successor", "predecessor_of"]),
+            (Organization, "predecessor_of", None, ["Succession", "predecessor", "predecessor_of"]),
             (Vessel, "employs", Some(Person), ["UnknownLink", "subject", "employs"]),
             (Person, "director_of", None, ["UnknownLink", "subject", "director_of"]),
             (Person, "feeds", Some(Person), ["UnknownLink", "subject", "feeds"]),
         ] {
-            let edge = edge(String::new(), ("own", own), relation, ("other", other));
+            let edge = edge(8, String::new(), ("own", own), relation, ("other", other));
             let (end, _) = edge.properties.iter().find(|(_, values)| values[0] == "own").unwrap();
             assert_eq!([&*edge.schema, end, edge.first("role").unwrap()], expected);
         }
+    }
+
+    #[test]
+    fn the_seventh_edition_has_no_succession() {
+        let edge = edge(7, String::new(), ("own", Organization), "successor_of", ("other", None));
+        assert_eq!((&*edge.schema, edge.first("role")), ("UnknownLink", Some("successor_of")));
     }
 }

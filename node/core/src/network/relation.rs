@@ -7,9 +7,10 @@ type Term = (&'static str, [&'static str; 3]);
 
 /// Each relation and its inverse. The last two are what OFAC and the United Kingdom say.
 ///
-/// INVARIANT: published edges follow from these pairs and the synonyms. A change that affects them needs a new edition.
+/// INVARIANT: published edges follow from these pairs and the synonyms, so neither may change. A new pair affects them
+/// only through its row in `ftm/edge.rs`, which names the first edition that has it.
 #[rustfmt::skip]
-pub const VOCABULARY: [[Term; 2]; 13] = [
+pub const VOCABULARY: [[Term; 2]; 14] = [
     [("commands", ["Commands", "Commande", "يقود"]), ("commanded_by", ["Commanded by", "Sous le commandement de", "تحت قيادة"])],
     [("controls", ["Controls", "Contrôle", "يسيطر على"]), ("controlled_by", ["Controlled by", "Sous le contrôle de", "تحت سيطرة"])],
     [("owns", ["Owns", "Possède", "يملك"]), ("owned_by", ["Owned by", "Appartient à", "مملوك لـ"])],
@@ -20,6 +21,10 @@ pub const VOCABULARY: [[Term; 2]; 13] = [
     [("front_for", ["Front for", "Sert d’écran à", "واجهة لـ"]), ("has_front", ["Uses as a front", "Utilise comme écran", "من واجهاته"])],
     [("procures_for", ["Procures for", "Achète pour", "يشتري لحساب"]), ("procures_through", ["Procures through", "Achète par l’entremise de", "يشتري عن طريق"])],
     [("acts_for", ["Acts for", "Agit pour", "يعمل لحساب"]), ("acts_through", ["Acts through", "Agit par l’entremise de", "يعمل عن طريق"])],
+    [
+        ("successor_of", ["Successor of", "Succède à", "خلف لـ"]),
+        ("predecessor_of", ["Succeeded by", "A pour successeur", "سلف لـ"]),
+    ],
     [("linked_to", ["Linked to", "Lié à", "مرتبط بـ"]); 2],
     [("owns_or_controls", ["Owns or controls", "Possède ou contrôle", "يملك أو يسيطر على"]), ("owned_or_controlled_by", ["Owned or controlled by", "Détenu ou contrôlé par", "تحت ملكية أو سيطرة"])],
     [("parent_company", ["Subsidiary of", "Filiale de", "شركة تابعة لـ"]), ("subsidiary", ["Parent company of", "Société mère de", "الشركة الأم لـ"])],
