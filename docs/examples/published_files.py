@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 import struct
 import zlib
 from datetime import datetime, timezone
@@ -362,7 +363,7 @@ def entities(proven, links, entry):
             stub.referents = edge.end.referents
             stub.add("name", edge.end.name[:384])
     made.append(decision(entry["id"], proven.genesis["name"], members, entry["listed"][:10], part))
-    made += incidents(entry["id"], part)
+    made += incidents(proven, entry["id"], part)
     made += [measure(entry["id"], one, status(proven, one, entry["changed"])) for one in entry["measures"]]
     return [entity.as_json(proven, entry) for entity in made] + [stub.as_json(proven, None) for stub in stubs.values()]
 
@@ -503,7 +504,7 @@ def decision(name, members_name, members, listed_on, part):
     return made
 
 
-def incidents(name, part):
+def incidents(proven, name, part):
     made = []
     for serial, one in enumerate(part.get("incidents", []) if part["subject"]["kind"] in LEGAL else [], 1):
         event = Entity(f"{name}-incident-{serial}", "Event", what_happened(one))
@@ -516,8 +517,29 @@ def incidents(name, part):
         event.add("country", *(country.lower() for country in values(one, "country")))
         event.add("keywords", *values(one, "agent"))
         event.add("description", *values(one, "finding"))
+        if proven.edition >= 8:
+            event.add("recordId", attack_key(one))
         made.append(event)
     return made
+
+
+def attack_key(incident: dict[str, str]) -> str:
+    """The key that the events of one attack have in common."""
+    place = hyphenated(incident["place"])
+    if not 0 < len(place) <= 48:
+        place = f"{place[:48]}-{hashlib.sha256(incident['place'].encode()).hexdigest()[:8]}"
+    return "-".join([hyphenated(str(incident["date"])), *values(incident, "country"), place]).lower()
+
+
+def hyphenated(text: str) -> str:
+    """The runs of letters and digits in a text's transliteration, with hyphens between them."""
+    if not text.isascii():
+        try:
+            from anyascii import anyascii
+        except ImportError:
+            raise SystemExit("NOT CHECKED: this list needs one more package: pip install anyascii==0.3.3") from None
+        text = anyascii(text)
+    return "-".join(re.findall("[A-Za-z0-9]+", text))
 
 
 def measure(name, one, status):

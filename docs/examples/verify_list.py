@@ -5,7 +5,8 @@
 SIZE:ROOT is a position of this list that you verified earlier, or compared with a second member. Its voters then take the place of the
 founders as the known voters. So do those of a newer starting point in genesis.json.start, outside FOLDER.
 
-Needs Python 3.10 and the package `cryptography`. Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
+Needs Python 3.10, and the packages `cryptography` and `anyascii` 0.3.3.
+Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
 line says why.
 """
 

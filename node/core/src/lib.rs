@@ -11,6 +11,7 @@ pub mod annulment;
 pub mod anomaly;
 pub mod approval;
 mod approval_kind;
+pub mod attack;
 pub mod calendar;
 pub mod canonical;
 pub mod checkpoint;

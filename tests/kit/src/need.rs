@@ -17,7 +17,8 @@ pub enum Need<'a> {
     Postgres,
     /// The URL of a database behind PgBouncer, from `COMITY_TEST_PGBOUNCER`.
     PgBouncer,
-    /// The path of a Python with the packages bagit, cryptography, grpcio-tools, grpcio-status and yente-client, from `COMITY_TEST_PYTHON`.
+    /// The path of a Python with the packages anyascii, bagit, cryptography, grpcio-tools, grpcio-status and
+    /// yente-client, from `COMITY_TEST_PYTHON`.
     Python,
     /// The path of a Python with the package followthemoney, from `COMITY_TEST_FOLLOWTHEMONEY`.
     FollowTheMoney,
@@ -73,7 +74,8 @@ impl Need<'_> {
                 "PgBouncer (apt-get install pgbouncer, configure it as .ci/postgres does, and set COMITY_TEST_PGBOUNCER to its postgres:// URL)"
             }
             Self::Python => {
-                "Python (pip install bagit cryptography grpcio-tools grpcio-status yente-client, and set COMITY_TEST_PYTHON to that python)"
+                "Python (pip install anyascii bagit cryptography grpcio-tools grpcio-status yente-client, \
+                 and set COMITY_TEST_PYTHON to that python)"
             }
             Self::FollowTheMoney => {
                 "FollowTheMoney (pip install followthemoney, and set COMITY_TEST_FOLLOWTHEMONEY to that python)"

@@ -1,6 +1,7 @@
 //! The page of a listed entry: who it is, its status, the measures, the reasons, who decided, and how to report an error.
 
 use askama::Template;
+use comity_core::attack;
 use comity_core::edtf::DateRange;
 use comity_core::export::PublicEntry;
 use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
@@ -154,7 +155,7 @@ impl<'a> EntryPage<'a> {
 }
 
 fn incident(mention: &comity_core::proposal::IncidentMention, language: Language) -> Link {
-    let path = format!("incident/{}/index.html", incidents::page_name(mention));
+    let path = format!("incident/{}/index.html", attack::key(mention));
     Link::new(mention.place.clone(), path).noted(incidents::day_and_country(&mention.date, mention.country, language))
 }
 

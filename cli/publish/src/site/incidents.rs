@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::attack;
 use comity_core::edtf::DateRange;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::proposal::IncidentMention;
@@ -9,9 +10,6 @@ use comity_core::subject::CountryCode;
 
 use super::words::Language;
 use crate::proven::Proven;
-
-/// How many characters of a place's name are used in an address.
-const PLACE_MAX_CHARS: usize = 48;
 
 pub(crate) struct Incident<'a> {
     pub(crate) date: DateRange,
@@ -67,7 +65,7 @@ fn incident<'i, 'a>(
     incidents: &'i mut BTreeMap<String, Incident<'a>>,
     mention: &IncidentMention,
 ) -> &'i mut Incident<'a> {
-    incidents.entry(page_name(mention)).or_insert_with(|| Incident {
+    incidents.entry(attack::key(mention)).or_insert_with(|| Incident {
         date: mention.date,
         place: mention.place.clone(),
         country: mention.country,
@@ -82,45 +80,4 @@ fn incident<'i, 'a>(
 pub(crate) fn day_and_country(date: &DateRange, country: Option<CountryCode>, language: Language) -> String {
     let country = country.map(|country| language.country(country).to_owned());
     language.listed(&std::iter::once(language.range(date)).chain(country).collect::<Vec<_>>())
-}
-
-/// `2017-04-04-sy-khan-shaykhun`. If the name of the place does not fit, a part of its hash makes the page's name unique.
-pub(crate) fn page_name(mention: &IncidentMention) -> String {
-    let words = |text: &str| {
-        let latin = any_ascii::any_ascii(text).to_ascii_lowercase();
-        latin.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect::<Vec<_>>().join("-")
-    };
-    let mut place = words(&mention.place);
-    if place.is_empty() || place.len() > PLACE_MAX_CHARS {
-        let hash = comity_core::canonical::Hex32(comity_core::sha256(mention.place.as_bytes())).to_string();
-        place = format!("{:.*}-{:.8}", PLACE_MAX_CHARS, place, hash);
-    }
-    let country = mention.country.map(|country| country.as_str().to_lowercase());
-    let parts = [Some(words(&mention.date.to_string())), country, Some(place)];
-    parts.into_iter().flatten().collect::<Vec<_>>().join("-")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_attack_has_one_address_however_its_place_is_written() {
-        let name = |place: &str, date: &str| {
-            page_name(&IncidentMention {
-                date: date.parse().unwrap(),
-                place: place.into(),
-                country: "SY".parse().ok(),
-                agent: None,
-                finding: None,
-            })
-        };
-        assert_eq!(name("Khan Shaykhun", "2017-04-04"), "2017-04-04-sy-khan-shaykhun");
-        assert_eq!(name("KHAN  SHAYKHUN.", "2017-04-04"), name("Khan Shaykhun", "2017-04-04"));
-        assert_eq!(name("Douma", "2018-04~/2018-05"), "2018-04-2018-05-sy-douma");
-        let long = |end: char| name(&format!("{}{end}", "x".repeat(500)), "2018");
-        assert_ne!(long('a'), long('b'));
-        assert_ne!(name("!", "2018"), name("?", "2018"));
-        assert!(long('a').len() < 100);
-    }
 }

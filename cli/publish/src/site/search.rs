@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::attack;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::subject::NameKind;
 use serde::Serialize;
 
-use super::incidents;
 use super::measures::states_in_force;
 use super::sorted::{Site, countries_of};
 use super::words::Language;
@@ -104,10 +104,7 @@ fn row<'a>(site: &Site<'_>, entry: &'a PublicEntry, places: &BTreeMap<&str, usiz
         subject.identifiers.iter().map(|identifier| identifier.value.as_str()).collect(),
         countries_of(entry).into_iter().map(|country| country.as_str()).collect(),
         states.into_iter().collect(),
-        part.incidents
-            .iter()
-            .filter_map(|mention| places.get(incidents::page_name(mention).as_str()).copied())
-            .collect(),
+        part.incidents.iter().filter_map(|mention| places.get(attack::key(mention).as_str()).copied()).collect(),
         subject.birth_dates.iter().map(ToString::to_string).collect(),
         &subject.positions,
     ))

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::ops::Bound;
 
+use comity_core::attack;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::network::{LinkedText, Network, Standing};
@@ -13,7 +14,6 @@ use comity_core::{MemberId, Timestamp};
 use comity_design::StateTable;
 
 use super::files::{Content, Page, SiteFile};
-use super::incidents;
 use super::letter_page::{LetterPage, letters};
 use super::measures::{last_change_day, stands};
 use super::single::CHANGES_ON_A_PAGE;
@@ -94,7 +94,7 @@ impl Since {
     fn add_text(&mut self, part: &PublicPart, is_amended: bool) {
         self.letters.insert(letters(part.subject.primary_name()));
         self.countries.extend(countries_in(part));
-        let incidents: BTreeSet<String> = part.incidents.iter().map(incidents::page_name).collect();
+        let incidents: BTreeSet<String> = part.incidents.iter().map(attack::key).collect();
         if is_amended {
             self.renamed.extend(incidents.iter().cloned());
         }

@@ -3,6 +3,7 @@
 
 mod addresses;
 mod agreement;
+mod attacks;
 mod edges;
 mod folder;
 mod followthemoney;

@@ -67,7 +67,7 @@ impl Entity {
         properties.flat_map(|property| self.values(property)).map(String::as_str)
     }
 
-    pub(super) fn add(&mut self, property: &'static str, value: impl Into<String>) {
+    pub fn add(&mut self, property: &'static str, value: impl Into<String>) {
         let (values, value) = (self.properties.entry(Cow::Borrowed(property)).or_default(), value.into());
         if !values.contains(&value) {
             values.push(value);

@@ -362,13 +362,16 @@ impl Reader<'_> {
         let range = until.and_then(|until| DateRange::between(from, until).ok());
         let name = fields.take_only("name");
         let Some(place) = fields.take_only("location").or(name) else { return };
-        self.found.incidents.push(IncidentMention {
+        let mention = IncidentMention {
             date: range.unwrap_or(DateRange::single(from)),
             place,
             country: fields.take_as("country", country),
             agent: fields.take_only("keywords"),
             finding: fields.take_only("description"),
-        });
+        };
+        // The key of a published attack says nothing new, so it needs no note.
+        fields.take_as("recordId", |id| (id == crate::attack::key(&mention)).then_some(()));
+        self.found.incidents.push(mention);
     }
 }
 

@@ -43,11 +43,16 @@ fn released_folders_are_valid_and_can_be_updated() {
     assert!(count > 0, "no published folder is kept");
 }
 
-/// The lines of a delta without what edition 7 writes in another way: the stubs, and all of an edge but its id.
+/// The lines of a delta without what differs between editions: stubs, an attack's key, and all of an edge but its id.
 fn changes(delta: &str) -> Vec<Value> {
     let kept = |entity: &Value| match entity["id"].as_str().unwrap() {
         id if id.ends_with("-subject") || id.contains("-unlisted-") => None,
         id if id.contains("-link-") => Some(Value::from(id)),
+        id if id.contains("-incident-") => {
+            let mut event = entity.clone();
+            event["properties"]["recordId"] = Value::Null;
+            Some(event)
+        }
         _ => Some(entity.clone()),
     };
     let mut lines: Vec<Value> = delta.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
