@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use comity_core::Tier;
+use comity_core::citation::citation;
 use comity_core::designation::Designation;
 use comity_core::gaps::draft;
 use comity_core::marking::Marking;
@@ -56,9 +57,8 @@ fn a_draft_quotes_every_record_of_its_subject() {
         proposal.check().unwrap();
         let statement = proposal.statement_of_case;
         for Designation { record, subject, reasons, .. } in records {
-            let names_it =
-                |paragraph: &&str| [",", ": "].iter().any(|end| paragraph.contains(&format!("{record}{end}")));
-            let paragraphs: Vec<&str> = statement.split("\n\n").skip(1).filter(names_it).collect();
+            assert!(!statement.contains(&record.to_string()), "{statement}");
+            let paragraphs = Vec::from_iter(statement.split("\n\n").filter(|it| it.contains(&citation(record))));
             assert!(!paragraphs.is_empty(), "{record}: {statement}");
             for text in reasons.iter().chain(subject.positions.iter().filter(|_| reasons.is_empty())) {
                 let beginning: String = text.trim().chars().take(200).collect();
@@ -83,9 +83,9 @@ fn a_draft_quotes_every_record_of_its_subject() {
         "remark: “A lab technician at the Syrian Scientific Studies and Research Centre.",
         "position: “Director General of the Syrian Scientific Studies and Research Centre (SSRC).”",
         "position: “Scientific Studies and Research Center Employee”",
-        "us-ofac-sdn:24748, linked to: see the links.",
+        "United States (OFAC SDN, no. 24748), linked to: see the links.",
         "remark: “Saddam's second son”",
-        "no reasons in the list",
+        "its list gives no reasons",
     ] {
         assert!(all_statements.contains(expected), "{expected}");
     }

@@ -15,6 +15,7 @@ pub mod attack;
 pub mod calendar;
 pub mod canonical;
 pub mod checkpoint;
+pub mod citation;
 pub mod clearance;
 pub mod code;
 pub mod common_words;

@@ -3,23 +3,21 @@
 //! Few lists have a field for reasons. The UK's older list and the EU's have them among their remarks, OFAC's gives only positions and
 //! links, and Canada's mostly nothing.
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use crate::citation::citation;
 use crate::designation::Designation;
 use crate::gaps::quote::{QUOTE_MAX_CHARS, RECOGNISED_BY};
 use crate::subject::SourceRecord;
 
 /// The most records that are named for one passage.
 const NAMED_MAX: usize = 10;
-/// What follows the records that give no reasons.
-pub(super) const NO_REASONS: &str = "no reasons in the list";
 
 /// A text, and the records that have it.
 pub(super) struct Passage<'a> {
     records: Vec<&'a SourceRecord>,
     field: Field<'a>,
-    text: Cow<'a, str>,
+    text: &'a str,
     /// How many passages come before it in a record.
     pub(super) rank: usize,
 }
@@ -32,18 +30,16 @@ enum Field<'a> {
     Position,
     /// The relation of a link. The text is empty: a name in a statement would stay if its own entry were annulled.
     Link(&'a str),
-    /// The record has none of these. The text is the act that it cites, or empty.
-    Nothing,
 }
 
-/// At least one passage for each record, in the order of the records. A text that several have is one passage.
+/// The passages of all records, in their order. A text that several have is one passage.
 pub(super) fn passages(designations: &[Designation]) -> Vec<Passage<'_>> {
     let mut designations: Vec<&Designation> = designations.iter().collect();
     designations.sort_unstable_by_key(|designation| &designation.record);
     let (mut passages, mut places) = (Vec::new(), BTreeMap::new());
     for designation in designations {
         for (rank, (field, text)) in texts(designation).into_iter().enumerate() {
-            let at = *places.entry((field, text.clone())).or_insert_with(|| {
+            let at = *places.entry((field, text)).or_insert_with(|| {
                 passages.push(Passage { records: Vec::new(), field, text, rank });
                 passages.len() - 1
             });
@@ -58,7 +54,7 @@ pub(super) fn passages(designations: &[Designation]) -> Vec<Passage<'_>> {
 }
 
 /// A record's reasons. If it has none, whatever else can be a reason.
-fn texts(designation: &Designation) -> Vec<(Field<'_>, Cow<'_, str>)> {
+fn texts(designation: &Designation) -> Vec<(Field<'_>, &str)> {
     let subject = &designation.subject;
     let mut texts: Vec<_> = designation.reasons.iter().map(|text| (Field::Reasons, text.trim())).collect();
     if texts.is_empty() {
@@ -69,10 +65,12 @@ fn texts(designation: &Designation) -> Vec<(Field<'_>, Cow<'_, str>)> {
         texts.extend(positions.into_iter().map(|text| (Field::Position, text)));
         texts.extend(subject.links.iter().map(|link| (Field::Link(link.relation.as_str()), "")));
     }
-    if texts.is_empty() {
-        return vec![(Field::Nothing, designation.legal_act().unwrap_or_default().into())];
-    }
-    texts.into_iter().map(|(field, text)| (field, text.into())).collect()
+    texts
+}
+
+/// Whether a record has a passage.
+pub(super) fn gives_reasons(designation: &Designation) -> bool {
+    !texts(designation).is_empty()
 }
 
 /// Whether a note is a label with a value, as importers keep what fits no field: `passport 123: expired`, `Aliases: Abu Ali`.
@@ -88,18 +86,17 @@ fn is_detail(note: &str) -> bool {
 impl Passage<'_> {
     /// The paragraph of a statement. A text of more than `max_chars` is shortened, but stays long enough to be recognised.
     pub(super) fn paragraph(&self, max_chars: usize) -> String {
-        let mut records: Vec<String> = self.records.iter().take(NAMED_MAX).map(ToString::to_string).collect();
+        let mut records: Vec<String> = self.records.iter().take(NAMED_MAX).map(|it| citation(it)).collect();
+        records.dedup();
         if self.records.len() > NAMED_MAX {
             records.push(format!("and {} more", self.records.len() - NAMED_MAX));
         }
-        let (records, text) = (records.join(", "), shortened(&self.text, max_chars));
+        let (records, text) = (records.join(", "), shortened(self.text, max_chars));
         match self.field {
             Field::Reasons => format!("\n\n{records}: “{text}”"),
             Field::Remark => format!("\n\n{records}, remark: “{text}”"),
             Field::Position => format!("\n\n{records}, position: “{text}”"),
             Field::Link(relation) => format!("\n\n{records}, {}: see the links.", relation.replace('_', " ")),
-            Field::Nothing if text.is_empty() => format!("\n\n{records}: {NO_REASONS}."),
-            Field::Nothing => format!("\n\n{records}: {NO_REASONS}, which refers to {text}"),
         }
     }
 }

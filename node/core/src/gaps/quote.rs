@@ -1,5 +1,6 @@
 //! The authorities' statements of reasons that an entry should quote, and whether it does.
 
+use crate::citation::citation;
 use crate::designation::Designation;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::letters;
@@ -51,7 +52,7 @@ fn beginning(text: &str) -> String {
 
 impl Quote {
     fn to_text(&self) -> String {
-        format!("\n\n{}: “{}”", self.record, self.text)
+        format!("\n\n{}: “{}”", citation(&self.record), self.text)
     }
 
     /// Whether a text lacks the quotation and has room for it.

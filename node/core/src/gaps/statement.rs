@@ -1,13 +1,16 @@
-//! The statement of case of a draft: who lists the subject, and what each record says. People add their own statement to it.
+//! The statement of case of a draft: what each record says, and who lists the subject. People add their own statement to it.
 
+use crate::citation::citation;
 use crate::count::counted;
 use crate::designation::Designation;
-use crate::gaps::passage::{NO_REASONS, Passage, passages};
+use crate::gaps::passage::{Passage, gives_reasons, passages};
 use crate::gaps::quote::{QUOTE_MAX_CHARS, QUOTES_MAX_CHARS};
 use crate::proposal::Proposal;
 
 const COMMON: &str = "Common grounds:";
 const LISTED_BY: &str = "Listed by:\n";
+/// What stored drafts and entries can have in a paragraph of its own, after the records that give no reasons.
+const NO_REASONS: &str = "no reasons in the list";
 /// What comity writes after [`Proposal::TO_BE_COMPLETED`]: in a draft from official lists, from a spreadsheet, and from the console.
 const REQUESTS: [&str; 4] = [
     REQUEST,
@@ -22,12 +25,8 @@ const LISTINGS_MAX_CHARS: usize = 3_000;
 
 /// The statement of a new draft. Its last sentence says what the author must still write.
 pub(super) fn drafted(designations: &[Designation]) -> String {
-    format!(
-        "{}{}\n\n{} {REQUEST}",
-        listings(designations),
-        quotations(&passages(designations)),
-        Proposal::TO_BE_COMPLETED
-    )
+    let (quotations, listings) = (quotations(&passages(designations)), listings(designations));
+    format!("{quotations}\n\n{listings}\n\n{} {REQUEST}", Proposal::TO_BE_COMPLETED).trim_start().to_owned()
 }
 
 /// Gives a draft the statement of its cohort, as a first paragraph that begins with `Common grounds:`. It replaces an earlier one, and
@@ -69,13 +68,14 @@ fn without_request(text: &str) -> &str {
 fn listings(designations: &[Designation]) -> String {
     let mut lines: Vec<String> = designations.iter().map(listing).collect();
     lines.sort_unstable();
-    let mut chars = 0;
+    lines.dedup();
+    let (all, mut chars) = (lines.len(), 0);
     lines.retain(|line| {
         chars += line.chars().count() + 1;
         chars <= LISTINGS_MAX_CHARS
     });
-    if lines.len() < designations.len() {
-        lines.push(format!("and {}", counted(designations.len() - lines.len(), "more record")));
+    if lines.len() < all {
+        lines.push(format!("and {}", counted(all - lines.len(), "more record")));
     }
     format!("{LISTED_BY}{}", lines.join("\n"))
 }
@@ -85,7 +85,13 @@ fn listing(designation: &Designation) -> String {
     let programmes: Vec<&str> =
         designation.subject.programmes.iter().map(|programme| programme.code.as_str()).collect();
     let under = if programmes.is_empty() { String::new() } else { format!(", under {}", programmes.join(", ")) };
-    format!("{}{since}{under}", designation.record).chars().take(LISTING_MAX_CHARS).collect()
+    let cut = |text: &str| String::from_iter(text.chars().take(LISTING_MAX_CHARS));
+    let line = cut(&format!("{}{since}{under}", citation(&designation.record)));
+    match designation.legal_act() {
+        _ if gives_reasons(designation) => line,
+        Some(act) => format!("{line}; its list gives no reasons, and refers to {}", cut(&act)),
+        None => format!("{line}; its list gives no reasons"),
+    }
 }
 
 /// The passages, within the limit. The longest are shortened first. If that is not enough, each record's first passage has priority.
@@ -129,11 +135,11 @@ mod tests {
     #[test]
     fn every_record_is_quoted_or_said_to_give_no_reasons() {
         let mut all = [
-            record("au:1", &["Makes sarin."]),
-            record("ca:1", &[]),
-            record("ch:1", &["Makes sarin."]),
-            record("uk:1", &[]),
-            record("us:1", &[]),
+            record("au-dfat:1", &["Makes sarin."]),
+            record("ca-sema:syria-2-190-9590", &[]),
+            record("ch-seco:2", &["Makes sarin."]),
+            record("uk-ofsi-conlist:3", &[]),
+            record("us-ofac-sdn:4", &[]),
         ];
         all[1].legal_basis = vec!["Listed on: 17 Aug. 2017".into(), "Regulation 36/2012".into()];
         all[3].subject.notes = vec!["passport 12: expired".into(), "Builds barrel bombs.".into()];
@@ -141,12 +147,12 @@ mod tests {
         all[4].subject.links = vec![Link { relation: "linked_to".parse().unwrap(), name: "SSRC".into(), record: None }];
         let paragraphs = [
             "Common grounds: We agree.",
-            "Listed by:\nau:1\nca:1\nch:1\nuk:1\nus:1",
-            "au:1, ch:1: “Makes sarin.”",
-            "ca:1: no reasons in the list, which refers to Regulation 36/2012",
-            "uk:1, remark: “Builds barrel bombs.”",
-            "us:1, position: “Director”",
-            "us:1, linked to: see the links.",
+            "Australia (no. 1), Switzerland (no. 2): “Makes sarin.”",
+            "United Kingdom (OFSI, no. 3), remark: “Builds barrel bombs.”",
+            "United States (OFAC SDN, no. 4), position: “Director”",
+            "United States (OFAC SDN, no. 4), linked to: see the links.",
+            "Listed by:\nAustralia (no. 1)\nCanada; its list gives no reasons, and refers to Regulation 36/2012\n\
+             Switzerland (no. 2)\nUnited Kingdom (OFSI, no. 3)\nUnited States (OFAC SDN, no. 4)",
         ];
         let first = with_statement(&drafted(&all), "We\n\nagre.");
         assert_eq!(with_statement(&first, "We agree.\n"), paragraphs.join("\n\n"));
@@ -158,6 +164,7 @@ mod tests {
         cited.legal_basis = vec!["Regulation 36/2012".into()];
         let bare = with_statement(&drafted(&[record("au:1", &[]), cited]), "We agree.");
         assert!(has_only_common_grounds(&bare), "{bare}");
+        assert!(has_only_common_grounds(&format!("{bare}\n\nca:1: no reasons in the list.")));
         assert!(!has_only_common_grounds(&format!("{bare}\n\nHe bought the valves.")));
         assert!(!has_only_common_grounds(&with_statement(&drafted(&[record("au:1", &["Makes sarin."])]), "We agree.")));
     }
@@ -183,7 +190,7 @@ mod tests {
             )
         };
         let thirty = drafted(&(0..30).map(long).collect::<Vec<_>>());
-        assert!((0..30).all(|n| thirty.contains(&format!("au:{n}: “{n} word"))), "{thirty}");
+        assert!((0..30).all(|n| thirty.contains(&format!("(no. {n}): “{n} word"))), "{thirty}");
         let crowd = drafted(&(0..1_000).map(long).collect::<Vec<_>>());
         assert!(crowd.contains("more records") && crowd.contains("Left out for lack of room"));
         assert!(crowd.chars().count() < LISTINGS_MAX_CHARS + QUOTES_MAX_CHARS + 300);

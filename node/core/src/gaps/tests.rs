@@ -287,7 +287,7 @@ fn a_dismissed_detail_is_not_drafted() {
     let dismissed = BTreeSet::from([name.id]);
     let amended = amend(&entry, &world.entries[0].1, &world.designations, &dismissed);
     assert_eq!(amended.subject.names.len(), 1);
-    assert!(amended.statement_of_case.contains("au-dfat:2242: “Presidential adviser for strategic affairs.”"));
+    assert!(amended.statement_of_case.contains("Australia (no. 2242): “Presidential adviser for strategic affairs.”"));
     world.entries[0].1 = amended;
     let report = world.report(&dismissed);
     assert!(!report.gaps.iter().any(|gap| gap.kind == GapKind::MissingDetail), "{:?}", lines(&report.gaps));
