@@ -299,7 +299,7 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "c44b68e4aecb3a859bf9f3f698a57c90f14e52ba28cd212235a1c87d16a06767");
+        let pinned = (Edition::Eighth, "acc1b09345586395e561103938fe871c52f3e4ee07de7f5c5d53f1892653a9b8");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

@@ -197,9 +197,11 @@ impl Network {
         Vec::from_iter(ties)
     }
 
-    /// The ties of each relation.
+    /// The ties of each relation, the fewest first, so that a director is not lost behind the staff.
     pub fn by_relation(ties: &[Tie]) -> impl Iterator<Item = (&Relation, &[Tie])> {
-        ties.chunk_by(|a, b| a.relation == b.relation).filter_map(|ties| Some((&ties.first()?.relation, ties)))
+        let mut groups = Vec::from_iter(ties.chunk_by(|a, b| a.relation == b.relation));
+        groups.sort_by_key(|ties| ties.len());
+        groups.into_iter().filter_map(|ties| Some((&ties.first()?.relation, ties)))
     }
 
     /// The entry that stands for this number now. `None` if there is no such number.

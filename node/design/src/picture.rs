@@ -5,10 +5,12 @@
 use crate::escaped::escaped;
 
 const WIDTH: usize = 800;
-const ROW: usize = 50;
+const ROW: usize = 46;
 const LINE: usize = 16;
-const ROWS_MAX: usize = 10;
-const BRANCHES_MAX: usize = 7;
+const ROWS_MAX: usize = 24;
+const BRANCHES_MAX: usize = 16;
+/// The most names of one relation. More are a group even if they have room.
+const NAMED_MAX: usize = 20;
 /// Where each part begins and ends, in the direction of reading.
 const CENTRE: [usize; 2] = [2, 212];
 const RELATION: [usize; 2] = [262, 452];
@@ -76,22 +78,24 @@ impl Picture<'_> {
         )
     }
 
-    /// Each relation with its boxes. The largest groups become counts until the rest has room.
+    /// Each relation with its boxes, the smallest first. The largest groups become counts until the rest has room.
     fn rows(&self) -> Vec<(&str, Vec<Row<'_>>)> {
         let mut shown: Vec<&Branch<'_>> = self.branches.iter().filter(|it| !it.ends.is_empty()).collect();
-        shown.sort_by_key(|branch| std::cmp::Reverse(branch.ends.len()));
+        shown.sort_by_key(|branch| branch.ends.len());
         let rest = shown.split_off(shown.len().min(BRANCHES_MAX));
         let mut rows = shown.iter().map(|it| it.ends.len()).sum::<usize>() + rest.len().min(1);
         let count = |count: usize, to| vec![("count", format!("{count} {}", self.in_all), to)];
         let mut all = Vec::new();
-        for Branch { relation, all: to, ends } in shown {
+        for Branch { relation, all: to, ends } in shown.into_iter().rev() {
             let named = ends.iter().map(|(name, to)| {
                 (if to.is_some() { "end" } else { "end unlisted" }, (*name).to_owned(), to.as_deref())
             });
-            let boxes = if rows > ROWS_MAX { count(ends.len(), Some(to.as_str())) } else { named.collect() };
+            let is_group = rows > ROWS_MAX || ends.len() > NAMED_MAX;
+            let boxes = if is_group { count(ends.len(), Some(to.as_str())) } else { named.collect() };
             rows -= ends.len() - boxes.len();
             all.push((relation.as_str(), boxes));
         }
+        all.reverse();
         all.extend(rest.first().map(|_| (self.others, count(rest.iter().map(|it| it.ends.len()).sum(), None))));
         all
     }
@@ -159,10 +163,17 @@ mod tests {
 
     #[test]
     fn the_largest_groups_become_counts() {
-        let hub = svg("A", &[2, 271, 9]);
-        assert!(hub.contains(">271 in all<") && hub.contains(">9 in all<"));
-        assert_eq!(hub.matches("href=\"one\"").count(), 2);
-        assert!(svg("A", &[1; 30]).contains(">23 in all<"));
+        for (sizes, named, group) in [
+            (&[271, 4, 1][..], 5, 271),
+            (&[271, 15, 4, 1], 20, 271),
+            (&[18, 15, 1], 16, 18),
+            (&[30, 30, 30, 30, 30, 30, 30, 30, 1], 1, 30),
+            (&[1; 30], 16, 14),
+        ] {
+            let hub = svg("A", sizes);
+            assert_eq!(hub.matches("href=\"one\"").count(), named, "{sizes:?}");
+            assert!(hub.contains(&format!(">{group} in all<")), "{sizes:?}");
+        }
         assert_eq!(svg("A", &[0]), "");
     }
 

@@ -71,7 +71,10 @@ impl<'a> TiesPage<'a> {
     /// `page` is from 0.
     pub(super) fn new(frame: Frame<'a>, network: &'a Network, id: &EntryId, page: usize) -> Self {
         let (ties, mut facts) = (network.ties(id), Facts::default());
-        for (relation, ties) in ties.chunks(ON_A_PAGE).nth(page).into_iter().flat_map(Network::by_relation) {
+        let all = Network::by_relation(ties).flat_map(|(_, ties)| ties);
+        let shown = Vec::from_iter(all.skip(page * ON_A_PAGE).take(ON_A_PAGE));
+        for ties in shown.chunk_by(|a, b| a.relation == b.relation) {
+            let Some(Tie { relation, .. }) = ties.first() else { continue };
             facts.add(frame.language.relation(relation), ties.iter().map(|tie| value(&tie.end, frame.language)));
         }
         let entry = Link::new(network.end(id).map(|end| end.name).unwrap_or_default(), entry_path(id));

@@ -48,3 +48,26 @@ fn a_renewed_folder_has_the_present_names_and_no_annulled_one() {
         assert!(!String::from_utf8_lossy(&bytes).contains("Meridan"), "{path}");
     }
 }
+
+#[test]
+fn a_centre_shows_its_director_and_fronts_by_name_and_its_staff_as_a_group_with_a_list() {
+    let (home, mut coalition) = (tempfile::tempdir().unwrap(), Coalition::new());
+    let (centre, dir) = (coalition.list(&person("Centre")), home.path().join("list"));
+    let groups = [("Employee", "employed_by", 101), ("Front", "front_for", 4), ("Head", "director_of", 1)];
+    for (name, relation, count) in groups {
+        for number in 0..count {
+            let mut part = front(&format!("{name} {number}"), &centre);
+            part["subject"]["links"][0]["relation"] = relation.into();
+            coalition.list(&part);
+        }
+    }
+    coalition.publish_site(&dir);
+    let files = contents(&dir);
+    let page = text(&files, &format!("en/entry/{centre}.html"));
+    let (picture, list) = page.split_once("id=\"all-ties\"").unwrap();
+    assert_eq!([">Head ", ">Front ", ">Employee ", ">101 in all<"].map(|it| picture.matches(it).count()), [1, 4, 0, 1]);
+    assert!([">Head ", ">Front ", ">Employee "].map(|it| list.find(it).unwrap()).is_sorted());
+    let staff =
+        [1, 2].map(|page| text(&files, &format!("en/links/{centre}-{page}.html")).matches(">Employee ").count());
+    assert_eq!(staff, [95, 6]);
+}

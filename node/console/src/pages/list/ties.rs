@@ -41,8 +41,8 @@ impl Ties {
         let picture =
             Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches: branches.collect() };
         let row = |tie: &Tie| vec![language.relation(&tie.relation).into(), end_cell(language, &tie.end)];
-        let table =
-            Table::new(language, words.caption, &[words.relation, words.name], entry.ties.iter().map(row).collect());
+        let rows = Network::by_relation(&entry.ties).flat_map(|(_, ties)| ties).map(row);
+        let table = Table::new(language, words.caption, &[words.relation, words.name], rows.collect());
         Some(Box::new(Self { words, picture: picture.to_svg(), listing: visit.named_listing("ties", table) }))
     }
 }
