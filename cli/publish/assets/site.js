@@ -39,6 +39,8 @@
     show(state, inForce.has(state.dataset.state));
   }
   for (const none of document.querySelectorAll("[data-no-state]")) show(none, inForce.size === 0);
+  const isOver = [...measures].every((measure) => ["over", "nothing"].includes(standing(measure.dataset)));
+  for (const ended of document.querySelectorAll("[data-all-ended]")) show(ended, isOver);
   if (measures.length > 0) {
     for (const judged of document.querySelectorAll("[data-judged]")) show(judged, false);
     for (const since of document.querySelectorAll("[data-since]")) show(since, !hasChanged);

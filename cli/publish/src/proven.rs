@@ -11,7 +11,7 @@ use comity_core::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
 use comity_core::genesis::Genesis;
-use comity_core::list::{EntryId, Publication, PublishedEvent};
+use comity_core::list::{EntryId, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};
@@ -285,6 +285,12 @@ impl Proven {
         let text = |leaf: u64| self.export.publications.get(usize::try_from(leaf).ok()?)?.text.as_ref();
         // INVARIANT: every text was read when the export was proved.
         leaves.into_iter().filter_map(|leaf| PublicPart::from_json(text(leaf)?.text.as_bytes()).ok()).collect()
+    }
+
+    /// The statement of the motion that a leaf publishes. `None` if its text is a public part, or it has none.
+    pub(crate) fn statement(&self, leaf: u64) -> Option<String> {
+        let text = self.export.publications.get(usize::try_from(leaf).ok()?)?.text.as_ref()?;
+        Some(Statement::from_json(text.text.as_bytes()).ok()?.statement)
     }
 
     /// The measures of an entry at this size of the log, including those of entries that were merged into it.

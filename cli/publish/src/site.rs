@@ -21,6 +21,7 @@ mod incidents;
 mod letter_page;
 mod lists;
 mod measures;
+mod other_lists;
 mod paths;
 mod search;
 mod since;

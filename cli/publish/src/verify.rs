@@ -299,7 +299,7 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "acc1b09345586395e561103938fe871c52f3e4ee07de7f5c5d53f1892653a9b8");
+        let pinned = (Edition::Eighth, "1e8e6880b8665603c8dcd43268682dedf50babcd5bef5fb828a2ac3e63dfe73c");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

@@ -80,6 +80,7 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     ship["subject"]["identifiers"][0] = json!({"kind": "imo_number", "value": "9074729"});
     ship["statement_of_case"] = "In English.\nبالعربية عن SSRC منذ 2013.".into();
     let ship = coalition.list(&ship);
+    coalition.attach_so("DE", &ship, "DE-2", |measure| measure.until = "2098".parse().ok());
     coalition.publish_site(folder.path());
 
     // CW-2026-0004 of the large list was delisted on another ground.
@@ -128,6 +129,8 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
         browser.open(&format!("{from_disk}/ar/entry/{ada}.html")).unwrap();
         let shown = "[...document.querySelectorAll('[data-state]:not([hidden])')].map((state) => state.dataset.state)";
         assert_eq!(browser.find(shown).unwrap(), states);
+        browser.open(&format!("{from_disk}/ar/entry/{ship}.html")).unwrap();
+        assert_eq!(browser.find("!document.querySelector('[data-all-ended]').hidden").unwrap(), has_scripts);
     }
 
     // The check finds a violation that is added on purpose.

@@ -1,4 +1,4 @@
-//! The page of a listed entry: who it is, its status, the measures, the reasons, who decided, and how to report an error.
+//! The page of a listed entry: its status, the reasons, who it is, the measures, who decided, and where to write.
 
 use askama::Template;
 use comity_core::attack;
@@ -9,14 +9,14 @@ use unicode_script::{Script, UnicodeScript as _};
 
 use super::contact::{Addressee, addressees};
 use super::facts::{Fact, Facts, Value};
-use super::frame::{Frame, Link};
+use super::frame::Frame;
 use super::history::{Event, events};
-use super::incidents;
-use super::measures::{StateMeasures, by_state, last_change_day};
+use super::measures::{Overall, StateMeasures, by_state, last_change_day};
 use super::paths::country_path;
 use super::sorted::Site;
 use super::ties::Ties;
 use super::words::Language;
+use super::{incidents, other_lists};
 use crate::agreement::not_objecting;
 use crate::proven::Standing;
 
@@ -33,13 +33,13 @@ pub(crate) struct EntryPage<'a> {
     listed: String,
     since: String,
     states: Vec<StateMeasures<'a>>,
-    has_state_in_force: bool,
+    overall: Overall,
     names: Vec<NameRow<'a>>,
     who: Vec<Fact<'a>>,
+    other_lists: Vec<Fact<'a>>,
     ties: Option<Ties<'a>>,
     statement: &'a str,
     why: Vec<Fact<'a>>,
-    incidents: Vec<Link>,
     decided: Vec<Fact<'a>>,
     events: Vec<Event>,
     can_be_compared: bool,
@@ -54,6 +54,8 @@ pub(crate) struct NameRow<'a> {
     pub(crate) which: String,
     pub(crate) written_in: String,
     pub(crate) quality: String,
+    /// Whether a page says that it is weak. It does not say what is usual.
+    is_weak: bool,
 }
 
 impl<'a> NameRow<'a> {
@@ -72,6 +74,7 @@ impl<'a> NameRow<'a> {
             which: language.term("name", &term(name.kind)).into_owned(),
             written_in: language.listed(&written_in),
             quality: language.term("quality", &term(name.quality)).into_owned(),
+            is_weak: name.quality == NameQuality::Weak,
         }
     }
 }
@@ -117,17 +120,18 @@ impl<'a> EntryPage<'a> {
             words.involvement,
             part.involvement.iter().map(|i| Value::own(language.term("involvement", i.as_str()))),
         );
-        why.add(
+        why.add(words.incidents, part.incidents.iter().map(|mention| incident(mention, language)));
+        let mut decided = Facts::default();
+        decided.add(words.proposed_by, [Value::own(language.member(entry.proposer))]);
+        decided.add(words.consented, members(&entry.consents));
+        decided.add(words.no_objection, members(&not_objecting(standing)));
+        decided.add(
             words.asked_of_members,
             part.measures.iter().map(|sought| match &sought.note {
                 Some(note) => Value::own(language.term("imposes", sought.kind.as_str())).noted(note.as_str()),
                 None => Value::own(language.term("imposes", sought.kind.as_str())),
             }),
         );
-        let mut decided = Facts::default();
-        decided.add(words.proposed_by, [Value::own(language.member(entry.proposer))]);
-        decided.add(words.consented, members(&entry.consents));
-        decided.add(words.no_objection, members(&not_objecting(standing)));
 
         Some(Self {
             id: entry.id.to_string(),
@@ -137,14 +141,14 @@ impl<'a> EntryPage<'a> {
             on_list: language.term("on_list", subject.kind.as_str()).into_owned(),
             listed: language.day(entry.list_time),
             since: last_change_day(standing, site.now).map(|day| language.date(day)).unwrap_or_default(),
-            has_state_in_force: states.iter().any(|state| state.is_in_force),
+            overall: Overall::of(entry, site.now, language),
             states,
             names: subject.names.iter().map(|name| NameRow::new(name, language)).collect(),
             who: who(subject, language),
+            other_lists: other_lists::lines(site.proven, entry, language),
             ties: Ties::new(&frame, &entry.id, &heading.full, site.network.ties(&entry.id)),
             statement: &part.statement_of_case,
             why: why.0,
-            incidents: part.incidents.iter().map(|mention| incident(mention, language)).collect(),
             decided: decided.0,
             events: events(site, entry.history.iter(), language, Some(&entry.id)),
             can_be_compared: can_be_compared(subject),
@@ -154,14 +158,15 @@ impl<'a> EntryPage<'a> {
     }
 }
 
-fn incident(mention: &comity_core::proposal::IncidentMention, language: Language) -> Link {
+fn incident(mention: &comity_core::proposal::IncidentMention, language: Language) -> Value<'_> {
     let path = format!("incident/{}/index.html", attack::key(mention));
-    Link::new(mention.place.clone(), path).noted(incidents::day_and_country(&mention.date, mention.country, language))
+    let when = incidents::day_and_country(&mention.date, mention.country, language);
+    Value::record(mention.place.as_str()).leading_to(path).noted(when)
 }
 
 /// Whether anything distinguishes the subject from others with the same name. The number of a forged document does not.
 fn can_be_compared(subject: &Subject) -> bool {
-    subject.birth_dates.len() + subject.birth_places.len() + subject.nationalities.len() > 0
+    subject.birth_dates.len() + subject.birth_places.len() + subject.nationalities.len() + subject.addresses.len() > 0
         || subject.identifiers.iter().any(|one| !one.is_forged())
 }
 
@@ -213,7 +218,7 @@ fn gender(written: &str, language: Language) -> Value<'_> {
     Value::own(language.term("gender", code))
 }
 
-/// All facts about the subject except its names and links.
+/// All facts about the subject except its names, its links and other lists.
 fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
     let words = language.words();
     let mut facts = Facts::default();
@@ -250,15 +255,6 @@ fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
             facts.add(language.term("craft", part), text.iter().map(|text| Value::record(text.as_str())));
         }
     }
-    let programmes = subject
-        .programmes
-        .iter()
-        .map(|programme| Value::record(format!("{}: {}", programme.authority, programme.code)));
-    let records = subject
-        .source_records
-        .iter()
-        .map(|record| Value::record(record.id.as_str()).noted(language.term("official_list", record.list.as_str())));
-    facts.add(words.other_lists, programmes.chain(records));
     facts.add(words.remarks, subject.notes.iter().map(|note| Value::record(note.as_str())));
     facts.0
 }

@@ -7,7 +7,7 @@ use comity_core::list::PublishedEvent;
 use super::contact::{Addressee, addressees};
 use super::facts::{Fact, Facts, Value};
 use super::frame::{Frame, Link};
-use super::measures::{StateMeasures, by_state};
+use super::measures::{Overall, StateMeasures, by_state};
 use super::paths::entry_path;
 use super::sorted::Site;
 
@@ -23,11 +23,13 @@ pub(crate) struct FormerPage<'a> {
     /// The entry that it was merged into.
     now_at: Option<Link>,
     facts: Vec<Fact<'a>>,
-    /// Whether measures may still be in force. Those of a merged entry are shown on the other entry.
-    has_measures_of_states: bool,
+    /// The reasons that the members gave for the delisting.
+    statement: Option<String>,
+    /// Whether it is neither annulled nor merged, so that its page shows the measures that are still in force.
+    is_delisted: bool,
     /// Those that are in force, or will be.
     states: Vec<StateMeasures<'a>>,
-    has_state_in_force: bool,
+    overall: Overall,
     /// The states whose measures these are.
     addressees: Vec<Addressee>,
 }
@@ -35,21 +37,18 @@ pub(crate) struct FormerPage<'a> {
 impl<'a> FormerPage<'a> {
     pub(crate) fn new(site: &Site<'a>, frame: Frame<'a>, entry: &'a PublicEntry) -> Self {
         let (language, words) = (frame.language, frame.words);
-        let left =
-            entry.history.iter().rev().map(|(_, publication)| publication).find(|publication| {
-                match &publication.event {
-                    PublishedEvent::Delisted { .. } => true,
-                    PublishedEvent::Merged { entry: gone, .. } => *gone == entry.id,
-                    _ => false,
-                }
-            });
+        let left = entry.history.iter().rev().find(|(_, publication)| match &publication.event {
+            PublishedEvent::Delisted { .. } => true,
+            PublishedEvent::Merged { entry: gone, .. } => *gone == entry.id,
+            _ => false,
+        });
         let is_annulled = site.is_annulled(&entry.id);
         let mut facts = Facts::default();
         facts.add(words.listed_since, [Value::own(language.day(entry.list_time))]);
         // The subject of a merged entry did not leave the list.
         let is_merged = matches!(entry.status, PublishedStatus::Merged(_));
         let left_on = if is_merged { language.term("event", "merged") } else { words.left_on.into() };
-        facts.add(left_on, left.map(|publication| Value::own(language.day(publication.list_time))));
+        facts.add(left_on, left.map(|(_, publication)| Value::own(language.day(publication.list_time))));
         let ground = |entry: &PublicEntry| match &entry.status {
             PublishedStatus::Delisted(ground) => Some(Value::own(language.term("ground", ground.as_str()))),
             _ => None,
@@ -69,9 +68,9 @@ impl<'a> FormerPage<'a> {
             }
             _ => (words.left, words.left_note, None),
         };
-        // INVARIANT: no measures are shown for an annulled entry.
-        let has_measures_of_states = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
-        let mut states = if has_measures_of_states { by_state(entry, site.now, language) } else { Vec::new() };
+        // INVARIANT: an annulled entry shows neither measures nor the statement, which could name its subject.
+        let is_delisted = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
+        let mut states = if is_delisted { by_state(entry, site.now, language) } else { Vec::new() };
         for state in &mut states {
             state.measures.retain(|measure| ["now", "later"].contains(&measure.stands));
         }
@@ -89,8 +88,9 @@ impl<'a> FormerPage<'a> {
             note,
             now_at,
             facts: facts.0,
-            has_measures_of_states,
-            has_state_in_force: states.iter().any(|state| state.is_in_force),
+            statement: left.filter(|_| is_delisted).and_then(|(leaf, _)| site.proven.statement(*leaf)),
+            is_delisted,
+            overall: Overall::of(entry, site.now, language),
             states,
             addressees,
             frame,

@@ -56,6 +56,36 @@ pub(crate) fn by_state(entry: &PublicEntry, now: Timestamp, language: Language) 
     states
 }
 
+/// All measures on an entry together. A script in the browser updates what the page says of them.
+pub(crate) struct Overall {
+    /// Whether a member has ever attached one.
+    pub(crate) has_any: bool,
+    /// Whether one is in force.
+    pub(crate) is_in_force: bool,
+    /// When the last one ends or ended, in words. `None` if one has no end, or there is none.
+    pub(crate) end: Option<String>,
+    /// Whether none is in force or still to begin.
+    pub(crate) is_over: bool,
+}
+
+impl Overall {
+    pub(crate) fn of(entry: &PublicEntry, now: Timestamp, language: Language) -> Self {
+        let imposing = || entry.measures.iter().filter(|(_, measure, _)| measure.imposes.iter().any(Measure::is_kind));
+        // A member may record an end after the last day has passed.
+        let ends = imposing().map(|(_, measure, ended)| {
+            let ends = [measure.until.map(|day| (last_day(day), day)), ended.map(|day| (first_day(day), day))];
+            ends.into_iter().flatten().min()
+        });
+        let end = ends.collect::<Option<Vec<_>>>().and_then(|ends| ends.into_iter().max());
+        Self {
+            has_any: !entry.measures.is_empty(),
+            is_in_force: states_in_force(entry, now).next().is_some(),
+            end: end.map(|(_, day)| language.date(day)),
+            is_over: imposing().all(|(_, it, ended)| matches!(it.standing(*ended, now), MeasureStanding::Over(_))),
+        }
+    }
+}
+
 /// The states that have a measure in force on an entry.
 pub(crate) fn states_in_force(entry: &PublicEntry, now: Timestamp) -> impl Iterator<Item = MemberId> {
     let in_force = entry.measures.iter().filter(move |(_, measure, ended)| measure.standing(*ended, now).is_in_force());

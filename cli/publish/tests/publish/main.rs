@@ -5,6 +5,7 @@ mod addresses;
 mod agreement;
 mod attacks;
 mod edges;
+mod entry_page;
 mod folder;
 mod followthemoney;
 mod forged;

@@ -91,7 +91,7 @@ fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
 }
 
 #[test]
-fn an_entry_page_begins_with_who_it_is_and_names_the_states() {
+fn an_entry_page_begins_with_who_and_why_and_names_the_states() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -109,11 +109,11 @@ fn an_entry_page_begins_with_who_it_is_and_names_the_states() {
         "Director of Branch 450",
         "Yes, this person is on this list.",
         "Wrong, or not you?",
+        "Khan Shaykhun",
         "States that have measures in force",
         "Germany",
         "Who it is",
         "Many people share a name",
-        "Khan Shaykhun",
         "What each state has imposed",
     ];
     assert!(order.map(first).is_sorted(), "{main}");

@@ -61,6 +61,8 @@ pub(super) const WORDS: Words = Words {
     listed_since: "Listed on",
     in_force_of: "States that have measures in force",
     none_known: "No measure known here.",
+    all_ended: "All measures known here have ended. End of the last one",
+    none_now: "No measure known here is in force at present.",
     none_known_note: "A state may have measures of which this list does not know.",
     so_since: "Unchanged since",
     judged_at: "“In force” is judged at the last change of the list:",
@@ -99,6 +101,10 @@ pub(super) const WORDS: Words = Words {
     copied: "Copied",
     address: "Address",
     other_lists: "On other lists",
+    other_lists_note: "This is what the members recorded on these days. An authority may have changed or ended its \
+        listing since: see its own list.",
+    recorded_on: "recorded on",
+    united_nations: "United Nations",
     remarks: "Remarks",
 
     network: "Network",
@@ -122,7 +128,8 @@ pub(super) const WORDS: Words = Words {
     wrong: "Wrong, or not you?",
     where_to_write: "Where to ask for a correction",
     wrong_namesake: "Many people share a name. Compare the dates, places and genuine documents above before you take somebody for the subject of this entry.",
-    wrong_nothing: "This entry has nothing but names. A name alone does not show that somebody is meant.",
+    wrong_nothing: "This entry has no date of birth, address or genuine document to compare. A name alone does not \
+        show that somebody is meant.",
     wrong_write: "Whoever is listed, or is taken for somebody who is, may write to these states:",
     wrong_proposer: "It proposed the entry, and can ask the members to correct or delete it.",
     wrong_state: "It took a measure, and decides on it under its own law.",
@@ -136,6 +143,7 @@ pub(super) const WORDS: Words = Words {
     left_note: "This entry was delisted. Its page stays, so that older references lead somewhere.",
     left_measures: "Delisting ends nothing that a state has imposed under its own law.",
     left_on: "Delisted on",
+    left_why: "Why it was delisted",
     ground: "Ground",
     annulled: "Annulled: do not rely on this entry any more",
     annulled_note: "Its text is erased from this list. Whoever holds an older copy should delete it there, too, and look again at what was decided because of it.",
@@ -318,18 +326,6 @@ pub(super) const WORDS: Words = Words {
             ("call_sign", "Call sign"), ("type", "Type"), ("tonnage", "Deadweight"), ("gross_tonnage", "Gross tonnage"), ("flag", "Flag"), ("owner", "Owner"),
         ]),
         ("contact", &[("phone", "Telephone"), ("email", "E-mail"), ("website", "Website")]),
-        ("official_list", &[
-            ("ca-sema", "Canada’s list (SEMA)"),
-            ("eu-fsf", "the European Union’s list"),
-            ("uk-sanctions-list", "the United Kingdom’s list"),
-            ("uk-ofsi-conlist", "the United Kingdom’s list of asset freezes (OFSI)"),
-            ("un-sc", "the United Nations Security Council’s list"),
-            ("au-dfat", "Australia’s list"),
-            ("us-ofac-sdn", "the United States’ SDN list (OFAC)"),
-            ("us-ofac-consolidated", "the United States’ other lists (OFAC)"),
-            ("fr-tresor", "France’s register of asset freezes"),
-            ("ch-seco", "Switzerland’s list (SECO)"),
-        ]),
     ],
 };
 

@@ -61,6 +61,8 @@ pub(super) const WORDS: Words = Words {
     listed_since: "Date d’inscription",
     in_force_of: "États ayant des mesures en vigueur",
     none_known: "Aucune mesure connue ici.",
+    all_ended: "Toutes les mesures connues ici ont pris fin. Fin de la dernière",
+    none_now: "Aucune mesure connue ici n’est actuellement en vigueur.",
     none_known_note: "Un État peut avoir pris des mesures que cette liste ignore.",
     so_since: "Il en est ainsi depuis le",
     judged_at: "La mention « en vigueur » s’apprécie à la dernière modification de la liste :",
@@ -99,6 +101,10 @@ pub(super) const WORDS: Words = Words {
     copied: "Copié",
     address: "Adresse",
     other_lists: "Sur d’autres listes",
+    other_lists_note: "Voici ce que les membres ont consigné à ces dates. Une autorité a pu modifier ou lever son \
+        inscription depuis : consultez sa propre liste.",
+    recorded_on: "consigné le",
+    united_nations: "Nations Unies",
     remarks: "Remarques",
 
     network: "Réseau",
@@ -122,7 +128,8 @@ pub(super) const WORDS: Words = Words {
     wrong: "Une erreur, ou ce n’est pas vous ?",
     where_to_write: "Où demander une correction",
     wrong_namesake: "Beaucoup de personnes portent le même nom. Comparez les dates, les lieux et les documents authentiques ci-dessus avant de prendre quelqu’un pour la personne ou l’entité inscrite.",
-    wrong_nothing: "Cette inscription ne contient que des noms. Un nom seul ne montre pas que quelqu’un est visé.",
+    wrong_nothing: "Cette inscription ne contient ni date de naissance, ni adresse, ni document authentique à \
+        comparer. Un nom seul ne montre pas que quelqu’un est visé.",
     wrong_write: "Toute personne inscrite, ou prise pour une personne inscrite, peut écrire à ces États :",
     wrong_proposer: "Cet État a proposé l’inscription et peut demander aux membres de la corriger ou de la supprimer.",
     wrong_state: "Cet État a pris une mesure et en décide selon son propre droit.",
@@ -136,6 +143,7 @@ pub(super) const WORDS: Words = Words {
     left_note: "Cette inscription a été radiée de la liste. Sa page demeure, afin que les anciennes références mènent quelque part.",
     left_measures: "La radiation ne met fin à rien de ce qu’un État a imposé selon son propre droit.",
     left_on: "Radiée le",
+    left_why: "Motifs de la radiation",
     ground: "Motif",
     annulled: "Annulée : ne vous fondez plus sur cette inscription",
     annulled_note: "Son texte est effacé de cette liste. Quiconque en détient une copie plus ancienne devrait l’y effacer aussi, et réexaminer ce qui a été décidé à cause d’elle.",
@@ -318,18 +326,6 @@ pub(super) const WORDS: Words = Words {
             ("call_sign", "Indicatif d’appel"), ("type", "Type"), ("tonnage", "Port en lourd"), ("gross_tonnage", "Jauge brute"), ("flag", "Pavillon"), ("owner", "Propriétaire"),
         ]),
         ("contact", &[("phone", "Téléphone"), ("email", "Courriel"), ("website", "Site web")]),
-        ("official_list", &[
-            ("ca-sema", "liste du Canada (LMES)"),
-            ("eu-fsf", "liste de l’Union européenne"),
-            ("uk-sanctions-list", "liste du Royaume-Uni"),
-            ("uk-ofsi-conlist", "liste des gels d’avoirs du Royaume-Uni (OFSI)"),
-            ("un-sc", "liste du Conseil de sécurité des Nations Unies"),
-            ("au-dfat", "liste de l’Australie"),
-            ("us-ofac-sdn", "liste SDN des États-Unis (OFAC)"),
-            ("us-ofac-consolidated", "autres listes des États-Unis (OFAC)"),
-            ("fr-tresor", "registre national des gels (France)"),
-            ("ch-seco", "liste de la Suisse (SECO)"),
-        ]),
     ],
 };
 
