@@ -3,6 +3,7 @@
 (() => {
   const SHOWN_MAX = 50;
   const PRINTED_MAX = 1000;
+  const EXCERPT_WORDS = 12;
   const form = document.querySelector("form[role=search]");
   const output = document.querySelector(".search");
   const part = (name) => output.querySelector(`[data-${name}]`);
@@ -119,19 +120,25 @@
     const thing = (path, notes, isListed, names, numbers, others, born) => ({
       path, isListed, born, names,
       typedNumbers: numbers,
-      title: names[0],
+      title: names[0] ?? numbers[0],
       notes: notes.filter((note) => note),
       words: [...new Set(names.flatMap(wordsOfName))],
       numbers: numbers.map(joined),
       wholes: names.map(joined),
       others: others.flatMap(wordsOfOthers),
     });
-    const standings = [form.dataset.left, "", form.dataset.merged];
+    const standings = [form.dataset.left, "", form.dataset.merged, form.dataset.annulled, form.dataset.withheld];
+    const paragraphs = {};
+    for (const [text, ids] of Object.entries(comityIndex.reasons)) {
+      for (const id of ids) (paragraphs[id] ??= []).push(text);
+    }
     things = entries.map(([id, standing, names, numbers, countries, states, attacks, born, positions]) => {
-      const notes = [id, standings[standing], ...born.slice(0, 3).map(written), ...countries.slice(0, 3).map((code) => regions[code]?.[language])];
+      const notes = [names.length > 0 && id, standings[standing],
+        ...born.slice(0, 3).map(written), ...countries.slice(0, 3).map((code) => regions[code]?.[language])];
       const others = [...told(countries), ...told(states), ...attacks.flatMap((at) => [places[at], incidents[at][2]]), ...born.map(written)];
       const entry = thing(`entry/${id}.html`, notes, standing === 1 ? 1 : 0, names, [id, ...numbers], others, born);
       const details = [...positions.map((text) => [form.dataset.function, text]), ...attacks.map((at) => [form.dataset.incident, places[at]])];
+      entry.paragraphs = paragraphs[id];
       return Object.assign(entry, { forged: forged[id]?.map(joined), positions: positions.flatMap(wordsOfOthers), details });
     });
     for (const [page, place, day, country, agents] of incidents) {
@@ -167,6 +174,34 @@
     if (thing.positions?.includes(word)) return 4;
     if (thing.others.some((known) => known.startsWith(word))) return 3;
     return word.length > 3 && thing.positions?.some((known) => known.startsWith(word)) ? 1.5 : 0;
+  };
+
+  // The words of a text without the s of a plural, each between spaces.
+  const stem = remembered((run) => words(run).map((word) => `${word.replace(/(?<=...)s$/, "")} `).join(""));
+  const stems = (text) => ` ${text.split(/[\s'’]+/).map(stem).join("")}`;
+  const stemsOfParagraph = remembered(stems);
+  // The part of a paragraph around the first place that has these stems.
+  const excerpt = (paragraph, wanted) => {
+    const runs = paragraph.split(/\s+/);
+    const has = (from, to) => stems(runs.slice(Math.max(0, from), to).join(" ")).includes(wanted);
+    const at = Math.max(0, runs.findIndex((_, last) => has(last - EXCERPT_WORDS, last + 1)));
+    const [from, to] = [Math.max(0, at - EXCERPT_WORDS), at + EXCERPT_WORDS];
+    return `${from > 0 ? "… " : ""}${runs.slice(from, to).join(" ")}${to < runs.length ? " …" : ""}`;
+  };
+
+  // The entries with the words in their reasons, first those that have them in a row. A word may be in a name instead.
+  const findInReasons = (text, candidates) => {
+    // A longer word also counts as the beginning of one.
+    const pattern = (typed) => (typed.length > 3 ? ` ${typed}` : ` ${typed} `);
+    const phrase = stems(text).trim();
+    const patterns = phrase.split(" ").map(pattern);
+    const found = candidates.flatMap((thing) => {
+      const having = (wanted) => thing.paragraphs?.find((paragraph) => stemsOfParagraph(paragraph).includes(wanted));
+      const first = phrase && [pattern(phrase), ...patterns].find(having);
+      if (!first || !patterns.every((it) => having(it) || stems(thing.names.join(" ")).includes(it))) return [];
+      return [[first === pattern(phrase) ? 2 : 1, thing, () => [[form.dataset.reasons, excerpt(having(first), first)]]]];
+    });
+    return found.sort(([a], [b]) => b - a);
   };
 
   // A score below 1: only some of the words fit.
@@ -228,7 +263,10 @@
     };
     const found = things.map((thing) => [score(thing), thing, reasons]).filter(([fit]) => fit);
     // Where two fit as well, they stay in the order of the index.
-    return found.sort(([a, first], [b, second]) => isPartial(a) - isPartial(b) || b + second.isListed - a - first.isListed);
+    found.sort(([a, first], [b, second]) => isPartial(a) - isPartial(b) || b + second.isListed - a - first.isListed);
+    // Reasons can name somebody else, so they come last.
+    const shown = new Set(found.map(([, thing]) => thing));
+    return [...found, ...findInReasons(text, things.filter((thing) => !shown.has(thing)))];
   };
 
   // Whether the number of one of its forged documents was typed, or a part of one that is not the whole of another number.
@@ -295,7 +333,11 @@
   part("print").addEventListener("click", () => print());
   addEventListener("beforeprint", () => show(PRINTED_MAX));
   addEventListener("afterprint", () => show());
-  form.addEventListener("submit", (event) => event.preventDefault());
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    read();
+    show();
+  });
   form.hidden = false;
   // After the browser has restored or emptied the field itself.
   addEventListener("pageshow", () => setTimeout(() => {

@@ -299,7 +299,7 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "1e8e6880b8665603c8dcd43268682dedf50babcd5bef5fb828a2ac3e63dfe73c");
+        let pinned = (Edition::Eighth, "b40121b3bc98c6e51f2593214f641866cea75a7c7767c1ee6de3e7f4e53882d9");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

@@ -78,7 +78,7 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     coalition.merge(&double, &ada);
     let mut ship = person("Sea Star");
     ship["subject"]["identifiers"][0] = json!({"kind": "imo_number", "value": "9074729"});
-    ship["statement_of_case"] = "In English.\nبالعربية عن SSRC منذ 2013.".into();
+    ship["statement_of_case"] = "It carried barrel bombs for Amjad Abbas.\nبالعربية عن SSRC منذ 2013.".into();
     let ship = coalition.list(&ship);
     coalition.attach_so("DE", &ship, "DE-2", |measure| measure.until = "2098".parse().ok());
     coalition.publish_site(folder.path());
@@ -116,6 +116,18 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     }
 
     assert_spellings_and_births_are_found(browser);
+    let by_button = SEARCH.replace("input.dispatchEvent(new Event(\"input\"))", "input.nextElementSibling.click()");
+    for (text, entry, wanted) in [
+        ("Barrel bomb", &ship, "In the reasons: It carried barrel bombs"),
+        ("star bombs", &ship, "In the reasons"),
+        ("منذ 2013", &ship, "In the reasons"),
+        (&wrong.to_string(), &wrong, "Annulled: do not rely"),
+    ] {
+        browser.open(&format!("{from_server}/en/index.html")).unwrap();
+        let found = browser.find(&by_button.replace("TEXT", &json!(text).to_string())).unwrap();
+        assert_eq!(found["pages"][0], format!("entry/{entry}.html"), "{text}: {found}");
+        assert!(found["first"].to_string().contains(wanted) && found["errors"] == json!([]), "{text}: {found}");
+    }
 
     // An Arabic paragraph after an English one ends on the left.
     browser.open(&format!("{from_disk}/en/entry/{ship}.html")).unwrap();

@@ -1,9 +1,11 @@
-//! The search index for browsers: names, numbers, positions, countries, states and incidents, as a script that sets one variable.
+//! The search index for browsers, as a script that sets one variable: names, numbers, positions, countries, states,
+//! incidents and reasons.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::attack;
 use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::EntryId;
 use comity_core::subject::NameKind;
 use serde::Serialize;
 
@@ -21,6 +23,8 @@ struct Index<'a> {
     entries: Vec<Row<'a>>,
     /// The numbers of forged documents, by entry.
     forged: BTreeMap<String, Vec<&'a str>>,
+    /// Each paragraph of the listed entries' reasons, with the entries that have it. A cohort shares most of its text.
+    reasons: BTreeMap<&'a str, BTreeSet<&'a EntryId>>,
     /// Page, place, day, country, agents.
     incidents: Vec<(&'a str, &'a str, String, &'static str, &'a BTreeSet<&'a str>)>,
     /// The names of the countries in the index, in each language.
@@ -33,6 +37,8 @@ struct Index<'a> {
 const LEFT: u8 = 0;
 const LISTED: u8 = 1;
 const MERGED: u8 = 2;
+const ANNULLED: u8 = 3;
+const WITHHELD: u8 = 4;
 
 /// Number, status, names with the primary one first, identifiers, countries, states with a measure in force, positions
 /// in `incidents`, dates of birth, and the subject's positions.
@@ -52,9 +58,7 @@ struct Row<'a>(
 pub(crate) fn index(site: &Site<'_>) -> String {
     let named = || site.incidents.iter().filter(|(_, (incident, _))| !incident.listed.is_empty());
     let places: BTreeMap<&str, usize> = named().map(|(name, _)| name.as_str()).zip(0..).collect();
-    // INVARIANT: annulled entries are not in the index.
-    let found = site.proven.list().list.entries().filter(|entry| !site.is_annulled(&entry.id));
-    let entries: Vec<Row<'_>> = found.filter_map(|entry| row(site, entry, &places)).collect();
+    let entries: Vec<Row<'_>> = site.entries.iter().filter_map(|entry| row(site, entry, &places)).collect();
     let incidents = named().map(|(name, (incident, _))| {
         let country = incident.country.map_or("", |country| country.as_str());
         (name.as_str(), incident.place.as_str(), incident.date.to_string(), country, &incident.agents)
@@ -71,10 +75,27 @@ pub(crate) fn index(site: &Site<'_>) -> String {
     let regions = codes.into_iter().map(|code| (code.to_owned(), region(code))).collect();
     let list = site.proven.list();
     let position = (list.size, list.root.to_string(), Language::ALL.map(|language| language.instant(site.now)));
-    let index =
-        Index { position, entries, forged: forged_numbers(site), incidents, regions, letters: letters.collect() };
+    let index = Index {
+        position,
+        entries,
+        forged: forged_numbers(site),
+        reasons: reasons(site),
+        incidents,
+        regions,
+        letters: letters.collect(),
+    };
     // INVARIANT: this cannot fail, because all keys are strings.
     format!("var comityIndex = {};\n", serde_json::to_string(&index).unwrap_or_default())
+}
+
+fn reasons<'a>(site: &Site<'a>) -> BTreeMap<&'a str, BTreeSet<&'a EntryId>> {
+    let mut reasons: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for entry in site.entries.iter().filter(|entry| entry.status == PublishedStatus::Listed) {
+        for paragraph in entry.public_part.iter().flat_map(|part| part.statement_of_case.split("\n\n")) {
+            reasons.entry(paragraph).or_default().insert(&entry.id);
+        }
+    }
+    reasons
 }
 
 fn forged_numbers<'a>(site: &Site<'a>) -> BTreeMap<String, Vec<&'a str>> {
@@ -87,14 +108,21 @@ fn forged_numbers<'a>(site: &Site<'a>) -> BTreeMap<String, Vec<&'a str>> {
     of_entries.collect()
 }
 
-fn row<'a>(site: &Site<'_>, entry: &'a PublicEntry, places: &BTreeMap<&str, usize>) -> Option<Row<'a>> {
-    let part = entry.public_part.as_ref()?;
-    let subject = &part.subject;
+fn row<'a>(site: &Site<'a>, entry: &'a PublicEntry, places: &BTreeMap<&str, usize>) -> Option<Row<'a>> {
     let id = entry.id.to_string();
     if entry.status != PublishedStatus::Listed {
-        let standing = if matches!(entry.status, PublishedStatus::Merged(_)) { MERGED } else { LEFT };
-        return Some(Row(id, standing, vec![subject.primary_name()], vec![], vec![], vec![], vec![], vec![], &[]));
+        let standing = match entry.status {
+            _ if site.proven.list().list.is_withheld(&entry.id) => WITHHELD,
+            _ if site.is_annulled(&entry.id) => ANNULLED,
+            PublishedStatus::Merged(_) => MERGED,
+            _ => LEFT,
+        };
+        // INVARIANT: an annulled entry has only its number.
+        let names = Vec::from_iter(site.name_of(&entry.id));
+        return Some(Row(id, standing, names, vec![], vec![], vec![], vec![], vec![], &[]));
     }
+    let part = entry.public_part.as_ref()?;
+    let subject = &part.subject;
     let others = subject.names.iter().filter(|name| name.kind != NameKind::Primary).map(|name| name.full.as_str());
     let states: BTreeSet<String> = states_in_force(entry, site.now).map(|member| member.to_string()).collect();
     Some(Row(

@@ -39,7 +39,10 @@ fn former_entries_keep_their_pages_and_annulled_names_are_erased() {
         assert!(!String::from_utf8_lossy(bytes).contains("Wrongly"), "{path} still names who was annulled");
     }
     let index = text(&files, "assets/index.js");
-    assert!(index.contains("Former") && !index.contains(&wrong.to_string()) && !index.contains(&alias.to_string()));
+    assert!(index.contains("Former") && !index.contains("What Former did"));
+    for annulled in [&wrong, &alias] {
+        assert!(index.contains(&format!("[\"{annulled}\",3,[],[],[],[],[],[],[]]")), "{annulled}");
+    }
 }
 
 /// Links stay valid: the page says that it has no entries.

@@ -47,6 +47,8 @@ fn the_name_leaves_a_folder_whose_position_stays() {
     };
     let before = publish(agreed.export(Depth::Public)).unwrap();
     assert!(files_with("orlante") > 10);
+    // The search has a label for this status in any folder.
+    let with_label = files_with("withheld");
 
     let index = publish(export(&now, &agreed)).unwrap();
     assert_eq!((index.size, index.withheld.as_slice(), index.counts.entries), (before.size, annulled.as_slice(), 1));
@@ -60,7 +62,7 @@ fn the_name_leaves_a_folder_whose_position_stays() {
 
     let index = publish(now.export(Depth::Public)).unwrap();
     assert_eq!((index.withheld.len(), index.deltas[1].deleted, now.problem(&dir)), (0, 2, None));
-    assert_eq!((files_with("orlante"), files_with("withheld")), (0, 0));
+    assert_eq!((files_with("orlante"), files_with("withheld")), (0, with_label));
 }
 
 #[test]

@@ -21,7 +21,8 @@ pub(super) const WORDS: Words = Words {
     private: "This site sets no cookie and loads nothing from any other.",
 
     intro: "The people, organisations, vessels and aircraft that the member states have jointly designated for their involvement in chemical attacks, and what each state has imposed on them.",
-    search_label: "Name, number, function, country, attack or chemical agent",
+    search_label: "Name, number, function, country, attack, chemical agent or words of the reasons",
+    search_button: "Search",
     search_forged: "this number is that of a forged document",
     search_hint: "In any script and spelling. Add a year of birth to put those first who have it. A number may be that of a passport, a vessel or an entry.",
     search_private: "The search runs on your own device. Nobody learns what you look for.",
@@ -31,6 +32,7 @@ pub(super) const WORDS: Words = Words {
     search_partly: "only some of the words fit",
     search_nothing: "Nothing on this list matches. That does not prove that no state has a measure: the name may be written in another way, and states impose measures that are not on this list.",
     search_matched: "Matches",
+    search_reasons: "In the reasons",
     search_approximately: "Matches only approximately",
     search_query: "Searched for",
     search_time: "Searched at, by this device’s clock",

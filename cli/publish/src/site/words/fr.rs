@@ -21,7 +21,8 @@ pub(super) const WORDS: Words = Words {
     private: "Ce site ne dépose aucun cookie et ne charge rien depuis un autre.",
 
     intro: "Les personnes, organisations, navires et aéronefs que les États membres ont inscrits ensemble pour leur rôle dans des attaques chimiques, et ce que chaque État leur a imposé.",
-    search_label: "Nom, numéro, fonction, pays, attaque ou agent chimique",
+    search_label: "Nom, numéro, fonction, pays, attaque, agent chimique ou mots des motifs",
+    search_button: "Rechercher",
     search_forged: "ce numéro est celui d’un faux document",
     search_hint: "Dans toute écriture et toute orthographe. Ajoutez une année de naissance pour voir d’abord les personnes nées cette année-là. Un numéro peut être celui d’un passeport, d’un navire ou d’une inscription.",
     search_private: "La recherche se fait sur votre propre appareil. Personne n’apprend ce que vous cherchez.",
@@ -31,6 +32,7 @@ pub(super) const WORDS: Words = Words {
     search_partly: "seuls certains mots correspondent",
     search_nothing: "Rien ne correspond sur cette liste. Cela ne prouve pas qu’aucun État n’a pris de mesure : le nom peut s’écrire autrement, et des États prennent des mesures qui ne figurent pas sur cette liste.",
     search_matched: "Correspond à",
+    search_reasons: "Dans les motifs",
     search_approximately: "Ne correspond qu’approximativement à",
     search_query: "Recherche effectuée",
     search_time: "Date de la recherche, selon cet appareil",

@@ -25,6 +25,7 @@ pub(crate) struct Words {
     // The first page.
     pub(crate) intro: &'static str,
     pub(crate) search_label: &'static str,
+    pub(crate) search_button: &'static str,
     pub(crate) search_forged: &'static str,
     pub(crate) search_hint: &'static str,
     pub(crate) search_private: &'static str,
@@ -34,6 +35,7 @@ pub(crate) struct Words {
     pub(crate) search_partly: &'static str,
     pub(crate) search_nothing: &'static str,
     pub(crate) search_matched: &'static str,
+    pub(crate) search_reasons: &'static str,
     pub(crate) search_approximately: &'static str,
     pub(crate) search_query: &'static str,
     pub(crate) search_time: &'static str,
