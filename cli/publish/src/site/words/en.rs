@@ -193,10 +193,15 @@ pub(super) const WORDS: Words = Words {
     stable: "Links that last",
     stable_note: "An entry’s number is never given to another. Its page keeps its address, even after it is delisted:",
 
-    check_note: "You need not trust whoever runs this site. The members signed the list, and their signatures are in proof.json. You need one more thing, the genesis file of the federation: ask a member state for it, and do not take it from here.",
+    check_note: "You need not trust whoever runs this site. The members signed the list, and their signatures are in \
+        proof.json. You need two more things: the genesis file of the federation, and the digest of a member’s own \
+        copy of the list. Without the digest, a few founding members could forge a list for you. Ask a member state \
+        for both, and take neither from here.",
     with_comity: "With comity",
     with_comity_steps: &[
         "Ask a member state for genesis.json and for comity. The program is free software (Apache 2.0): you may have its source code, too.",
+        "Ask it for its digest, too, as the file genesis.json.start. Keep that beside genesis.json, where the \
+            command finds it. If you get the digest as text, add it to the command with the option --compared.",
         "Copy the whole folder of this site to your machine, under the name list. Or download proof.json alone, name it in place of ./list, and leave out the last option: that proves the entries, but no other file or page.",
         "Run the command below. “PROVEN” means that the members agreed on this list, and that every file and page here says what they agreed on. If it says that the pages are not proven, do not rely on them: ask a member state for the version of comity that published them, or for a newer copy.",
     ],

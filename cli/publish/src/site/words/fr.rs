@@ -193,10 +193,16 @@ pub(super) const WORDS: Words = Words {
     stable: "Des liens durables",
     stable_note: "Le numéro d’une inscription n’est jamais attribué à une autre. Sa page garde son adresse, même après le retrait de la liste :",
 
-    check_note: "Il n’est pas nécessaire de faire confiance à qui exploite ce site. Les membres ont signé la liste, et leurs signatures se trouvent dans proof.json. Il vous faut encore le fichier genesis de la fédération : demandez-le à un État membre, ne le prenez pas ici.",
+    check_note: "Il n’est pas nécessaire de faire confiance à qui exploite ce site. Les membres ont signé la liste, \
+        et leurs signatures se trouvent dans proof.json. Il vous faut encore le fichier genesis de la fédération, et \
+        l’empreinte (digest) de la liste que détient un membre. Sans cette empreinte, quelques membres fondateurs \
+        pourraient vous présenter une fausse liste. Demandez les deux à un État membre, ne les prenez pas ici.",
     with_comity: "Avec comity",
     with_comity_steps: &[
         "Demandez à un État membre le fichier genesis.json et le programme comity. C’est un logiciel libre (Apache 2.0) : vous pouvez aussi en obtenir le code source.",
+        "Demandez-lui aussi son empreinte, sous la forme du fichier genesis.json.start. Placez-le à côté de \
+            genesis.json, où la commande le trouvera. Si vous recevez l’empreinte sous forme de texte, ajoutez-la à \
+            la commande avec l’option --compared.",
         "Copiez le dossier entier de ce site sur votre machine, sous le nom list. Ou téléchargez seulement proof.json, indiquez-le à la place de ./list et omettez la dernière option : cela prouve les inscriptions, mais aucun autre fichier ni aucune page.",
         "Exécutez la commande ci-dessous. « PROVEN » signifie que les membres ont approuvé cette liste, et que chaque fichier et chaque page dit ce qu’ils ont approuvé. Si la commande répond que les pages ne sont pas prouvées, ne vous y fiez pas : demandez à un État membre la version de comity qui les a publiées, ou une copie plus récente.",
     ],
