@@ -1,5 +1,6 @@
 //! `comity list`: the agreed list, its history, and its proof.
 
+mod attacks;
 mod catalog;
 mod chosen;
 mod delist;
@@ -76,6 +77,12 @@ pub(crate) enum ListCommand {
         after_long_help = "Examples:\n  comity list network CW-2026-0001 --steps 2\n  comity list network CW-2026-0001 --from list.json --genesis genesis.json --dot > network.dot"
     )]
     Network(network::NetworkOptions),
+    /// List the attacks that listed entries name, by date
+    ///
+    /// Write an attack in a draft as it stands here, so that the list shows it as one. If one attack has two rows,
+    /// amend the entries of one of them. With -o json, all entries are named.
+    #[command(after_long_help = "Examples:\n  comity list attacks")]
+    Attacks,
     /// Print a catalog from which yente loads a published folder; needs no node
     ///
     /// Save it outside the folder, and print it again after each publication. This does not verify the folder.
@@ -249,6 +256,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         }
         ListCommand::History { entry } => history::run(session, &entry).await,
         ListCommand::Network(options) => network::run(session, options).await,
+        ListCommand::Attacks => attacks::run(session).await,
         ListCommand::Catalog(options) => catalog::run(session, &options),
         ListCommand::Status => status(session).await,
         ListCommand::Diff { a, b, genesis, exit_code } => diff::run(session, &a, &b, genesis, exit_code).await,

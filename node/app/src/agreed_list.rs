@@ -17,6 +17,7 @@ use std::collections::BTreeSet;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::{Agreed, Cosigner};
+use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
 use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId};
@@ -193,7 +194,16 @@ impl AgreedList {
     /// The list's storage cannot be read.
     #[boxed]
     pub async fn network(&self) -> Result<std::sync::Arc<Network>, AppError> {
-        Ok(self.network.get(&self.consensus).await?)
+        Ok(self.network.get(&self.consensus).await?.0)
+    }
+
+    /// The attacks that listed entries name.
+    ///
+    /// # Errors
+    /// The list's storage cannot be read.
+    #[boxed]
+    pub async fn attacks(&self) -> Result<std::sync::Arc<KnownAttacks>, AppError> {
+        Ok(self.network.get(&self.consensus).await?.1)
     }
 
     #[boxed]

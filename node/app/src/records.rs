@@ -6,6 +6,7 @@ mod amended;
 mod annulled;
 pub(crate) mod approval_basis;
 mod arrivals;
+mod cautions;
 mod clearances;
 mod conditions;
 pub(crate) mod custody;

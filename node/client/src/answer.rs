@@ -7,6 +7,7 @@ mod access_level;
 mod access_log;
 mod acknowledged;
 mod approval;
+mod attack;
 mod ballot;
 mod case;
 mod consequences;
@@ -54,6 +55,7 @@ pub use self::access_level::AccessLevel;
 pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
 pub use self::acknowledged::{AcknowledgeError, Acknowledged, AcknowledgedBallot};
 pub use self::approval::{Approval, ApprovalFilter, ApprovalSet, ApprovalState, ListedAlready};
+pub use self::attack::ListedAttack;
 pub use self::ballot::next::Next;
 pub use self::ballot::{
     Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,

@@ -154,6 +154,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ListService/GetListStatus", EVERYBODY, ["viewed the status of the agreed list", "consultation du statut de la liste commune"]).routine().needs_list().reads_list(),
     Rpc::for_people("ListService/ExportList", EVERYBODY, ["exported the agreed list", "exportation de la liste commune"]).needs_list().reads_list().stream(),
     Rpc::for_people("ListService/ListPublications", EVERYBODY, ["viewed the history of the agreed list", "consultation de l’historique de la liste commune"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/ListAttacks", EVERYBODY,
+        ["listed the attacks on the agreed list", "consultation des attaques de la liste commune"]).needs_list(),
     Rpc::for_people("ListService/WatchList", EVERYBODY, ["followed the agreed list", "suivi de la liste commune"]).needs_list().stream(),
     Rpc::for_people("ListService/AttachMeasure", OPERATORS, ["requested a measure", "demande de mesure"]).needs_list().repeatable(),
     Rpc::for_people("ListService/EndMeasure", OPERATORS, ["asked to end a measure", "demande de levée d’une mesure"]).needs_list().repeatable(),

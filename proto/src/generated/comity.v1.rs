@@ -6034,6 +6034,41 @@ pub struct ListPublicationsResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListAttacksRequest {
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListAttacksResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub attacks: ::prost::alloc::vec::Vec<Attack>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+/// An attack as the first entry that names it writes it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Attack {
+    /// The name of its public page, such as 2017-04-04-sy-khan-shaykhun.
+    #[prost(string, tag = "1")]
+    pub key: ::prost::alloc::string::String,
+    /// A date or a range, as in documents.
+    #[prost(string, tag = "2")]
+    pub date: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub place: ::prost::alloc::string::String,
+    /// Empty if none is given.
+    #[prost(string, tag = "4")]
+    pub country: ::prost::alloc::string::String,
+    /// Empty if none is given.
+    #[prost(string, tag = "5")]
+    pub agent: ::prost::alloc::string::String,
+    /// The listed entries that name it.
+    #[prost(string, repeated, tag = "6")]
+    pub entries: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchListRequest {
     /// The first leaf to return.
@@ -6291,6 +6326,31 @@ pub mod list_service_client {
                 .insert(GrpcMethod::new("comity.v1.ListService", "ListPublications"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The attacks that listed entries name, the oldest first, as far as this node has the list.
+        pub async fn list_attacks(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListAttacksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAttacksResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ListAttacks",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ListAttacks"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
         /// interruption, continue with the leaf after the last one received.
         pub async fn watch_list(
@@ -6430,6 +6490,14 @@ pub mod list_service_server {
             request: tonic::Request<super::ListPublicationsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListPublicationsResponse>,
+            tonic::Status,
+        >;
+        /// The attacks that listed entries name, the oldest first, as far as this node has the list.
+        async fn list_attacks(
+            &self,
+            request: tonic::Request<super::ListAttacksRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListAttacksResponse>,
             tonic::Status,
         >;
         /// Server streaming response type for the WatchList method.
@@ -6748,6 +6816,51 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPublicationsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ListAttacks" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListAttacksSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::ListAttacksRequest>
+                    for ListAttacksSvc<T> {
+                        type Response = super::ListAttacksResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListAttacksRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::list_attacks(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListAttacksSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

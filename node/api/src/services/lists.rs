@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_app::{EntriesAmong, EntryView, ListWatch};
 use comity_core::access::Touched;
+use comity_core::attack::Attack;
 use comity_core::list::EntryId;
 use comity_core::network::Tie;
 use comity_core::{Cause, FieldProblem};
@@ -52,6 +53,17 @@ fn tie(Tie { relation, end }: &Tie) -> v1::Tie {
         entry: end.entry.as_ref().map(ToString::to_string).unwrap_or_default(),
         name: end.name.clone(),
         status: end.status.as_str().to_owned(),
+    }
+}
+
+fn attack((key, Attack { mention, entries }): (&str, &Attack)) -> v1::Attack {
+    v1::Attack {
+        key: key.to_owned(),
+        date: mention.date.to_string(),
+        place: mention.place.clone(),
+        country: mention.country.map(|country| country.to_string()).unwrap_or_default(),
+        agent: mention.agent.clone().unwrap_or_default(),
+        entries: entries.iter().map(ToString::to_string).collect(),
     }
 }
 
@@ -167,6 +179,21 @@ impl v1::list_service_server::ListService for Lists {
         found.truncate(size);
         let publications = found.into_iter().map(convert::publication).collect();
         Ok(Response::new(v1::ListPublicationsResponse { publications, next_page_token }))
+    }
+
+    async fn list_attacks(
+        &self,
+        request: Request<v1::ListAttacksRequest>,
+    ) -> Result<Response<v1::ListAttacksResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let request = request.into_inner();
+        let size = convert::page_size(request.page_size)?;
+        scope.touch(Touched::resource("list"));
+        let known = self.node.agreed_list.attacks().await.map_err(status::of)?;
+        let mut rest = known.iter().skip_while(|(key, _)| *key < request.page_token.as_str());
+        let attacks = rest.by_ref().take(size).map(attack).collect();
+        let next_page_token = rest.next().map(|(key, _)| key.to_owned()).unwrap_or_default();
+        Ok(Response::new(v1::ListAttacksResponse { attacks, next_page_token }))
     }
 
     type WatchListStream = Answers<v1::WatchListResponse>;

@@ -73,10 +73,10 @@ impl Records {
         Ok(convert::record(found, true))
     }
 
-    /// A version that a call has stored, with the warnings about its links.
+    /// A version that a call has stored, with the warnings about its links and attacks.
     async fn stored(&self, author: &SpiffeId, own: comity_app::OwnRecord) -> Result<v1::Record, Status> {
         self.node.records.note_unknown_entries(author, &own.row).await.map_err(status::of)?;
-        let cautions = convert::cautions(self.node.records.unknown_entries(&own.row.document));
+        let cautions = convert::cautions(self.node.records.cautions(&own.row).await.map_err(status::of)?);
         Ok(v1::Record { cautions, ..convert::own_record(own, true) })
     }
 
@@ -201,12 +201,12 @@ impl v1::record_service_server::RecordService for Records {
             amends = self.node.records.amended(id).await.map_err(status::of)?;
             outdated = self.node.records.amended_since(id).await.map_err(status::of)?;
         }
-        let unknown = match &view {
-            RecordView::Own(own) => self.node.records.unknown_entries(&own.row.document),
+        let of_text = match &view {
+            RecordView::Own(own) => self.node.records.cautions(&own.row).await.map_err(status::of)?,
             RecordView::Received(_) => Vec::new(),
         };
         let conditions = self.node.records.conditions(&caller.peer.id, id).await.map_err(status::of)?;
-        let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(unknown));
+        let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(of_text));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
         Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view, true) }))
     }

@@ -1,13 +1,14 @@
-//! The links between entries in memory, so that each text is read once.
+//! The links and the attacks of all entries in memory, so that each text is read once.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
 use comity_consensus::Consensus;
+use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Entry, EntryStatus, ListState};
 use comity_core::network::{LinkedText, Network, Standing};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{IncidentMention, PublicPart};
 use tokio::sync::Mutex;
 
 use crate::error::InternalError;
@@ -21,12 +22,19 @@ pub(super) struct KeptNetwork(Mutex<Kept>);
 struct Kept {
     /// The size of the public log that it is of. `None` if a text had not arrived.
     size: Option<u64>,
-    texts: HashMap<Hex32, Arc<LinkedText>>,
+    texts: HashMap<Hex32, KeptText>,
     network: Arc<Network>,
+    attacks: Arc<KnownAttacks>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct KeptText {
+    links: Arc<LinkedText>,
+    incidents: Arc<[IncidentMention]>,
 }
 
 impl KeptNetwork {
-    pub(super) async fn get(&self, consensus: &Consensus) -> Result<Arc<Network>, InternalError> {
+    pub(super) async fn get(&self, consensus: &Consensus) -> Result<(Arc<Network>, Arc<KnownAttacks>), InternalError> {
         let mut kept = self.0.lock().await;
         let newer = consensus.read(|list| {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
@@ -37,22 +45,31 @@ impl KeptNetwork {
             let (mut texts, mut missing) = (HashMap::new(), Vec::new());
             for (.., digest) in entries.iter().filter(|(_, standing, _)| *standing != Standing::Annulled) {
                 match kept.texts.get(digest) {
-                    Some(text) => texts.extend([(*digest, Arc::clone(text))]),
+                    Some(text) => texts.extend([(*digest, text.clone())]),
                     None => missing.push(*digest),
                 }
             }
             for step in missing.chunks(TEXTS_PER_STEP) {
                 for (digest, text) in consensus.public_texts(step).await.map_err(InternalError::List)? {
-                    let text = PublicPart::from_json(&text.bytes).map(|part| LinkedText::of(&part.subject));
+                    let text = PublicPart::from_json(&text.bytes).map(|part| KeptText {
+                        links: LinkedText::of(&part.subject),
+                        incidents: part.incidents.into(),
+                    });
                     texts.insert(digest, text.unwrap_or_default());
                 }
             }
-            let with_text = |(id, standing, digest)| (id, standing, texts.get(&digest).cloned().unwrap_or_default());
-            let network = Arc::new(Network::new(entries.into_iter().map(with_text)));
-            *kept =
-                Kept { size: missing.iter().all(|digest| texts.contains_key(digest)).then_some(size), texts, network };
+            let (mut linked, mut attacks) = (Vec::new(), KnownAttacks::default());
+            for (id, standing, digest) in entries {
+                let text = texts.get(&digest).cloned().unwrap_or_default();
+                if standing == Standing::Listed {
+                    attacks.add(Some(&id), &text.incidents);
+                }
+                linked.push((id, standing, text.links));
+            }
+            let size = missing.iter().all(|digest| texts.contains_key(digest)).then_some(size);
+            *kept = Kept { size, texts, network: Arc::new(Network::new(linked)), attacks: Arc::new(attacks) };
         }
-        Ok(Arc::clone(&kept.network))
+        Ok((Arc::clone(&kept.network), Arc::clone(&kept.attacks)))
     }
 }
 

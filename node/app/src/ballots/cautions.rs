@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
+use comity_core::attack::KnownAttacks;
 use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Mention, Profile};
@@ -62,6 +63,7 @@ impl Ballots {
     ) -> Result<Vec<Vec<Attention>>, AppError> {
         let supported = Vec::from_iter(commands.iter().map(|(action, part)| self.supported_by(action).zip(*part)));
         let mut found = self.undone_by(reader, &supported).await?;
+        self.add_other_spellings(&supported, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
         if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
             for (approval, item) in self.waiting_measures().await? {
@@ -85,6 +87,30 @@ impl Ballots {
             }
         }
         Ok(found)
+    }
+
+    /// Warns of the attacks that a text may spell in another way than the list, or than another of these texts.
+    async fn add_other_spellings(
+        &self,
+        motions: &[Option<(Motion, &PublicPart)>],
+        found: &mut [Vec<Attention>],
+    ) -> Result<(), AppError> {
+        let texts = Vec::from_iter(motions.iter().zip(found).filter_map(|(motion, found)| {
+            match motion.as_ref().filter(|(_, part)| !part.incidents.is_empty())? {
+                (Motion::List { .. }, part) => Some((&part.incidents, None, found)),
+                (Motion::Amend { entry, .. }, part) => Some((&part.incidents, Some(entry), found)),
+                _ => None,
+            }
+        }));
+        if texts.is_empty() {
+            return Ok(());
+        }
+        let mut known = KnownAttacks::clone(&*self.agreed_list.attacks().await?);
+        texts.iter().for_each(|(mentions, ..)| known.add(None, mentions));
+        for (mentions, amends, found) in texts {
+            found.extend(known.other_spellings(mentions, amends));
+        }
+        Ok(())
     }
 
     /// The motion that a command tables or votes for.

@@ -247,3 +247,23 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     let vote = node.ballots.ask_vote(&author, &ballot, Choice::No, reason, false).await;
     assert_eq!(request(&node, vote).await.1, [Attention::NamesSubject]);
 }
+
+#[tokio::test]
+async fn another_spelling_of_an_attack_is_a_caution_as_long_as_a_listed_entry_has_the_first() {
+    let node = TestNode::with_rules(3).await;
+    let attacker = async |name, place| {
+        let mut text: Value = serde_json::from_slice(&document(&[name], None)).unwrap();
+        text["incidents"] = json!([{"date": "2018-04-07", "place": place, "country": "SY"}]);
+        let text = text.to_string().into_bytes();
+        node.records.create_record(&operator(), RecordKind::Proposal, &text, None).await.unwrap().row
+    };
+    let entry = table(&node, attacker("VERIK", "Douma").await.id, None).await;
+    assert_eq!(node.records.cautions(&attacker("HALVESTI", "DOUMA").await).await.unwrap(), []);
+    let odd = attacker("DORANEK", "Duma").await;
+    let cautions = node.records.cautions(&odd).await.unwrap();
+    assert!(cautions[0].to_string().contains("another spelling of “Douma” (2018-04-07, SY)"), "{cautions:?}");
+    assert_eq!(request(&node, node.ballots.ask_table(&operator(), odd.id, None, None).await).await.1, cautions);
+
+    delist(&node, &entry, "mistaken_identity").await;
+    assert_eq!(node.records.cautions(&odd).await.unwrap(), []);
+}

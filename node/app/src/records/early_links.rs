@@ -29,7 +29,7 @@ impl Note for EarlyLinks {
 
 impl Records {
     /// A caution for each number in a document's links that no entry has. A node without the list has none.
-    pub fn unknown_entries(&self, document: &Document) -> Vec<Attention> {
+    pub(crate) fn unknown_entries(&self, document: &Document) -> Vec<Attention> {
         self.unknown_numbers(document).into_iter().map(|entry| Attention::UnknownEntry { entry }).collect()
     }
 

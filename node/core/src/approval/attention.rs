@@ -5,6 +5,7 @@ use crate::edtf::PartialDate;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::member::MemberId;
+use crate::proposal::IncidentMention;
 use crate::reason::Reason;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
@@ -111,6 +112,13 @@ crate::code::codes! {
             intended_use: Option<IntendedUse>,
             until: Option<Timestamp>,
         },
+        /// `known` are attacks of listed entries, or of other items of the same set.
+        #[error(
+            "the attack {} may be another spelling of {}. If it is the same, write it alike, or the list will show two",
+            attacks(std::slice::from_ref(.written)),
+            attacks(.known)
+        )]
+        OtherSpelling = "OTHER_SPELLING" { written: Box<IncidentMention>, known: Vec<IncidentMention> },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
@@ -132,6 +140,13 @@ crate::code::codes! {
         #[error("it will not be done: {message}")]
         CannotBeDone = "CANNOT_BE_DONE" { reason: Reason, message: String },
     }
+}
+
+fn attacks(mentions: &[IncidentMention]) -> String {
+    let attack = |it: &IncidentMention| {
+        format!("“{}” ({}, {})", it.place, it.date, it.country.map_or("no country", |country| country.as_str()))
+    };
+    Vec::from_iter(mentions.iter().map(attack)).join(" or ")
 }
 
 impl Attention {

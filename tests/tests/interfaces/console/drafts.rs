@@ -196,3 +196,34 @@ async fn drafts_are_written_page_by_page_and_nobodys_text_is_lost() {
     );
     assert_eq!(visitor.get(&format!("{shown}/edit")).status, 404);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_draft_is_offered_the_listed_attacks_and_warned_of_another_spelling() {
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/3)").await;
+    let first = json!({
+        "title": "First", "marking": { "tier": "official" }, "statement_of_case": "He ordered it.",
+        "subject": { "kind": "person", "names": [{ "full": "QASRELI, Bahur", "kind": "primary" }] },
+        "incidents": [{ "date": "2017-04-04", "place": "Tellban", "country": "SY" }],
+    });
+    let first = setup.ok("FR", Operator, &["proposal", "draft", "-f", &setup.file("a.json", &first.to_string())]).await;
+    let ballot = setup.table("FR", first["id"].as_str().unwrap()).await;
+    for voter in ["FR", "DE"] {
+        setup.vote(voter, &ballot).await;
+    }
+    let entry = setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await["entry"].clone();
+    let visitor = Visitor::at(&setup).await;
+    let attack = setup.ok("FR", Operator, &["list", "attacks"]).await["attacks"][0].clone();
+    assert_eq!(attack["entries"], json!([entry]));
+    let [key, date, place] = ["key", "date", "place"].map(|field| attack[field].as_str().unwrap());
+
+    visitor.act_as(&setup.context("FR", Operator));
+    let draft = create(&visitor, "/proposals/new", "subject.kind=person&primary_name=ORLO&marking.tier=restricted");
+    let (page, warning) = (format!("/proposals/{draft}/edit?page=incidents"), "may be spelt in two ways");
+    assert!(visitor.get(&page).text.contains(&format!("value=\"{key}\"")));
+    let typed = visitor.send(&page, &format!("incidents[new].date={date}&incidents[new].place=Elsewhere")).text;
+    assert!(typed.contains(warning) && typed.contains(place), "{typed}");
+    let selected = visitor.send(&page, &format!("incidents[0].remove=yes&listed={key}")).text;
+    assert!(!selected.contains(warning), "{selected}");
+    let stored = setup.ok("FR", Operator, &["proposal", "show", &draft]).await.to_string();
+    assert!(stored.contains(place) && !stored.contains("Elsewhere"), "{stored}");
+}

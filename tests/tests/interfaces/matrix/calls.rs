@@ -423,6 +423,7 @@ impl Caller<'_> {
             "ListService/ListPublications" => {
                 v1::ListPublicationsRequest { entry: entry.clone(), ..Default::default() }.encode_to_vec()
             }
+            "ListService/ListAttacks" => v1::ListAttacksRequest::default().encode_to_vec(),
             "ListService/WatchList" => v1::WatchListRequest { from: 0, agreed_only: false }.encode_to_vec(),
             "ListService/AttachMeasure" => {
                 v1::AttachMeasureRequest { entry: entry.clone(), measure: Some(measure()), ..Default::default() }

@@ -8,6 +8,7 @@ use comity_core::list::{BallotId, CaseId, EntryId};
 use comity_core::outcome::Outcome;
 
 use super::outcome;
+use crate::case::incident_cell;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -59,6 +60,10 @@ texts! { struct Words {
     unknown_entry: "Links to a number that no entry has", "Renvoie à un numéro qu’aucune inscription ne porte";
     linked_before: "An exhibit had this number before the entry did, and may be about somebody else",
         "Une pièce portait ce numéro avant l’inscription, et peut concerner une autre personne";
+    other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
+    spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
+        "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
+        présentera deux.";
     no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
@@ -141,6 +146,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::Condition { .. } | Attention::ConditionHidden { is_removed: false, .. }) => words.condition,
         Some(Attention::ConditionRemoved { .. } | Attention::ConditionHidden { .. }) => words.condition_removed,
         Some(Attention::ReplacesTerms { .. }) => words.replaces_terms,
+        Some(Attention::OtherSpelling { .. }) => words.other_spelling,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -186,6 +192,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::KeptBefore { ballot }) => {
             Cell::link(Words::of(language).see_ballot, format!("/ballots/{ballot}"))
+        }
+        Some(Attention::OtherSpelling { written, known }) => {
+            let known = Vec::from_iter(known.iter().map(|it| incident_cell(language, it).text)).join(" – ");
+            fill(Words::of(language).spellings, &[&incident_cell(language, written).text, &known]).into()
         }
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {

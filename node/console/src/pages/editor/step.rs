@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_client::answer::Record;
+use comity_client::answer::{ListedAttack, Record};
 use comity_core::MemberId;
 use comity_core::document::Document;
 use comity_core::list::EntryId;
@@ -78,6 +78,8 @@ pub(crate) struct Context<'a> {
     pub(crate) visit: &'a Visit,
     pub(crate) parties: Vec<MemberId>,
     pub(crate) incidents: Vec<Record>,
+    /// The attacks that listed entries name.
+    pub(crate) attacks: Vec<ListedAttack>,
     /// The entries that the draft links to.
     pub(crate) linked: BTreeMap<EntryId, End>,
     /// The entries that the name of a new link may mean, each with what tells it from a namesake.

@@ -145,7 +145,14 @@ impl<'a, T: Draft> StepPage<'a, T> {
         }
         let step = T::STEPS.iter().find(|step| step.name == name).ok_or(Problem::Missing)?;
         let parties = if name == marking::PAGE { roster::others(visit).await? } else { Vec::new() };
-        let context = Context { visit, parties, incidents: Vec::new(), linked: [].into(), found: Vec::new() };
+        let context = Context {
+            visit,
+            parties,
+            incidents: Vec::new(),
+            attacks: Vec::new(),
+            linked: [].into(),
+            found: Vec::new(),
+        };
         Ok(Some(Self { context, step, record, stored }))
     }
 

@@ -139,6 +139,7 @@ async fn step_page<'a>(
     let Some(mut page) = StepPage::open(visit, record, proposal).await? else { return Ok(None) };
     if page.step.name == incidents::PAGE {
         page.context.incidents = incidents::recorded(visit).await?;
+        page.context.attacks = incidents::listed(visit).await;
     }
     if page.step.name == links::PAGE {
         Box::pin(links::look_up(&mut page.context, &proposal.subject.links)).await?;
@@ -155,7 +156,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             task_list::show(visit, &record, &proposal, common, next(visit, &record, &proposal))?
         }
     };
-    content.with_undecided(visit, &record.id).await
+    content.warning_of(visit.language, &record.cautions).with_undecided(visit, &record.id).await
 }
 
 /// Links to what follows the writing.
@@ -175,6 +176,7 @@ pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     }
     let mut edited = page.read()?;
     links::ensure_chosen(&page.context)?;
+    incidents::cite_listed(&page.context, &mut edited.draft)?;
     incidents::cite(&page.context, &mut edited.draft).await?;
     Box::pin(page.save(edited)).await
 }

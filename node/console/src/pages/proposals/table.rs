@@ -2,6 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, EntryFilter, ProposalStatus, Record};
+use comity_core::approval::Attention;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
 use comity_core::proposal::Proposal;
@@ -111,7 +112,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     // A draft of an amendment is never a new entry.
     let aims = record.amends.is_none().then_some(new).into_iter().chain(amend).collect();
     let mut items = vec![visit.choices("amends", words.aim, aims).into()];
-    if !record.cautions.is_empty() {
+    if record.cautions.iter().any(|caution| matches!(caution.code, Some(Attention::AmendedSince { .. }))) {
         items.push(visit.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
     }
     let offered = entries.iter().filter(|_| closed.is_empty());

@@ -1,10 +1,11 @@
-//! The page with the incidents that a proposal cites: typed, or taken from the ministry's own records.
+//! The page with the incidents that a proposal cites: typed, or taken from the list or the ministry's own records.
 
-use comity_client::answer::{Record, RecordFilter};
-use comity_core::RecordKind;
+use comity_client::answer::{ListedAttack, Record, RecordFilter};
 use comity_core::document::Document;
 use comity_core::proposal::Proposal;
+use comity_core::{RecordKind, attack};
 
+use crate::case::incident_cell;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
@@ -17,6 +18,9 @@ use crate::visit::Visit;
 texts! { struct Words {
     numbered: "Incident {}", "Incident {}";
     new: "Add an incident", "Ajouter un incident";
+    listed: "Cite an attack that is already on the list", "Citer une attaque qui figure déjà sur la liste";
+    listed_hint: "Select it here instead of typing it, so that the list shows it as one attack.",
+        "Sélectionnez-la ici au lieu de la saisir, afin que la liste la présente comme une seule attaque.";
     recorded: "Cite an incident that your ministry has recorded", "Citer un incident enregistré par votre ministère";
     recorded_hint: "Its date, location, country and agent are copied into the part for publication. Nothing else is copied.", "Sa date, son lieu, son pays et l’agent employé sont repris dans la partie destinée à la publication. Rien d’autre n’est repris.";
     none: "None", "Aucun";
@@ -25,6 +29,7 @@ texts! { struct Words {
 } }
 
 pub(crate) const PAGE: &str = "incidents";
+const LISTED: &str = "listed";
 const RECORDED: &str = "recorded";
 /// How many of the newest incidents are searched for the ministry's own.
 const RECORDED_MAX: usize = 1_000;
@@ -37,18 +42,26 @@ pub(crate) async fn recorded(visit: &Visit) -> Result<Vec<Record>, Problem> {
     Ok(incidents)
 }
 
+/// The attacks that listed entries name. If the node cannot say, the page works without them.
+pub(crate) async fn listed(visit: &Visit) -> Vec<ListedAttack> {
+    if visit.node().row().voting { ListedAttack::list(visit.node()).await.unwrap_or_default() } else { Vec::new() }
+}
+
 pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
     let mut groups = context.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
         occurrence::cited(language, at, mention)
     });
-    if !context.incidents.is_empty() {
-        let incidents = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
-        let choices = [Choice::new("", words.none)].into_iter().chain(incidents).collect();
-        groups.insert(
-            0,
-            Group::plain(vec![Input::select(RECORDED, words.recorded, choices, "").hint(words.recorded_hint)]),
-        );
+    let recorded = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
+    let listed = context.attacks.iter().map(|it| Choice::new(&it.key, incident_cell(language, &it.mention).text));
+    for (name, label, hint, offered) in [
+        (RECORDED, words.recorded, words.recorded_hint, Vec::from_iter(recorded)),
+        (LISTED, words.listed, words.listed_hint, Vec::from_iter(listed)),
+    ] {
+        if !offered.is_empty() {
+            let choices = [Choice::new("", words.none)].into_iter().chain(offered).collect();
+            groups.insert(0, Group::plain(vec![Input::select(name, label, choices, "").hint(hint)]));
+        }
     }
     groups
 }
@@ -61,6 +74,17 @@ pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
 pub(crate) fn remedy(visit: &Visit, proposal: &Record) -> Option<Cell> {
     let is_refused = visit.problem.as_ref()?.fields(visit.language).iter().any(|(field, _)| *field == RECORDED);
     is_refused.then(|| marking::link(visit.language, proposal, &format!("{}?page={PAGE}", visit.path)))
+}
+
+/// Adds the attack of the list that was selected, if one was.
+pub(crate) fn cite_listed(context: &Context<'_>, proposal: &mut Proposal) -> Result<(), Problem> {
+    let key = context.visit.typed(LISTED);
+    if key.is_empty() || proposal.incidents.iter().any(|cited| attack::key(cited) == key) {
+        return Ok(());
+    }
+    let gone = || Problem::field(LISTED, Words::of(context.visit.language).gone);
+    proposal.incidents.push(context.attacks.iter().find(|it| it.key == key).ok_or_else(gone)?.mention.clone());
+    Ok(())
 }
 
 /// Adds the recorded incident that was selected, if one was.
