@@ -189,17 +189,17 @@
     return `${from > 0 ? "… " : ""}${runs.slice(from, to).join(" ")}${to < runs.length ? " …" : ""}`;
   };
 
-  // The entries with the words in their reasons, first those that have them in a row. A word may be in a name instead.
+  // The entries with the words in their reasons, first those that have them in a row.
   const findInReasons = (text, candidates) => {
-    // A longer word also counts as the beginning of one.
-    const pattern = (typed) => (typed.length > 3 ? ` ${typed}` : ` ${typed} `);
     const phrase = stems(text).trim();
-    const patterns = phrase.split(" ").map(pattern);
+    // Only the last of words in a row may be unfinished.
+    const inRow = /\S{4}$/.test(phrase) ? ` ${phrase}` : ` ${phrase} `;
+    const each = phrase.split(" ").map((word) => ` ${word} `);
     const found = candidates.flatMap((thing) => {
       const having = (wanted) => thing.paragraphs?.find((paragraph) => stemsOfParagraph(paragraph).includes(wanted));
-      const first = phrase && [pattern(phrase), ...patterns].find(having);
-      if (!first || !patterns.every((it) => having(it) || stems(thing.names.join(" ")).includes(it))) return [];
-      return [[first === pattern(phrase) ? 2 : 1, thing, () => [[form.dataset.reasons, excerpt(having(first), first)]]]];
+      const wanted = phrase && (having(inRow) ? inRow : each.every(having) && each[0]);
+      const passage = () => [[form.dataset.reasons, excerpt(having(wanted), wanted)]];
+      return wanted ? [[wanted === inRow ? 2 : 1, thing, passage]] : [];
     });
     return found.sort(([a], [b]) => b - a);
   };
@@ -263,10 +263,7 @@
     };
     const found = things.map((thing) => [score(thing), thing, reasons]).filter(([fit]) => fit);
     // Where two fit as well, they stay in the order of the index.
-    found.sort(([a, first], [b, second]) => isPartial(a) - isPartial(b) || b + second.isListed - a - first.isListed);
-    // Reasons can name somebody else, so they come last.
-    const shown = new Set(found.map(([, thing]) => thing));
-    return [...found, ...findInReasons(text, things.filter((thing) => !shown.has(thing)))];
+    return found.sort(([a, first], [b, second]) => isPartial(a) - isPartial(b) || b + second.isListed - a - first.isListed);
   };
 
   // Whether the number of one of its forged documents was typed, or a part of one that is not the whole of another number.
@@ -298,6 +295,10 @@
     // INVARIANT: before the index is there, nothing that needs it is called.
     const isAsked = /[\p{L}\p{N}]/u.test(input.value);
     const found = isAsked && things ? find(input.value) : [];
+    // Reasons can name somebody else, so they come last, and never pass for a match of the name.
+    const matching = new Set(found.map(([, thing]) => thing));
+    if (isAsked && things) found.push(...findInReasons(input.value, things.filter((thing) => !matching.has(thing))));
+    part("only-reasons").hidden = matching.size > 0 || found.length === 0;
     part("loading").hidden = !isAsked || things !== null;
     part("found").hidden = found.length === 0;
     part("count").textContent = found.length.toLocaleString(["en", "fr", "ar-u-nu-latn"][language]);

@@ -299,7 +299,7 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "11591b2728c74f5e082dcc42594eec45b4759468d4ca66c9d5546bfd263a1863");
+        let pinned = (Edition::Eighth, "5c4b36c9687709980f9efdcac10a0f1d46f030a101beefa8d53c4da87a11c761");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

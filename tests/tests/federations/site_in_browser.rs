@@ -119,7 +119,7 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     let by_button = SEARCH.replace("input.dispatchEvent(new Event(\"input\"))", "input.nextElementSibling.click()");
     for (text, entry, wanted) in [
         ("Barrel bomb", &ship, "In the reasons: It carried barrel bombs"),
-        ("star bombs", &ship, "In the reasons"),
+        ("bombs carried", &ship, "In the reasons"),
         ("منذ 2013", &ship, "In the reasons"),
         (&wrong.to_string(), &wrong, "Annulled: do not rely"),
     ] {
@@ -127,6 +127,8 @@ fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
         let found = browser.find(&by_button.replace("TEXT", &json!(text).to_string())).unwrap();
         assert_eq!(found["pages"][0], format!("entry/{entry}.html"), "{text}: {found}");
         assert!(found["first"].to_string().contains(wanted) && found["errors"] == json!([]), "{text}: {found}");
+        let says_no_name = browser.find("!document.querySelector('[data-only-reasons]').hidden").unwrap();
+        assert_eq!(says_no_name, *entry == ship, "{text}");
     }
 
     // An Arabic paragraph after an English one ends on the left.
@@ -233,6 +235,7 @@ fn assert_search_finds(browser: &mut Browser, base: &str, ada: &str) {
         ("Passeport N0000012", "entry/CW-2026-0013.html"),
         (" cw-2026-0008 ", "entry/CW-2026-0008.html"),
         ("no such name", ""),
+        ("Barr Carr", ""),
     ] {
         let found = browser.find(&SEARCH.replace("TEXT", &json!(text).to_string())).unwrap();
         assert_eq!(found["errors"], json!([]), "{base}: {text}");

@@ -43,13 +43,13 @@ pub(super) fn lines(proven: &Proven, entry: &PublicEntry, language: Language) ->
 fn listings(subject: &Subject, language: Language) -> BTreeMap<String, Listing> {
     let mut listings: BTreeMap<String, Listing> = BTreeMap::new();
     // Neither of these two is another authority's list.
-    for record in subject.source_records.iter().filter(|it| ![SourceRecord::AGREED, "ftm"].contains(&it.list.as_str()))
-    {
+    let is_authority = |id: &str| ![SourceRecord::AGREED, "ftm"].contains(&id);
+    for record in subject.source_records.iter().filter(|it| is_authority(it.list.as_str())) {
         let list = KnownList::of(record.list.as_str()).map_or("", |list| list.abbreviation);
         let number = official_number(record).map(|number| format!("{list} {number}").trim_start().to_owned());
         listings.entry(authority(record.list.as_str(), language)).or_default().numbers.extend(number);
     }
-    for programme in &subject.programmes {
+    for programme in subject.programmes.iter().filter(|it| is_authority(&it.authority)) {
         listings
             .entry(authority(&programme.authority, language))
             .or_default()

@@ -48,7 +48,8 @@ fn each_other_authority_has_one_line_with_the_day_on_which_it_last_changed() {
     let (mut coalition, mut part) = (Coalition::new(), person("Ada"));
     let records = [("ca-sema", "syria-2-190-9590"), ("us-ofac-sdn", "15488"), ("us-csl", "0a1b2c3d")];
     part["subject"]["source_records"] = json!(records.map(|(list, id)| json!({"list": list, "id": id})));
-    let mut programmes = vec![json!({"authority": "CA-GAC", "code": "Syria"})];
+    let mut programmes =
+        vec![json!({"authority": "CA-GAC", "code": "Syria"}), json!({"authority": "ftm", "code": "X"})];
     part["subject"]["programmes"] = json!(programmes);
     let entry = coalition.list(&part);
     coalition.pass(2 * DAY);

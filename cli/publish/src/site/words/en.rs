@@ -33,6 +33,8 @@ pub(super) const WORDS: Words = Words {
     search_nothing: "Nothing on this list matches. That does not prove that no state has a measure: the name may be written in another way, and states impose measures that are not on this list.",
     search_matched: "Matches",
     search_reasons: "In the reasons",
+    search_only_reasons: "No listed name or number matches. These entries only have the words in their reasons, \
+        which lists nobody else.",
     search_approximately: "Matches only approximately",
     search_query: "Searched for",
     search_time: "Searched at, by this device’s clock",
@@ -160,7 +162,8 @@ pub(super) const WORDS: Words = Words {
     agent: "Agent",
     finding: "Who found what",
     listed_for_it: "Who is listed for it",
-    nobody_for_it: "Nobody on the list is named for it at present.",
+    nobody_for_it: "No entry names this attack in this way at present. It may be among the incidents with another \
+        spelling or date.",
     sanction_them: "States that have measures in force against them",
 
     position_note: "Every page of this site shows the list as it was after its last change. Each member’s node works the list out and signs it for itself. The list counts once enough of them have: their signatures are in proof.json.",
@@ -257,8 +260,8 @@ pub(super) const WORDS: Words = Words {
             ("stockpiles", "stockpiles them"),
             ("transfers", "transfers them"),
             ("uses", "uses them or prepares their use"),
-            ("assists", "supports or encourages those who do"),
-            ("associated", "is associated with those who do"),
+            ("assists", "supports or encourages those who are involved in them"),
+            ("associated", "is associated with those who are involved in them"),
         ]),
         ("event", &[
             ("listed", "Listed"),

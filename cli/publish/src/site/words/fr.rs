@@ -33,6 +33,8 @@ pub(super) const WORDS: Words = Words {
     search_nothing: "Rien ne correspond sur cette liste. Cela ne prouve pas qu’aucun État n’a pris de mesure : le nom peut s’écrire autrement, et des États prennent des mesures qui ne figurent pas sur cette liste.",
     search_matched: "Correspond à",
     search_reasons: "Dans les motifs",
+    search_only_reasons: "Aucun nom ni numéro inscrit ne correspond. Ces mots figurent seulement dans les motifs de \
+        ces inscriptions, ce qui ne vaut inscription pour personne d’autre.",
     search_approximately: "Ne correspond qu’approximativement à",
     search_query: "Recherche effectuée",
     search_time: "Date de la recherche, selon cet appareil",
@@ -160,7 +162,8 @@ pub(super) const WORDS: Words = Words {
     agent: "Agent",
     finding: "Qui a constaté quoi",
     listed_for_it: "Qui est inscrit pour cet incident",
-    nobody_for_it: "Aucune inscription actuelle ne le mentionne.",
+    nobody_for_it: "Aucune inscription ne désigne actuellement cette attaque ainsi. Elle figure peut-être parmi les \
+        incidents sous une autre orthographe ou une autre date.",
     sanction_them: "États ayant des mesures en vigueur à leur encontre",
 
     position_note: "Chaque page de ce site montre la liste telle qu’elle était après sa dernière modification. Le nœud de chaque membre établit la liste et la signe lui-même. Elle vaut dès qu’un nombre suffisant d’entre eux l’ont signée : leurs signatures se trouvent dans proof.json.",
@@ -258,8 +261,8 @@ pub(super) const WORDS: Words = Words {
             ("stockpiles", "en stocke"),
             ("transfers", "en transfère"),
             ("uses", "en emploie ou en prépare l’emploi"),
-            ("assists", "soutient ou encourage ceux qui le font"),
-            ("associated", "est associé à ceux qui le font"),
+            ("assists", "soutient ou encourage ceux qui y sont impliqués"),
+            ("associated", "a des liens avec ceux qui y sont impliqués"),
         ]),
         ("event", &[
             ("listed", "Inscription"),

@@ -36,6 +36,7 @@ pub(crate) struct Words {
     pub(crate) search_nothing: &'static str,
     pub(crate) search_matched: &'static str,
     pub(crate) search_reasons: &'static str,
+    pub(crate) search_only_reasons: &'static str,
     pub(crate) search_approximately: &'static str,
     pub(crate) search_query: &'static str,
     pub(crate) search_time: &'static str,
