@@ -91,10 +91,12 @@ fn draft(proposer: &Ministry<'_>) {
     let accept = ["match", "accept", "--reason", "checked against the legal acts"];
     let shown = proposer.json(Operator, &accept);
     // Namesakes of employees of the research centre.
-    for record in ["us-ofac-sdn:21905", "us-ofac-sdn:22111", "us-ofac-sdn:22119", "us-ofac-sdn:22148"] {
-        let is_in = |field: &str| shown[field].to_string().contains(&format!("\"{record}\""));
-        assert!(is_in("to_decide_singly") && !is_in("pairs"), "{record}");
+    let is_in = |field: &str, number: u32| shown[field].to_string().contains(&format!("\"us-ofac-sdn:{number}\""));
+    for number in [21905, 22111, 22119, 22148] {
+        assert!(!is_in("pairs", number), "{number}");
     }
+    // Only this one has a name that is close enough to be offered to a person.
+    assert!(is_in("to_decide_singly", 22119));
     proposer.run(Operator, &[&accept[..], &["--shown", shown["code"].as_str().unwrap()]].concat());
     proposer.run(Operator, &["gaps", "draft", "--kind", "missing_entry", "--tier", "official"]);
     let complete = ["proposal", "complete", "--incomplete", "--statement", STATEMENT, "--involvement", "associated"];
