@@ -225,6 +225,7 @@ pub struct ApprovalWarnings {
 pub struct Caution {
     /// DELISTED_BEFORE (entry, ground), REMOVES (entry, removed), AMENDED_SINCE (entry, added, removed), NAMES_SUBJECT,
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
+    /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
@@ -1063,6 +1064,7 @@ pub struct Record {
     #[prost(bytes = "vec", tag = "22")]
     pub marking: ::prost::alloc::vec::Vec<u8>,
     /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
+    /// For an own proposal, also when it is stored: OTHER_SPELLING.
     #[prost(message, repeated, tag = "24")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
     /// Own proposals: whether a filter has left it out for its marking, which is not lower since.
