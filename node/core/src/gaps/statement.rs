@@ -1,4 +1,4 @@
-//! The statement of case of a draft: what each record says, and who lists the subject. People add their own statement to it.
+//! The statement of case of a draft: what each record says, and who lists the subject. People add their own text.
 
 use crate::citation::citation;
 use crate::count::counted;
