@@ -6,6 +6,8 @@ use std::net::TcpListener;
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
 
+use tokio::net::TcpSocket;
+
 /// Lower than the ports that the system uses for outgoing connections, which could take a node's port before the node starts.
 const PORTS: Range<u16> = 20_000..30_000;
 const BLOCK: u16 = 50;
@@ -32,7 +34,7 @@ struct Reserved {
 impl Reserved {
     fn take(&mut self) -> io::Result<u16> {
         loop {
-            if let Some(port) = self.unused.find(|port| listen(*port).is_some()) {
+            if let Some(port) = self.unused.find(|port| probe(*port).is_ok()) {
                 return Ok(port);
             }
             // In random order, to avoid the ports of a kept federation that is started again.
@@ -45,6 +47,16 @@ impl Reserved {
             self.unused = first + 1..first + BLOCK;
         }
     }
+}
+
+/// Fails if somebody listens on the port. It does not listen itself: a child process that is being started would keep
+/// the socket for a moment, and block the port.
+fn probe(port: u16) -> io::Result<TcpSocket> {
+    let socket = TcpSocket::new_v4()?;
+    // On Windows, this option would allow a port that is in use.
+    socket.set_reuseaddr(cfg!(unix))?;
+    socket.bind(([127, 0, 0, 1], port).into())?;
+    Ok(socket)
 }
 
 fn listen(port: u16) -> Option<TcpListener> {
@@ -62,5 +74,12 @@ mod tests {
         let mut processes: [Reserved; 30] = Default::default();
         let ports = processes.iter_mut().flat_map(|process| (0..60).map(|_| process.take().unwrap()));
         assert_eq!(ports.collect::<BTreeSet<_>>().len(), 30 * 60);
+    }
+
+    #[test]
+    fn a_probe_finds_a_listener_and_blocks_none() {
+        let port = free_ports(1).unwrap()[0];
+        let (_inherited, _listener) = (probe(port).unwrap(), listen(port).unwrap());
+        assert!(probe(port).is_err());
     }
 }

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::Role;
+use comity_testkit::wait_until;
 use rustls::ServerConfig;
 use rustls_pki_types::PrivatePkcs8KeyDer;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 use tokio_rustls::TlsAcceptor;
 
@@ -17,8 +18,7 @@ use crate::support::Setup;
 const BAD_GATEWAY: &[u8] = b"HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n";
 
 /// A proxy that answers every call itself. If it terminates TLS, it uses its own certificate.
-async fn answer_at(address: &str, tls: Option<TlsAcceptor>) -> JoinHandle<()> {
-    let listener = TcpListener::bind(address).await.unwrap();
+fn answer_at(listener: Arc<TcpListener>, tls: Option<TlsAcceptor>) -> JoinHandle<()> {
     tokio::spawn(async move {
         loop {
             let (mut socket, _) = listener.accept().await.unwrap();
@@ -60,8 +60,10 @@ async fn a_proxy_in_the_place_of_a_node_is_reported() {
     let address = setup.federation.hosts[host].peer.clone();
     setup.federation.stop(host, Duration::from_secs(20)).await;
     let admin = setup.context("FR", Role::Admin);
+    // Both proxies use one socket. A closed one stays open for a moment in a process that another test is starting.
+    let listener = Arc::new(TcpListener::bind(&address).await.unwrap());
     for (tls, words) in [(None, "does not speak TLS"), (Some(own_certificate()), "certificate")] {
-        let proxy = answer_at(&address, tls).await;
+        let proxy = answer_at(Arc::clone(&listener), tls);
         let named = |status: &serde_json::Value| {
             let peers = status["peers"].as_array().into_iter().flatten();
             peers.filter(|peer| peer["member"] == "DE").any(|peer| peer["problem"].to_string().contains(words))
@@ -70,9 +72,10 @@ async fn a_proxy_in_the_place_of_a_node_is_reported() {
         println!("{}", status["peers"]);
         setup.listed("FR", &["FR", "CA"], &format!("DOE, {}", words.len())).await;
         proxy.abort();
-        // The address is free only after the proxy has ended.
         proxy.await.unwrap_err();
     }
+    drop(listener);
+    wait_until("the proxy's port is closed", async || TcpStream::connect(&address).await.err().ok_or("open")).await;
     // When the real node is back, it is accepted again.
     setup.federation.start(Duration::from_secs(60)).await.unwrap();
     setup.listed("DE", &["DE", "CA"], "ROE, Rita").await;
