@@ -327,6 +327,7 @@ impl From<ApprovalError> for AppError {
         let problem = error.to_string();
         match error {
             ApprovalError::NotFound { .. } => Self::NotFound("approval"),
+            ApprovalError::RecordErased { .. } => Self::NotFound("record"),
             ApprovalError::SamePerson { .. } => Self::Forbidden { reason: Reason::SamePerson, problem },
             ApprovalError::TooMany { .. } => Self::Exhausted { reason: Reason::TooManyWaiting, problem },
             ApprovalError::Expired { .. } => Self::Precondition { reason: Reason::ApprovalExpired, problem },

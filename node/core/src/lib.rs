@@ -32,6 +32,7 @@ mod document_version;
 pub mod dossier;
 pub mod dsse;
 pub mod edtf;
+pub mod erased_record;
 pub mod export;
 pub mod fault;
 pub mod ftm;

@@ -4,6 +4,7 @@
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store
 //! is opened, and a second approval completes it.
 
+pub(crate) mod erasing;
 mod items;
 mod outcome;
 mod types;
@@ -23,6 +24,7 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::page::Page;
+use crate::records::rows;
 use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
@@ -336,6 +338,10 @@ pub(crate) async fn put_back_running(connection: &mut Connection, sealer: &Seale
 async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) -> Result<Approval, ApprovalError> {
     if load(connection, sealer, &new.id).await?.is_some() {
         return Err(ApprovalError::IdTaken { id: new.id });
+    }
+    // INVARIANT: a request that was checked before an erasure stores no name after it.
+    if rows::is_erased(connection, &new.resource).await? {
+        return Err(ApprovalError::RecordErased { record: new.resource });
     }
     let row =
         query("SELECT COUNT(*) AS waiting FROM approval WHERE author = $1 AND state = 'pending' AND expires_at > $2")

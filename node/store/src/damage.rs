@@ -37,9 +37,10 @@ const SEALED: [(&str, &str, &[&str]); 7] = [
     ),
 ];
 
-/// Finds a record that would vanish. No index has these columns.
+/// Finds a record that would vanish, and was not erased. No index has these columns.
 const DANGLING: &str = "SELECT 1 FROM record r WHERE marking NOT IN (SELECT id FROM marking)
-    OR NOT EXISTS (SELECT 1 FROM record_version v WHERE v.record = r.id AND v.version = r.version)";
+    OR NOT (state = 'withdrawn' AND LENGTH(seal_key) = 0)
+       AND NOT EXISTS (SELECT 1 FROM record_version v WHERE v.record = r.id AND v.version = r.version)";
 
 /// Returns the first damage. It compares every index with its table and, with the keys of a national store, opens every
 /// sealed value. The text names no record, because administrators may know of none.

@@ -1,12 +1,29 @@
 //! Removes deleted keys and texts from SQLite's write-ahead log. They stay there until the log is emptied, and any reader of an older
 //! state can prevent that.
 
+use std::time::Duration;
+
 use crate::boxed::boxed;
 use crate::database::{Connection, Database, Dialect};
 use crate::error::StoreError;
 use crate::sql::query;
 
+/// How often and at which interval emptying the write-ahead log is tried, before a reader is reported.
+const FORGET_ATTEMPTS: u32 = 10;
+const FORGET_AGAIN_AFTER: Duration = Duration::from_millis(300);
+
 impl Database {
+    /// Tries [`Self::forget_deleted`] for a few seconds, and returns whether it has succeeded.
+    pub(crate) async fn forget_deleted_patiently(&self) -> Result<bool, StoreError> {
+        for _ in 0..FORGET_ATTEMPTS {
+            match self.forget_deleted().await {
+                Err(StoreError::StillInLog) => tokio::time::sleep(FORGET_AGAIN_AFTER).await,
+                forgotten => return forgotten.map(|()| true),
+            }
+        }
+        Ok(false)
+    }
+
     /// Returns when nothing that [`Connection::note_erasure`] stood for is in SQLite's files any more.
     ///
     /// # Errors

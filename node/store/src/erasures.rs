@@ -1,5 +1,6 @@
 //! A file beside the database with the records that were destroyed because their originator asked for it, and the own records that this
-//! member took back. If the database is restored from a backup, the same is done again before anybody reads it.
+//! member took back or erased. If the database is restored from a backup, the same is done again before anybody reads
+//! it.
 
 use std::collections::BTreeSet;
 use std::fs::{File, OpenOptions};
@@ -8,6 +9,7 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use comity_core::erased_record::ErasedRecord;
 use comity_core::{RecordId, VersionId};
 
 use crate::error::StoreError;
@@ -15,6 +17,7 @@ use crate::open_error::OpenError;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
+/// An erased own record is followed by its ballots and by [`ERASED`].
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -26,6 +29,8 @@ pub(crate) struct Erasures {
 pub(crate) type TakenBack = (RecordId, Option<VersionId>);
 
 const ALL_VERSIONS: &str = "all";
+/// The last word of its line, so that a line which a crash has cut does not count.
+const ERASED: &str = " erased";
 
 impl Erasures {
     /// The file is created at the first erasure.
@@ -44,6 +49,17 @@ impl Erasures {
         let length = self.append(format!("{record} {which}")).await?;
         self.known().insert((record, version));
         Ok(length)
+    }
+
+    /// Appends an own record that is being erased, and syncs the file.
+    pub(crate) async fn add_erased(&self, erased: &ErasedRecord) -> Result<(), StoreError> {
+        let ids = [erased.record.to_string()].into_iter().chain(erased.ballots.iter().map(ToString::to_string));
+        self.append(Vec::from_iter(ids).join(" ") + ERASED).await.map(drop)
+    }
+
+    /// Every erased own record.
+    pub(crate) fn erased(&self) -> Result<Vec<ErasedRecord>, OpenError> {
+        Ok(self.text()?.lines().filter_map(parse_erased).collect())
     }
 
     pub(crate) fn has_taken_back(&self, taken_back: &TakenBack) -> bool {
@@ -93,9 +109,15 @@ fn parse_taken_back(line: &str) -> Option<TakenBack> {
     Some((record.parse().ok()?, version))
 }
 
+fn parse_erased(line: &str) -> Option<ErasedRecord> {
+    let mut ids = line.strip_suffix(ERASED)?.split(' ');
+    let record = ids.next()?.parse().ok()?;
+    Some(ErasedRecord { record, ballots: ids.map(|id| id.parse().ok()).collect::<Option<_>>()? })
+}
+
 /// The record that a line of the file names. `None` for an incomplete line.
 pub(crate) fn record_in(line: &str) -> Option<RecordId> {
-    line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0))
+    line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0)).or_else(|| Some(parse_erased(line)?.record))
 }
 
 fn append(path: &Path, line: &str) -> io::Result<u64> {

@@ -9,13 +9,18 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::records::rows;
 use crate::seal::Sealer;
 use crate::sql::{Row, query};
 
 /// The most matters of one kind. A matter is a pair of records, or a gap.
 pub const MATTERS_MAX: usize = 100_000;
 
-const LAST: &str = "SELECT COALESCE(MAX(position), 0) AS position FROM judgement";
+/// The kind of the note that a proposal was drafted for a gap. Its document has the proposal's id.
+pub const GAP_DRAFT: &str = "draft";
+/// The kind of the note that dismisses a gap, because its draft was erased. Its document is empty.
+pub const ERASED_DRAFT: &str = "erased_draft";
+
 const DOCUMENT: &str = "document";
 
 /// Decisions, by kind and matter. The store does not read their content.
@@ -78,12 +83,14 @@ impl Judgements {
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let mut position = columns::count(&query(LAST).fetch_one(&mut *connection).await?, "position")?;
+                    let mut position = newest_position(connection).await?;
                     // Counting reads all matters of a kind, so it is done once.
                     let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
                     for judgement in new {
                         let last = last_position(connection, judgement.kind, &judgement.matter).await?;
-                        if expected.is_some_and(|expected| expected != last) {
+                        if let Some(expected) = expected
+                            && (expected != last || rows::is_erased(connection, &judgement.matter).await?)
+                        {
                             return Err(JudgementError::Conflict);
                         }
                         if last == 0 {
@@ -97,22 +104,7 @@ impl Judgements {
                             matters.insert(judgement.kind, before + 1);
                         }
                         position += 1;
-                        let id = format!("judgement/{position}");
-                        let (key, wrapped) = sealer.new_key(&id)?;
-                        query(
-                            "INSERT INTO judgement (id, position, kind, matter, seal_key, document, author, at)
-                             VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
-                        )
-                        .bind(id)
-                        .bind(sql_int(position))
-                        .bind(judgement.kind)
-                        .bind(judgement.matter)
-                        .bind(wrapped)
-                        .bind(key.seal(DOCUMENT, &judgement.document)?)
-                        .bind(judgement.author.to_string())
-                        .bind(judgement.at.as_micros())
-                        .execute(&mut *connection)
-                        .await?;
+                        insert(connection, &sealer, Judgement { position, ..judgement }).await?;
                     }
                     Ok(())
                 })
@@ -131,7 +123,7 @@ impl Judgements {
         .bind(kind)
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| self.read(kind, row)).collect()
+        rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
     }
 
     /// Every decision about a matter, newest first, from below position `before` on.
@@ -152,20 +144,51 @@ impl Judgements {
         .bind(sql_limit(limit))
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| self.read(kind, row)).collect()
+        rows.iter().map(|row| read(&self.sealer, kind, row)).collect()
     }
+}
 
-    fn read(&self, kind: &'static str, row: &Row) -> Result<Judgement, StoreError> {
-        let key = self.sealer.key(&columns::text(row, "id")?, &columns::bytes(row, "seal_key")?)?;
-        Ok(Judgement {
-            position: columns::count(row, "position")?,
-            kind,
-            matter: columns::text(row, "matter")?,
-            document: key.open(DOCUMENT, &columns::bytes(row, DOCUMENT)?)?,
-            author: columns::parsed(row, "author")?,
-            at: columns::instant(row, "at")?,
-        })
-    }
+pub(crate) fn read(sealer: &Sealer, kind: &'static str, row: &Row) -> Result<Judgement, StoreError> {
+    let key = sealer.key(&columns::text(row, "id")?, &columns::bytes(row, "seal_key")?)?;
+    Ok(Judgement {
+        position: columns::count(row, "position")?,
+        kind,
+        matter: columns::text(row, "matter")?,
+        document: key.open(DOCUMENT, &columns::bytes(row, DOCUMENT)?)?,
+        author: columns::parsed(row, "author")?,
+        at: columns::instant(row, "at")?,
+    })
+}
+
+/// Stores a decision at its position.
+pub(crate) async fn insert(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    judgement: Judgement,
+) -> Result<(), StoreError> {
+    let id = format!("judgement/{}", judgement.position);
+    let (key, wrapped) = sealer.new_key(&id)?;
+    query(
+        "INSERT INTO judgement (id, position, kind, matter, seal_key, document, author, at)
+         VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
+    )
+    .bind(id)
+    .bind(sql_int(judgement.position))
+    .bind(judgement.kind)
+    .bind(judgement.matter)
+    .bind(wrapped)
+    .bind(key.seal(DOCUMENT, &judgement.document)?)
+    .bind(judgement.author.to_string())
+    .bind(judgement.at.as_micros())
+    .execute(connection)
+    .await
+    .map(drop)
+}
+
+/// The position of the last decision of any kind; 0 if there is none.
+pub(crate) async fn newest_position(connection: &mut Connection) -> Result<u64, StoreError> {
+    let last = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement");
+    columns::count(&last.fetch_one(connection).await?, "last")
 }
 
 /// The position of the last decision about a matter; 0 if there is none.

@@ -38,10 +38,11 @@ mod tests {
     use super::*;
     use crate::test_store::{record, version};
 
-    /// Odd numbers are destroyed copies, even ones are own records that were taken back.
+    /// Odd numbers are destroyed copies, even ones are own records that were taken back or erased.
     fn file(numbers: &[u8]) -> String {
         let line = |n: &u8| match n % 2 {
             1 => format!("\n{}\n", record("DE", *n)),
+            _ if *n == 6 => format!("\n{} {} erased\n", record("FR", *n), "ab".repeat(32)),
             _ if *n == 4 => format!("\n{} all\n", record("FR", *n)),
             _ => format!("\n{} {}\n", record("FR", *n), version(1)),
         };
@@ -57,8 +58,8 @@ mod tests {
 
     #[test]
     fn files_that_differ_lose_no_line_and_the_backups_bytes_come_first() {
-        let merged = merge_erasures(file(&[1, 2]), vec![file(&[7]), file(&[1, 4, 5]), file(&[1, 2, 3])]);
-        assert_eq!(merged, file(&[1, 2, 3, 4, 5, 7]));
+        let merged = merge_erasures(file(&[1, 2]), vec![file(&[7]), file(&[1, 4, 6, 5]), file(&[1, 2, 3])]);
+        assert_eq!(merged, file(&[1, 2, 3, 4, 6, 5, 7]));
     }
 
     #[test]

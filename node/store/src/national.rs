@@ -15,6 +15,7 @@ use crate::approvals::Approvals;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::Database;
+use crate::erasing::Eraser;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::judgements::Judgements;
@@ -53,6 +54,7 @@ struct Inner {
     sealer: Sealer,
     key_file: KeyFile,
     records: Records,
+    eraser: Eraser,
     outbox: Outbox,
     copies: Copies,
     recalls: Recalls,
@@ -125,6 +127,7 @@ impl NationalStore {
             member,
             federation,
             records: Records::new(database.clone(), sealer.clone(), member, erasures.clone()),
+            eraser: Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() },
             outbox: Outbox::new(database.clone(), sealer.clone()),
             copies: Copies::new(database.clone(), sealer.clone()),
             recalls: Recalls::new(database.clone(), sealer.clone(), erasures.clone()),
@@ -167,6 +170,10 @@ impl NationalStore {
     /// This member's own records.
     pub fn records(&self) -> &Records {
         &self.inner.records
+    }
+
+    pub fn eraser(&self) -> &Eraser {
+        &self.inner.eraser
     }
 
     /// What is released to each partner.
@@ -344,6 +351,9 @@ async fn prepare(
     }
     rotation::finish(database, &sealer, key_file).await?;
     marking_backfill::run(database, &sealer).await?;
+    // INVARIANT: an erased record is erased again before anybody reads, whichever backup the database comes from.
+    let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
+    eraser.erase_again(erasures.erased()?, comity_system::now()).await?;
     Ok((access_log, sealer))
 }
 

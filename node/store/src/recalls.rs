@@ -157,6 +157,7 @@ impl Recalls {
                     .bind(at.as_micros())
                     .execute(connection)
                     .await?;
+                    erase_reasons_of_parties(connection, recall).await?;
                     if changed == 0 { Err(RecallError::NotAsked { recall, party }) } else { Ok(()) }
                 })
             })
@@ -227,7 +228,21 @@ async fn start(
     load(connection, sealer, id).await?.ok_or(RecallError::NotARecall { id })
 }
 
-async fn load(connection: &mut Connection, sealer: &Sealer, id: RecordId) -> Result<Option<StoredRecall>, StoreError> {
+/// Deletes the signed answers that have a party's reason, if their record is erased. `id` is that of the record or of
+/// its recall. What each party answered stays.
+pub(crate) async fn erase_reasons_of_parties(connection: &mut Connection, id: RecordId) -> Result<(), StoreError> {
+    let update = query(
+        "UPDATE recall_party SET envelope = NULL WHERE (record = $1 OR recall = $1) AND answer <> 'destroyed'
+         AND EXISTS (SELECT 1 FROM record r WHERE r.id = recall_party.record AND LENGTH(r.seal_key) = 0)",
+    );
+    update.bind(id.to_string()).execute(connection).await.map(drop)
+}
+
+pub(crate) async fn load(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: RecordId,
+) -> Result<Option<StoredRecall>, StoreError> {
     let rows = query("SELECT * FROM recall_party WHERE recall = $1 OR record = $1 ORDER BY party LIMIT $2")
         .bind(id.to_string())
         .bind(sql_limit(usize::MAX))

@@ -237,10 +237,12 @@ impl Records {
         rows::load_all(&mut connection, &self.sealer, &ids).await
     }
 
-    /// The number of records.
+    /// The number of records that are not erased.
     #[boxed]
     pub async fn count(&self) -> Result<u64, StoreError> {
-        let row = query("SELECT COUNT(*) AS n FROM record").fetch_one(&mut self.database.read().await?).await?;
+        let row = query("SELECT COUNT(*) AS n FROM record WHERE LENGTH(seal_key) > 0")
+            .fetch_one(&mut self.database.read().await?)
+            .await?;
         columns::count(&row, "n")
     }
 

@@ -12,7 +12,7 @@ use crate::sql::query;
 pub(crate) const ANSWER: &str = "answer";
 pub(crate) const DIGEST: &str = "digest";
 /// In place of the time of an answer that is never deleted.
-const NEVER_DELETED: i64 = i64::MAX;
+pub(crate) const NEVER_DELETED: i64 = i64::MAX;
 
 /// The id that a caller gave a request.
 #[derive(Debug, Clone, PartialEq, Eq)]

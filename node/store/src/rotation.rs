@@ -1,8 +1,6 @@
 //! Replaces the store's key. The new key is on disk before anything is encrypted with it, and the old key is deleted when nothing is
 //! encrypted with it any more. If a crash interrupts this, it is completed when the store is opened.
 
-use std::time::Duration;
-
 use crate::columns;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
@@ -13,10 +11,6 @@ use crate::sql::{Builder, query};
 
 /// Keys per transaction. Others can write between two transactions.
 const STEP_ROWS: i64 = 500;
-
-/// How often and at which interval a rotation tries to empty the write-ahead log, before it reports a reader.
-const FORGET_ATTEMPTS: u32 = 10;
-const FORGET_AGAIN_AFTER: Duration = Duration::from_millis(300);
 
 /// The tables in which each row has its own key.
 const TABLES: [Table; 5] = [
@@ -56,13 +50,7 @@ pub(crate) async fn rotate(database: &Database, sealer: &Sealer, file: &KeyFile)
         sealer.replace(keys);
     }
     let wrapped = finish(database, sealer, file).await?;
-    for _ in 0..FORGET_ATTEMPTS {
-        match database.forget_deleted().await {
-            Err(StoreError::StillInLog) => tokio::time::sleep(FORGET_AGAIN_AFTER).await,
-            forgotten => return Ok(forgotten.map(|()| wrapped)?),
-        }
-    }
-    Err(RotationError::StillInLog)
+    if database.forget_deleted_patiently().await? { Ok(wrapped) } else { Err(RotationError::StillInLog) }
 }
 
 /// Completes a change of the key, if one was begun.
@@ -113,7 +101,7 @@ async fn step(
     for row in &rows {
         let owner = columns::text(row, "owner")?;
         let seal_key = columns::bytes(row, "seal_key")?;
-        // A destroyed record has no key.
+        // An erased record has no key.
         if !seal_key.is_empty() && !seal_key.starts_with(&current) {
             update.push(" WHEN ").push_bind(owner.as_str()).push(" THEN ").push_bind(sealer.rewrap(&owner, &seal_key)?);
             owners.push(owner.clone());

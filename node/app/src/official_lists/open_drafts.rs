@@ -14,7 +14,7 @@ use crate::official_lists::OfficialLists;
 use crate::official_lists::judgements::parse_judgement;
 
 /// The kind of the stored judgement. Its key is the gap's id.
-pub(super) const KIND: &str = "draft";
+pub(super) const KIND: &str = comity_store::judgements::GAP_DRAFT;
 /// Proposals that are read at a time.
 const STEP_ROWS: usize = 200;
 

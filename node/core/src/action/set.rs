@@ -81,6 +81,11 @@ impl SetAction {
         &self.items
     }
 
+    /// The items, for changing their texts. They must keep their kind.
+    pub(crate) fn items_mut(&mut self) -> impl Iterator<Item = &mut CommandAction> {
+        self.items.iter_mut()
+    }
+
     /// The items with their numbers, which begin at 1.
     pub fn numbered(&self) -> impl Iterator<Item = (usize, &CommandAction)> {
         (1..).zip(&self.items)

@@ -16,7 +16,7 @@ use crate::database::Connection;
 use crate::error::StoreError;
 use crate::sql::{Row, Value, insert_rows, query};
 
-const ITEM_OUTCOME: &str = "item outcome";
+pub(super) const ITEM_OUTCOME: &str = "item outcome";
 const INSERT: &str = "INSERT INTO approval_item (approval, number, state, outcome)";
 
 impl Approvals {
@@ -204,6 +204,6 @@ fn signature_row(id: &str, number: usize, signature: ApprovalSignature) -> [Valu
     ]
 }
 
-fn number(row: &Row) -> Result<usize, StoreError> {
+pub(super) fn number(row: &Row) -> Result<usize, StoreError> {
     usize::try_from(columns::count(row, "number")?).map_err(|_| StoreError::Corrupt { column: "number" })
 }

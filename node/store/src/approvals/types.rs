@@ -146,6 +146,8 @@ pub struct ItemResult {
 pub enum ApprovalError {
     #[error("no approval {id}")]
     NotFound { id: String },
+    #[error("{record} was erased")]
+    RecordErased { record: String },
     #[error("approval {id} already exists: generate a new id")]
     IdTaken { id: String },
     #[error("{author} has {limit} actions waiting for approval: have some decided first")]

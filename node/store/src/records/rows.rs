@@ -54,7 +54,7 @@ pub(super) async fn insert(
     insert_version(connection, &key, id, 1, &Revision { version, document, author, at, salts }).await
 }
 
-pub(super) async fn insert_version(
+pub(crate) async fn insert_version(
     connection: &mut Connection,
     key: &RecordKey,
     id: RecordId,
@@ -198,6 +198,12 @@ pub(super) async fn position(connection: &mut Connection, id: RecordId) -> Resul
     row.map(|row| row.get("position")).transpose()
 }
 
+/// Whether this is the id of an own record that was erased. Its row has no key.
+pub(crate) async fn is_erased(connection: &mut Connection, id: &str) -> Result<bool, StoreError> {
+    let select = query("SELECT position FROM record WHERE id = $1 AND LENGTH(seal_key) = 0");
+    Ok(select.bind(id).fetch_optional(connection).await?.is_some())
+}
+
 pub(crate) async fn require(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -308,8 +314,10 @@ pub(super) async fn key_of(
     sealer: &Sealer,
     id: RecordId,
 ) -> Result<Option<RecordKey>, StoreError> {
-    let row =
-        query("SELECT seal_key FROM record WHERE id = $1").bind(id.to_string()).fetch_optional(connection).await?;
+    let row = query("SELECT seal_key FROM record WHERE id = $1 AND LENGTH(seal_key) > 0")
+        .bind(id.to_string())
+        .fetch_optional(connection)
+        .await?;
     row.map(|row| sealer.key(&id.to_string(), &columns::bytes(&row, "seal_key")?)).transpose()
 }
 

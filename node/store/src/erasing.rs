@@ -1,0 +1,206 @@
+//! Erases an own record, and what the store keeps about it, in one transaction.
+//!
+//! The record's row stays without a key, for its id and its marking. Every other row that loses a text gets a new key.
+//! So a rotation of the store's key makes unreadable whatever the database still has of the old rows.
+
+use std::collections::BTreeSet;
+
+use comity_core::canonical::Hex32;
+use comity_core::document::{Document, Recall};
+use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
+use comity_core::gaps::GapId;
+use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
+
+use crate::boxed::boxed;
+use crate::columns;
+use crate::database::{Connection, Database, Dialect};
+use crate::erasures::Erasures;
+use crate::error::StoreError;
+use crate::judgements::{self, ERASED_DRAFT, GAP_DRAFT, Judgement};
+use crate::outbox::queue;
+use crate::records::{RecordError, Revision, rows};
+use crate::request_id::{self, ANSWER, NEVER_DELETED};
+use crate::seal::Sealer;
+use crate::sql::{query, select_in};
+use crate::{approvals, recalls};
+
+/// Erases own records, and knows which are erased.
+#[derive(Debug, Clone)]
+pub struct Eraser {
+    pub(crate) database: Database,
+    pub(crate) sealer: Sealer,
+    pub(crate) erasures: Erasures,
+}
+
+impl Eraser {
+    /// Erases a record in this version. Repeating the call changes nothing.
+    ///
+    /// # Errors
+    /// There is no such record, it has another version by now, a partner has got it and it is not recalled, or the
+    /// database failed.
+    #[boxed]
+    pub async fn erase(&self, erased: ErasedRecord, expected: VersionId, at: Timestamp) -> Result<(), RecordError> {
+        let (Self { sealer, erasures, .. }, id) = (self.clone(), erased.record);
+        let written = self.database.write(move |connection| {
+            Box::pin(async move {
+                if rows::is_erased(connection, &id.to_string()).await? {
+                    return Ok(());
+                }
+                let row = rows::require(connection, &sealer, id).await?;
+                // A partner may have fetched it since the caller looked.
+                let has_left = row.recalled.is_none() && !queue::ever_received(connection, id).await?.is_empty();
+                if row.version != expected || has_left {
+                    return Err(RecordError::Conflict { id, current: row.version });
+                }
+                erase(connection, &sealer, &erased, at).await?;
+                // INVARIANT: the line comes before the commit. After a crash in between, the next start erases it.
+                Ok(erasures.add_erased(&erased).await?)
+            })
+        });
+        written.await.inspect(|()| self.database.notify_queued())
+    }
+
+    /// Erases those of these records that the database has again, because it comes from a backup.
+    pub(crate) async fn erase_again(&self, all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
+        let keys = Vec::from_iter(all.iter().map(|it| it.record.to_string()));
+        let select = "SELECT id FROM record WHERE LENGTH(seal_key) > 0 AND id IN ";
+        let rows = select_in(&mut self.database.writer().await?, select, None, &keys, "").await?;
+        let mut back: BTreeSet<RecordId> =
+            rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+        for erased in all {
+            if back.remove(&erased.record) {
+                let sealer = self.sealer.clone();
+                self.database.write(move |c| Box::pin(async move { erase(c, &sealer, &erased, at).await })).await?;
+            }
+        }
+        Ok(())
+    }
+
+    #[boxed]
+    pub async fn is_erased(&self, id: RecordId) -> Result<bool, StoreError> {
+        rows::is_erased(&mut self.database.read().await?, &id.to_string()).await
+    }
+
+    /// The people who drafted the erased proposals.
+    #[boxed]
+    pub async fn authors_of_erased(&self) -> Result<Vec<SpiffeId>, StoreError> {
+        let select = query("SELECT DISTINCT author FROM record WHERE kind = 'proposal' AND LENGTH(seal_key) = 0");
+        let rows = select.fetch_all(&mut self.database.read().await?).await?;
+        rows.iter().map(|row| columns::parsed(row, "author")).collect()
+    }
+
+    /// Whether the database is PostgreSQL, which keeps deleted rows for a time.
+    pub fn keeps_deleted_rows(&self) -> bool {
+        self.database.dialect() == Dialect::Postgres
+    }
+
+    /// Removes what was erased from SQLite's write-ahead log. Returns `false` if a reader prevents that.
+    #[boxed]
+    pub async fn empty_log(&self) -> Result<bool, StoreError> {
+        self.database.forget_deleted_patiently().await
+    }
+}
+
+async fn erase(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    erased: &ErasedRecord,
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    let id = erased.record;
+    dismiss_gaps(connection, sealer, id, at).await?;
+    let reason = erase_reason_of_recall(connection, sealer, id).await;
+    sealer.unless_damaged(id, reason)?;
+    approvals::erasing::erase_texts(connection, sealer, erased).await?;
+    erase_answers(connection, sealer, erased).await?;
+    // A restored store has lost the recall, and its partners get a retraction.
+    queue::enqueue_record(connection, id).await?;
+    rows::delete_shares(connection, id).await?;
+    for sql in [
+        "DELETE FROM record_version WHERE record = $1",
+        "DELETE FROM record_link WHERE record = $1",
+        "DELETE FROM judgement WHERE matter LIKE $1 || '%'",
+    ] {
+        query(sql).bind(id.to_string()).execute(connection).await?;
+    }
+    let update = query("UPDATE record SET state = 'withdrawn', seal_key = $2, updated_at = $3 WHERE id = $1");
+    update.bind(id.to_string()).bind(Vec::new()).bind(at.as_micros()).execute(connection).await?;
+    recalls::erase_reasons_of_parties(connection, id).await?;
+    sealer.damaged.send_if_modified(|damaged| damaged.remove(&id.to_string()));
+    connection.note_erasure();
+    Ok(())
+}
+
+/// Dismisses the gaps for which a proposal was drafted, and those of its official records. No note names the proposal.
+async fn dismiss_gaps(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: RecordId,
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    let mut gaps = BTreeSet::new();
+    let row = sealer.unless_damaged(id, rows::load(connection, sealer, id).await)?.flatten();
+    if let Some(Document::Proposal(proposal)) = row.map(|row| row.document) {
+        gaps.extend(proposal.subject.source_records.iter().map(|record| GapId::of_subject(record).to_string()));
+    }
+    for row in query("SELECT * FROM judgement WHERE kind = $1").bind(GAP_DRAFT).fetch_all(connection).await? {
+        let note = judgements::read(sealer, GAP_DRAFT, &row).ok();
+        if let Some(note) = note.filter(|note| String::from_utf8_lossy(&note.document).contains(&id.to_string())) {
+            query("DELETE FROM judgement WHERE id = $1").bind(columns::text(&row, "id")?).execute(connection).await?;
+            gaps.insert(note.matter);
+        }
+    }
+    let row = query("SELECT author FROM record WHERE id = $1").bind(id.to_string()).fetch_one(connection).await?;
+    for matter in gaps {
+        let (position, author) = (judgements::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
+        let note = Judgement { position, kind: ERASED_DRAFT, matter, document: Vec::new(), author, at };
+        judgements::insert(connection, sealer, note).await?;
+    }
+    Ok(())
+}
+
+/// Replaces the reason of the record's recall. The recall stays, for the parties that have not answered.
+async fn erase_reason_of_recall(connection: &mut Connection, sealer: &Sealer, id: RecordId) -> Result<(), StoreError> {
+    let Some(recall) = recalls::load(connection, sealer, id).await? else { return Ok(()) };
+    let Some(row) = rows::load(connection, sealer, recall.recall).await? else { return Ok(()) };
+    let document = Document::Recall(Recall { marking: recall.marking, about: id, reason: ERASED_TEXT.to_owned() });
+    let (key, wrapped) = sealer.new_key(&row.id.to_string())?;
+    query("DELETE FROM record_version WHERE record = $1").bind(row.id.to_string()).execute(connection).await?;
+    let update = query("UPDATE record SET seal_key = $2 WHERE id = $1");
+    update.bind(row.id.to_string()).bind(wrapped).execute(connection).await?;
+    // The salts have nothing left to hide.
+    let salts = [Hex32([0; 32]); 2];
+    let revision = Revision { version: row.version, document, author: row.author, at: row.written, salts };
+    rows::insert_version(connection, &key, row.id, row.ordinal, &revision).await
+}
+
+/// Empties the stored answers that name the record or one of its ballots, and forgets the digests of their requests.
+/// Their rows stay, so that a repeated request is refused and not executed again. So does the id of a created record.
+async fn erase_answers(connection: &mut Connection, sealer: &Sealer, erased: &ErasedRecord) -> Result<(), StoreError> {
+    let ids = Vec::from_iter(erased.ballots.iter().map(ToString::to_string).chain([erased.record.to_string()]));
+    let mut after = String::new();
+    loop {
+        let select = query("SELECT id, seal_key, answer, at FROM answered_call WHERE id > $1 ORDER BY id LIMIT 500");
+        let rows = select.bind(after.as_str()).fetch_all(connection).await?;
+        if rows.is_empty() {
+            return Ok(());
+        }
+        for row in rows {
+            after = columns::text(&row, "id")?;
+            let (key, sealed) = (sealer.key(&after, &columns::bytes(&row, "seal_key")?), columns::bytes(&row, ANSWER)?);
+            // Nobody can read one that is damaged.
+            let answer = key.and_then(|key| key.open(ANSWER, &sealed)).unwrap_or_default();
+            let text = String::from_utf8_lossy(&answer);
+            if ids.iter().any(|id| text.contains(id)) {
+                let at = row.get("at")?;
+                let kept = if at == NEVER_DELETED { answer.as_slice() } else { &[] };
+                query("DELETE FROM answered_call WHERE id = $1").bind(after.as_str()).execute(connection).await?;
+                request_id::insert(connection, sealer, after.clone(), Hex32([0; 32]), kept, at).await?;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+#[path = "erasing_tests.rs"]
+mod tests;
