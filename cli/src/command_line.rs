@@ -14,7 +14,7 @@ use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
     approve, audit, ballot, console, context, delisting, dossier, gaps, importing, intake, list, matching, measure,
-    member, node_status, pki, policy, recall, records, release, screen, tasks, typed,
+    member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
@@ -82,6 +82,9 @@ pub(crate) enum Noun {
     /// Recall a record: ask everybody who ever received it to delete it
     #[command(subcommand)]
     Recall(recall::RecallCommand),
+    /// Data protection: find what this member holds on a person, erase a record
+    #[command(subcommand)]
+    PersonalData(personal_data::PersonalDataCommand),
     /// Official lists: import them into the node, see what their authorities changed
     #[command(subcommand)]
     Import(importing::ImportCommand),
@@ -185,6 +188,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Evidence(command) => Box::pin(records::evidence::run(command, session)).await,
         Noun::Release(command) => Box::pin(release::run(command, session)).await,
         Noun::Recall(command) => Box::pin(recall::run(command, session)).await,
+        Noun::PersonalData(command) => Box::pin(personal_data::run(command, session)).await,
         Noun::Import(command) => Box::pin(importing::run(command, session)).await,
         Noun::Match(command) => Box::pin(matching::run(command, session)).await,
         Noun::Gaps(command) => Box::pin(gaps::run(command, session)).await,

@@ -43,6 +43,7 @@ mod output;
 mod own_spreadsheet;
 mod page;
 mod party_groups;
+mod personal_data;
 mod pki;
 mod policy;
 mod policy_preview;

@@ -263,7 +263,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {
             watch::run(session, watch::Wanted { from, agreed_only: agreed, limit, reconnect_timeout_s }).await
         }
-        ListCommand::Delist(options) => delist::run(session, options).await,
+        ListCommand::Delist(options) => Box::pin(delist::run(session, options)).await,
         ListCommand::Merge { entry, into, statement } => {
             let look = format!("comity list show {entry}");
             motions::table(session, &Motion::Merge { entry, into }, statement, &look).await

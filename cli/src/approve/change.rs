@@ -57,6 +57,10 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         page.field(party.as_str(), sees);
     }
     page.field("members", member_codes::joined(&parties, ", "));
+    if !rest.remains.is_empty() {
+        page.heading("What the erasure does not remove");
+        page.fields("remains", rest.remains.drain(..).map(|it| it.to_string()));
+    }
     rest.records.iter_mut().for_each(upgrade);
     with_dates_in_words(json!(rest))
 }

@@ -3,6 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::approval::ApprovalId;
+use comity_core::erasure::Remainder;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
 
@@ -66,6 +67,8 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         Outcome::Failed { reason, .. } => after_failure(id, (*reason)?),
         Outcome::DossierApproved => Some(format!("another person, its requester, runs  comity dossier write {id} DIR")),
         Outcome::VoteNotCounted { .. } => Some(CORRECT_VOTE.to_owned()),
+        Outcome::Erased { remains, .. } => (remains.contains(&Remainder::DatabaseServer))
+            .then(|| "an administrator runs  comity node rotate-store-key".to_owned()),
         Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
         Outcome::LostRecordsRecalled { has_more, .. } => has_more.then(|| "comity recall lost".to_owned()),
         Outcome::LossDeclared { node: NodeAfterLoss::Serving, .. } => Some("comity recall lost".to_owned()),

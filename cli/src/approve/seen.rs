@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use comity_client::answer::{Approval, SetItem};
 use comity_core::approval::ApprovalId;
 use comity_core::canonical::Hex32;
+use comity_core::erasure::Remainder;
 use comity_core::reason::Reason;
 
 use super::shown_items::ShownItems;
@@ -62,6 +63,10 @@ pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result
             format!("approval {id}: read the conditions of the evidence's provider first; nothing was approved");
         let failure = Failure::new(Exit::Conflict, message).because(Reason::ConditionsUnseen);
         return Err(failure.next(format!("comity approve show {id}")));
+    }
+    if seen.is_none() && approval.details.iter().flat_map(|it| &it.remains).any(Remainder::is_outside_copy) {
+        let message = format!("approval {id}: read first who still has a copy of the record; nothing was approved");
+        return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
     }
     compare(id, seen, version(approval), approval.has_unknown_details())?;
     let endings = endings_file(session, id).and_then(|file| fs::read_to_string(file).ok());

@@ -52,6 +52,8 @@ pub(super) enum RowResult {
     /// An earlier row of the file says the same.
     Duplicate,
     ImportedBefore,
+    /// Its draft was erased, and no other one is made.
+    Erased,
     Refused,
 }
 
@@ -134,6 +136,7 @@ impl Row {
             (RowResult::ImportedBefore, _) if self.entry.is_some() => format!("skipped: drafted before{amends}"),
             (RowResult::ImportedBefore, _) if fields.is_empty() => "skipped: imported before".to_owned(),
             (RowResult::ImportedBefore, _) => format!("skipped: imported before, and differs: {fields}"),
+            (RowResult::Erased, _) => "skipped: its draft was erased".to_owned(),
             (RowResult::Refused, _) => format!("refused: {}", self.problem.as_deref().unwrap_or_default()),
         }
     }

@@ -117,6 +117,10 @@ fn note_results(rows: &mut [Row], results: Vec<DraftWritten>) {
                 row.id = Some(id);
                 row.leave(RowResult::ImportedBefore);
             }
+            DraftWritten::Erased(id) => {
+                row.id = Some(id);
+                row.leave(RowResult::Erased);
+            }
             DraftWritten::Refused { reason, message } => row.refuse(reason, message),
         }
     }
@@ -132,6 +136,7 @@ fn summary(rows: &[Row], stored: usize) -> String {
         (writes(rows).len() - stored, "to store"),
         (count(rows, RowResult::Unchanged), "unchanged"),
         (count(rows, RowResult::Duplicate) + count(rows, RowResult::ImportedBefore), "skipped"),
+        (count(rows, RowResult::Erased), "skipped as erased"),
         (count(rows, RowResult::Refused), "refused"),
     ];
     let counts: Vec<String> =

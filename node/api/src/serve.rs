@@ -140,6 +140,9 @@ impl ListenerParts {
             .add_service(v1::ballot_service_server::BallotServiceServer::new(services::Ballots::new(node())))
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
             .add_service(v1::dossier_service_server::DossierServiceServer::new(services::Dossiers::new(node())))
+            .add_service(v1::personal_data_service_server::PersonalDataServiceServer::new(services::PersonalData::new(
+                node(),
+            )))
             .add_service(v1::case_service_server::CaseServiceServer::new(services::Cases::new(node())))
             .add_service(v1::task_service_server::TaskServiceServer::new(services::Tasks::new(node())))
             .add_service(v1::inquiry_service_server::InquiryServiceServer::new(services::Inquiries::new(node())))

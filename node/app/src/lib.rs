@@ -83,6 +83,7 @@ pub use policies::files::{PolicyFilesError, WrongFile, load_policies};
 pub use policies::releases::NoAccess;
 pub use policies::trials::{Simulated, Simulation};
 pub use policies::{Policies, PolicyView};
+pub use recalls::erasure::ErasurePreview;
 pub use recalls::{OutgoingRecalls, RecallView, Recalls};
 pub use records::delistings::{DelistingOutcome, DelistingState, DelistingView, NewDelistingRequest};
 pub use records::dossier_export::Enclosures;

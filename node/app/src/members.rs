@@ -15,10 +15,10 @@ use comity_core::release::Party;
 use comity_core::roster::{Roster, Standing};
 use comity_core::rule::Rules;
 use comity_core::warning::Warning;
-use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain};
+use comity_core::{KnownSync, MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 use ed25519_dalek::{SigningKey, VerifyingKey};
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::room::room;
 
 /// The member's keys that are stored on this node. `Debug` shows only their public halves.
@@ -103,6 +103,12 @@ impl Members {
     /// awaits admission or new keys.
     pub fn own_rows(&self) -> Vec<RosterMember> {
         self.roster(|roster| parties::own_rows(roster, &self.own))
+    }
+
+    /// The author of what the node notes by itself.
+    pub(crate) fn node_id(&self) -> Result<SpiffeId, InternalError> {
+        let id = SpiffeId::new(self.trust_domain().clone(), Role::Node, "node");
+        id.map_err(|error| InternalError::Corrupt { what: "own id", problem: error.to_string() })
     }
 
     pub fn genesis(&self) -> &Arc<Genesis> {

@@ -1,6 +1,7 @@
-//! Recalls: asking all receivers of a record to delete it, and answering the recalls of partners.
+//! Recalls: asking all receivers of a record to delete it, erasing it here, and answering the recalls of partners.
 
 mod answering;
+pub(crate) mod erasure;
 mod holds;
 mod lost;
 
@@ -404,6 +405,7 @@ impl Recalls {
             RecallAction::HoldCopy { record, because } => {
                 self.hold_copy(*record, because.clone(), author, approver).await
             }
+            RecallAction::Erase(erasure) => self.erase(erasure).await,
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }
     }

@@ -32,6 +32,7 @@ mod replaced_terms;
 mod sets;
 pub(crate) mod sharing;
 pub(crate) mod titles;
+pub(crate) mod uses;
 pub(crate) mod view;
 
 use comity_consensus::Consensus;

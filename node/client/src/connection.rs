@@ -320,6 +320,10 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    pub fn personal_data(&self) -> v1::personal_data_service_client::PersonalDataServiceClient<Calls> {
+        v1::personal_data_service_client::PersonalDataServiceClient::new(self.calls.clone())
+    }
+
     pub fn dossiers(&self) -> v1::dossier_service_client::DossierServiceClient<Calls> {
         v1::dossier_service_client::DossierServiceClient::new(self.calls.clone())
             .max_decoding_message_size(ANSWER_MAX_BYTES)

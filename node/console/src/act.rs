@@ -85,6 +85,7 @@ texts! { struct Words {
     send_delisting: "Send a request to delist {} {}", "Transmettre une demande de radiation de {} {}";
     refuse_delisting: "Refuse a delisting request, and send this answer {}",
         "Rejeter une demande de radiation et envoyer cette réponse {}";
+    erase: "Erase {} for good", "Effacer définitivement {}";
 } }
 
 impl Language {
@@ -273,6 +274,7 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Review => fill(words.review, &[name]),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::Recall => fill(words.recall, &[name]),
+        ActKind::Erase => fill(words.erase, &[name]),
         ActKind::RecallLost => words.recall_lost.to_owned(),
         ActKind::RetainCopy => fill(words.retain, &[copy]),
         ActKind::StopRetainingCopy => fill(words.stop_retaining, &[copy]),

@@ -67,6 +67,7 @@ mod read_date;
 mod record_words;
 mod refusals;
 mod refused_page;
+mod remainder;
 mod reviews;
 mod roster;
 mod routes;

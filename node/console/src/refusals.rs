@@ -29,6 +29,12 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",
             "Un autre scrutin est en cours sur le même objet. Déposez ce texte après sa clôture ou son retrait.",
         ],
+        Reason::NotErasable => [
+            "This record is still in use, and was not erased. Choose “Erase” on its page to see why. If nothing is \
+             named there, ask a colleague with a higher clearance.",
+            "Ce document est encore utilisé et n’a pas été effacé. Choisissez « Effacer » sur sa page pour en \
+             connaître la raison. Si rien n’y figure, adressez-vous à un collègue d’habilitation supérieure.",
+        ],
         Reason::TextReused => ["An identical text has already been tabled.", "Un texte identique a déjà été déposé."],
         Reason::TooManyOpenBallots => ["Your state has the maximum number of open ballots. Wait until some are decided, or withdraw one.", "Votre État a atteint le nombre maximal de scrutins ouverts. Attendez la clôture de l’un d’eux, ou retirez-en un."],
         Reason::NoSuchBallot => ["There is no such ballot.", "Ce scrutin n’existe pas."],

@@ -26,7 +26,7 @@ pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
-pub use self::recalls::RecallAction;
+pub use self::recalls::{Erasure, RecallAction};
 pub use self::records::{PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
@@ -41,7 +41,7 @@ pub enum Action {
     Command(CommandAction),
     /// Shares records.
     Record(RecordAction),
-    /// Recalls records, or answers a recall.
+    /// Recalls or erases records, or answers a recall.
     Recall(RecallAction),
     /// Puts policies or clearances into force.
     Policy(PolicyAction),
@@ -139,6 +139,7 @@ impl Action {
                 planned.all_records().map(shared).chain([(planned.reply.about, planned.reply.about_version)]).collect()
             }
             Self::Record(RecordAction::Grant { grant, version, .. }) => [(grant.about, *version)].into(),
+            Self::Recall(RecallAction::Erase(erasure)) => [(erasure.record, erasure.version)].into(),
             _ => self.commands().iter().filter_map(tabled).collect(),
         }
     }
@@ -297,6 +298,11 @@ mod tests {
             ActionName::HoldCopy => (ApprovalKind::Recall, id, format!(r#"{{"hold_copy":{{"record":"{id}"}}}}"#)),
             ActionName::CannotComply => {
                 (ApprovalKind::Recall, id, format!(r#"{{"cannot_comply":{{"recall":"{id}","because":"b"}}}}"#))
+            }
+            ActionName::Erase => {
+                let version = VersionId::new([1; 16]);
+                let json = format!(r#"{{"erase":{{"record":"{id}","version":"{version}","reason":"r"}}}}"#);
+                (ApprovalKind::Erase, id, json)
             }
             ActionName::Policy => {
                 (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned())

@@ -23,6 +23,7 @@ crate::words! {
         RecallLost = "recall_lost",
         HoldCopy = "hold_copy",
         CannotComply = "cannot_comply",
+        Erase = "erase",
         Policy = "policy",
         Policies = "policies",
         People = "people",

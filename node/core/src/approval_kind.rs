@@ -37,5 +37,7 @@ crate::words! {
         Restore = "restore",
         /// Give records to an authority outside the federation.
         Dossier = "dossier",
+        /// Erase an own record.
+        Erase = "erase",
     }
 }

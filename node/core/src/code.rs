@@ -120,6 +120,25 @@ macro_rules! codes {
 }
 pub(crate) use codes;
 
+/// Lets serde write and read an enum of [`codes!`] as its [`RawCode`].
+macro_rules! serialized_as_raw {
+    ($name:ident) => {
+        impl serde::Serialize for $name {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serde::Serialize::serialize(&$crate::code::Code::to_raw(self), serializer)
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                let raw = serde::Deserialize::deserialize(deserializer)?;
+                $crate::code::Code::from_raw(&raw).ok_or_else(|| serde::de::Error::custom("unknown code"))
+            }
+        }
+    };
+}
+pub(crate) use serialized_as_raw;
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -4,11 +4,9 @@
 
 use std::fmt;
 
-use serde::de::Error as _;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::clearance::Clearance;
-use crate::code::{Code as _, RawCode};
 use crate::document::IntendedUse;
 use crate::list::{EntryId, Ground, PublishedEvent};
 use crate::subject::{Subject, check_text};
@@ -194,14 +192,4 @@ impl DossierChange {
     }
 }
 
-impl Serialize for DossierChange {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.to_raw().serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for DossierChange {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Self::from_raw(&RawCode::deserialize(deserializer)?).ok_or_else(|| D::Error::custom("unknown change"))
-    }
-}
+crate::code::serialized_as_raw!(DossierChange);

@@ -33,6 +33,7 @@ pub mod dossier;
 pub mod dsse;
 pub mod edtf;
 pub mod erased_record;
+pub mod erasure;
 pub mod export;
 pub mod fault;
 pub mod ftm;

@@ -5,6 +5,7 @@ mod english;
 use serde::{Deserialize, Serialize};
 
 use crate::edtf::PartialDate;
+use crate::erasure::Remainder;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::reason::Reason;
@@ -73,6 +74,7 @@ crate::code::codes! {
         CopyRetained = "COPY_RETAINED" { record: RecordId },
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
+        Erased = "ERASED" { record: RecordId, remains: Vec<Remainder> },
 
         /// `is_copy_written` is about the officer's copy in `policy_dir`.
         PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },

@@ -69,6 +69,8 @@ crate::words! {
         NotCleared = "NOT_CLEARED",
         /// An approval has a provider's condition that the approver's client or clearance does not show.
         ConditionsUnseen = "CONDITIONS_UNSEEN",
+        /// `PreviewErasure` says what prevents it.
+        NotErasable = "NOT_ERASABLE",
         NotFound = "NOT_FOUND",
         NotInElectorate = "NOT_IN_ELECTORATE",
         NotListed = "NOT_LISTED",

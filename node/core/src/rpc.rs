@@ -65,6 +65,11 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecallService/ListLostRecords", READERS, ["looked for lost records", "recherche de documents perdus"]),
     Rpc::for_people("RecallService/RecallLostRecords", OPERATORS, ["asked to recall lost records", "demande de rappel de documents perdus"]).repeatable(),
 
+    Rpc::for_people("PersonalDataService/PreviewErasure", READERS,
+        ["checked whether it can be erased", "vérification préalable à l’effacement"]),
+    Rpc::for_people("PersonalDataService/EraseRecord", OPERATORS,
+        ["asked to erase it", "demande d’effacement"]).repeatable(),
+
     Rpc::for_people("ImportService/ImportList", OPERATORS,
         ["imported an official list", "importation d’une liste officielle"])
         .repeatable().within_ms(IMPORT_DEADLINE_MS).for_importers(),

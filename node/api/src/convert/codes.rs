@@ -1,6 +1,7 @@
 //! Codes with arguments.
 
-use comity_core::approval::Attention;
+use std::fmt::Display;
+
 use comity_core::code::{Code, RawCode};
 use comity_proto::v1;
 
@@ -12,6 +13,6 @@ pub(crate) fn raw_code(RawCode { code, arguments }: RawCode) -> v1::Code {
     v1::Code { code, arguments }
 }
 
-pub(crate) fn cautions(found: impl IntoIterator<Item = Attention>) -> Vec<v1::Caution> {
+pub(crate) fn cautions(found: impl IntoIterator<Item = impl Code + Display>) -> Vec<v1::Caution> {
     found.into_iter().map(|it| v1::Caution { code: Some(code(&it)), message: it.to_string() }).collect()
 }

@@ -7,7 +7,7 @@ use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, Se
 use comity_core::FieldProblem;
 use comity_core::SpiffeId;
 use comity_core::access::Touched;
-use comity_core::action::{Action, PolicyAction};
+use comity_core::action::{Action, PolicyAction, RecallAction};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
 use comity_core::list::Motion;
@@ -56,6 +56,9 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
                 .numbered()
                 .map(|(number, item)| Touched::resource(item.about().resource).by(by(number)))
                 .collect();
+        }
+        Action::Recall(RecallAction::Erase(erasure)) if is_approved => {
+            return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
         }
         Action::Policy(action @ PolicyAction::Policies(_)) => resources.extend(action.resources()),
         _ => {}
@@ -227,7 +230,7 @@ mod tests {
     #[test]
     fn the_proto_file_names_every_kind_of_approval() {
         let proto = include_str!("../../../../proto/comity/v1/approval.proto");
-        let comment = proto.lines().take_while(|line| line.trim() != "string kind = 2;").last().unwrap();
+        let comment = proto.split("string kind = 2;").next().unwrap().rsplit(';').next().unwrap();
         let named: Vec<&str> = comment.split([' ', ',', '.']).collect();
         for kind in ApprovalKind::ALL {
             assert!(named.contains(&kind.as_str()), "{} is not in `{comment}`", kind.as_str());

@@ -19,6 +19,7 @@ use crate::error::{AppError, InternalError};
 use crate::policies::releases::share_of;
 use crate::records::custody::is_shared_beyond;
 use crate::records::ensure_not_taken_back;
+use crate::records::uses::UsesFor;
 use crate::records::view::RecordView;
 
 /// How many documents are on one page of an approval.
@@ -137,6 +138,13 @@ impl Approvals {
                 details.dossiers = self.records.addressees_of(recall.about).await?;
             }
         }
+        if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
+            details.remains = self.recalls.remains(erasure.record).await?;
+            let obstacles = self.recalls.new_obstacles(erasure, UsesFor::Approver(person)).await?;
+            if !obstacles.is_empty() {
+                details.changed_since = vec![erasure.record.to_string()];
+            }
+        }
         for id in records {
             details.records.extend(self.record_details(person, shown, *id).await?);
         }
@@ -205,6 +213,7 @@ impl Approvals {
                     Action::Record(RecordAction::Custody { parties, .. }) => {
                         is_taken_back || is_shared_beyond(&row, parties)
                     }
+                    Action::Recall(RecallAction::Erase(erasure)) => erasure.version != row.version,
                     _ => versions.get(&row.id).is_some_and(|asked| *asked != row.version || is_taken_back),
                 };
                 changed.extend(is_changed.then(|| row.id.to_string()));

@@ -168,7 +168,9 @@ impl Approvals {
             return Ok(Vec::new());
         };
         let row = self.store.records().get(*proposal).await.map_err(InternalError::Store)?;
-        let part = proposal_of(&row.ok_or(AppError::NotFound("record"))?)?.public_part();
+        // An expired request stays pending, also when its proposal is erased.
+        let Some(row) = row else { return Ok(Vec::new()) };
+        let part = proposal_of(&row)?.public_part();
         self.ballots.listed_already(*proposal, &part).await
     }
 }

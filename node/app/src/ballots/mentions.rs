@@ -6,7 +6,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, PublicText, Publication, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Mention;
-use comity_core::{Role, SpiffeId, sha256};
+use comity_core::sha256;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;
@@ -44,10 +44,8 @@ impl Ballots {
     pub(crate) async fn note_mentions(&self, annulled: &EntryId, texts: &[PublicText]) -> Result<(), AppError> {
         let since = self.consensus.read(|list| list.entry(annulled)?.history.last().copied()).unwrap_or_default();
         let note = StillNamed { annulled: annulled.clone(), since, passages: self.mentions(annulled, texts).await? };
-        let author = SpiffeId::new(self.members.trust_domain().clone(), Role::Node, "node");
-        let author = author.map_err(|error| InternalError::Corrupt { what: "own id", problem: error.to_string() })?;
         let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND, note)));
-        self.records.add_notes(&author, notes).await
+        self.records.add_notes(&self.members.node_id()?, notes).await
     }
 
     /// The listed entries that still name the subjects of annulled ones, each with those. That ends when the passages are amended, or

@@ -11,7 +11,7 @@ use comity_core::same_subject::Group;
 use comity_core::subject::{Slug, SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp, Violations, canonical};
 use comity_names::NameSearch;
-use comity_store::judgements::Judgement;
+use comity_store::judgements::{ERASED_DRAFT, Judgement};
 use serde::{Deserialize, Serialize};
 
 use crate::agreed_list::EntryView;
@@ -60,7 +60,7 @@ pub struct GapJudged {
 }
 
 /// A gap as it was when somebody decided on it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct JudgedGap {
     pub id: String,
@@ -219,7 +219,7 @@ impl OfficialLists {
         let mut violations = Violations::default();
         check_because(&because, &mut violations);
         violations.into_result()?;
-        let Report { gaps, dismissed } = self.survey(author).await?.report;
+        let SurveyResult { report: Report { gaps, dismissed }, dismissed: valid, .. } = self.survey(author).await?;
         let among = if reopen { dismissed } else { gaps };
         let among = BTreeMap::from_iter(among.iter().map(|gap| (gap.id, gap)));
         let (mut judgements, mut all) = (Vec::new(), Vec::new());
@@ -238,6 +238,11 @@ impl OfficialLists {
                 because: because.clone(),
                 is_dismissed: !reopen,
             };
+            // The gap of a subject is dismissed as long as that of any of its records is.
+            for other in gap.known_as.intersection(&valid).filter(|other| reopen && *other != id) {
+                let reopened = JudgedGap { id: other.to_string(), ..judged.clone() };
+                judgements.push(judgement(KIND, other.to_string(), canonical::to_vec(&reopened), author));
+            }
             let judgement = judgement(KIND, judged.id.clone(), canonical::to_vec(&judged), author);
             all.push(GapJudged { gap: judged, author: author.clone(), at: judgement.at });
             judgements.push(judgement);
@@ -260,17 +265,47 @@ impl OfficialLists {
             let among = if gap.kind == GapKind::DelistedBefore.as_str() { &own } else { &valid };
             gap.id.parse().is_ok_and(|id: GapId| among.contains(&id))
         });
+        describe_erased(&mut judged, &report.dismissed);
         Ok(judged)
     }
 
     /// What people last decided on each gap, oldest first.
     async fn judged_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
-        let found = self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)?;
+        let mut last = BTreeMap::<String, Judgement>::new();
+        for kind in [KIND, ERASED_DRAFT] {
+            for judgement in self.store.judgements().in_force(kind).await.map_err(InternalError::Store)? {
+                if last.get(&judgement.matter).is_none_or(|other| other.position < judgement.position) {
+                    last.insert(judgement.matter.clone(), judgement);
+                }
+            }
+        }
+        let mut found = Vec::from_iter(last.into_values());
+        found.sort_by_key(|judgement| judgement.position);
         let read = |judgement: Judgement| {
-            Ok(GapJudged { gap: parse_judgement(&judgement)?, author: judgement.author, at: judgement.at })
+            if judgement.kind == KIND {
+                return Ok(GapJudged { gap: parse_judgement(&judgement)?, author: judgement.author, at: judgement.at });
+            }
+            // Everybody reads this, so it names neither the draft nor its author.
+            let because = "two people have decided that it is not to be drafted".to_owned();
+            let gap = JudgedGap { id: judgement.matter, because, is_dismissed: true, ..JudgedGap::default() };
+            Ok(GapJudged { gap, author: self.members.node_id()?, at: judgement.at })
         };
         found.into_iter().map(read).collect()
     }
+}
+
+/// Completes the dismissals by erasures, which store no name, from today's gaps. Those without a gap are removed.
+fn describe_erased(judged: &mut Vec<GapJudged>, dismissed: &[Gap]) {
+    let ids =
+        dismissed.iter().flat_map(|gap| gap.known_as.iter().chain([&gap.id]).map(move |id| (id.to_string(), gap)));
+    let (gaps, mut described) = (BTreeMap::from_iter(ids), BTreeSet::new());
+    for GapJudged { gap: judged, .. } in judged.iter_mut().filter(|it| it.gap.kind.is_empty()) {
+        if let Some(gap) = gaps.get(&judged.id).filter(|gap| described.insert(gap.id)) {
+            (judged.kind, judged.entry) = (gap.kind.to_string(), gap.entry.clone());
+            (judged.id, judged.subject, judged.what) = (gap.id.to_string(), gap.subject.clone(), gap.what.clone());
+        }
+    }
+    judged.retain(|it| !it.gap.kind.is_empty());
 }
 
 impl SurveyResult {

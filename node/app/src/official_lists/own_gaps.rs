@@ -9,6 +9,7 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::approvals::ApprovalState;
+use comity_store::judgements::ERASED_DRAFT;
 
 use crate::approvals::view::ApprovalView;
 use crate::ballots::entry_attention::GapsOfEntries;
@@ -99,7 +100,7 @@ impl OfficialLists {
     async fn input_versions(&self) -> Result<InputVersions, AppError> {
         let snapshots = self.snapshots(None, None).await?;
         // INVARIANT: notes on records are left out. Whether a comparison runs must not show work on hidden ones.
-        let kinds = [matches::KIND, scopes::KIND, gaps::KIND];
+        let kinds = [matches::KIND, scopes::KIND, gaps::KIND, ERASED_DRAFT];
         let judged = self.store.judgements().last_position(&kinds).await.map_err(InternalError::Store)?;
         let (publications, now) = self.consensus.read(|list| (list.public_log().size(), list.list_time()));
         Ok(InputVersions {

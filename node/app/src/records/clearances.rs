@@ -113,7 +113,7 @@ impl Records {
         Ok(self.marking_history(record).await?.into_iter().rfind(is_cleared).map(|it| it.version))
     }
 
-    async fn marking_history(&self, record: RecordId) -> Result<Vec<MarkedVersion>, AppError> {
+    pub(crate) async fn marking_history(&self, record: RecordId) -> Result<Vec<MarkedVersion>, AppError> {
         let mut histories = self.store.markings().histories(&[record]).await.map_err(InternalError::Store)?;
         Ok(histories.remove(&record).unwrap_or_default())
     }

@@ -154,8 +154,13 @@ impl Records {
             let rows = self.store.records().get_many(&ids).await.map_err(InternalError::Store)?;
             for &(exhibit, chosen) in step {
                 let record = chosen.record;
-                match rows.iter().find(|row| row.id == record) {
-                    Some(row) if self.ensure_may_be_exhibit(row).is_err() => {
+                let row = rows.iter().find(|row| row.id == record);
+                let is_withdrawn = match row {
+                    Some(row) => self.ensure_may_be_exhibit(row).is_err(),
+                    None => self.store.eraser().is_erased(record).await.map_err(InternalError::Store)?,
+                };
+                match row {
+                    _ if is_withdrawn => {
                         changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
                     }
                     Some(row) if row.version != chosen.version => {
@@ -198,7 +203,7 @@ impl Records {
     }
 
     /// Newest first.
-    async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
+    pub(super) async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
         let (mut found, mut below) = (Vec::new(), None);
         loop {
             let page = self.store.approvals().done(ApprovalKind::Dossier, below, ROWS_PER_PAGE).await;

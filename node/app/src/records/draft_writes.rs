@@ -49,6 +49,8 @@ pub enum DraftWritten {
     },
     /// This draft was created for the key before.
     Existing(RecordId),
+    /// This draft was created for the key, and was erased.
+    Erased(RecordId),
     Refused(AppError),
 }
 
@@ -57,6 +59,7 @@ enum Checked {
     New(Box<NewRecord>, Option<Base>),
     Revised(Box<(RecordId, VersionId, Revision)>),
     Existing(RecordId),
+    Erased(RecordId),
 }
 
 impl Records {
@@ -76,10 +79,11 @@ impl Records {
             return Err(Violations::one("drafts", FieldProblem::TooMany { max: Proposal::MAX_DRAFTS }).into());
         }
         let (mut checked, mut keys, mut ids) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        let of_erased = self.store.eraser().authors_of_erased().await.map_err(InternalError::Store)?;
         for DraftWrite { target, document } in &drafts {
             let result = match target {
                 DraftTarget::New { key, amends } if keys.insert(key) => {
-                    self.check_new(author, key, amends.as_ref(), document).await
+                    self.check_new(author, (key, &of_erased), amends.as_ref(), document).await
                 }
                 DraftTarget::After { id, version, is_whole } if ids.insert(id) => {
                     self.check_revision(author, *id, *version, *is_whole, document).await
@@ -98,6 +102,7 @@ impl Records {
             results.push(match result {
                 Err(error) => DraftWritten::Refused(error),
                 Ok(Checked::Existing(id)) => DraftWritten::Existing(id),
+                Ok(Checked::Erased(id)) => DraftWritten::Erased(id),
                 Ok(_) if !is_stored => DraftWritten::Valid,
                 Ok(Checked::New(record, base)) => {
                     bases.extend(base.map(|base| (record.id, base)));
@@ -135,10 +140,22 @@ impl Records {
         Ok(Base { entry: entry.clone(), text })
     }
 
+    /// The drafts that a person has created for a key, oldest first, each with whether it is erased.
+    async fn drafts_of_key(&self, author: &SpiffeId, key: &str) -> Result<Vec<(RecordId, bool)>, StoreError> {
+        let (calls, mut drafts) = (self.store.answered_calls(), Vec::new());
+        while let Some(before) = calls.find(author, RequestKind::Record, &request_text(drafts.len(), key)).await? {
+            let id = std::str::from_utf8(&before.answer).ok().and_then(|id| id.parse().ok());
+            let id = id.ok_or(StoreError::Corrupt { column: "answer" })?;
+            drafts.push((id, self.store.eraser().is_erased(id).await?));
+        }
+        Ok(drafts)
+    }
+
+    /// `of_erased` are the authors of erased proposals. Their keys count for colleagues who are cleared for those, too.
     async fn check_new(
         &self,
         author: &SpiffeId,
-        key: &str,
+        (key, of_erased): (&str, &[SpiffeId]),
         amends: Option<&(EntryId, Hex32)>,
         document: &[u8],
     ) -> Result<Checked, AppError> {
@@ -147,24 +164,25 @@ impl Records {
             None => None,
         };
         let document = self.check_document(author, RecordKind::Proposal, document).await?;
-        for number in 0..DRAFTS_OF_KEY_MAX {
-            let text = format!("key/{number}/{key}");
-            let before = self.store.answered_calls().find(author, RequestKind::Record, &text).await;
-            let Some(before) = before.map_err(InternalError::Store)? else {
-                let request_id = Some(RequestId::of_document(text, &document));
-                return Ok(Checked::New(
-                    Box::new(NewRecord { request_id, ..self.new_record(author, document)? }),
-                    base,
-                ));
-            };
-            let id = std::str::from_utf8(&before.answer).ok().and_then(|id| id.parse().ok());
-            let id = id.ok_or(InternalError::Store(StoreError::Corrupt { column: "answer" }))?;
-            if ensure_not_taken_back(&self.own_row(author, id).await?).is_ok() {
+        let drafts = self.drafts_of_key(author, key).await.map_err(InternalError::Store)?;
+        for &(id, is_erased) in &drafts {
+            if !is_erased && ensure_not_taken_back(&self.own_row(author, id).await?).is_ok() {
                 return Ok(Checked::Existing(id));
             }
         }
-        let problem = format!("{DRAFTS_OF_KEY_MAX} drafts of this key were withdrawn");
-        Err(Violations::one("key", FieldProblem::invalid(problem)).into())
+        for other in of_erased {
+            for (id, is_erased) in self.drafts_of_key(other, key).await.map_err(InternalError::Store)? {
+                if is_erased && self.may_know(author, id).await? {
+                    return Ok(Checked::Erased(id));
+                }
+            }
+        }
+        if drafts.len() >= DRAFTS_OF_KEY_MAX {
+            let problem = format!("{DRAFTS_OF_KEY_MAX} drafts of this key were withdrawn");
+            return Err(Violations::one("key", FieldProblem::invalid(problem)).into());
+        }
+        let request_id = Some(RequestId::of_document(request_text(drafts.len(), key), &document));
+        Ok(Checked::New(Box::new(NewRecord { request_id, ..self.new_record(author, document)? }), base))
     }
 
     async fn check_revision(
@@ -194,6 +212,11 @@ impl Records {
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
         Ok(Checked::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
     }
+}
+
+/// The request id under which a key's draft with this number is stored.
+fn request_text(number: usize, key: &str) -> String {
+    format!("key/{number}/{key}")
 }
 
 #[cfg(test)]

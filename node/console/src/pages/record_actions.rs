@@ -1,6 +1,8 @@
-//! What can be done with a record of any kind: withdraw or recall an own one; retain a partner's, or request its onward release.
+//! What can be done with a record of any kind: withdraw, recall or erase an own one; retain a partner's, or request its
+//! onward release.
 
 mod consent;
+mod erase;
 mod recall;
 mod release;
 mod retain;
@@ -33,6 +35,13 @@ pub(super) const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(recall::send(visit))),
     },
     Page {
+        path: "/records/{id}/erase",
+        call: Rpc::named("PersonalDataService/EraseRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(erase::show(visit)),
+        send: Some(|visit| Box::pin(erase::send(visit))),
+    },
+    Page {
         path: "/records/{id}/release",
         call: Rpc::named("ReleaseService/RequestRelease"),
         in_navigation: None,
@@ -61,13 +70,21 @@ texts! { struct Words {
     recall_status: "See the status of the recall", "Voir le suivi du rappel";
     release: "Request onward release", "Demander la transmission à un tiers";
     retain: "Manage retention of your copy", "Gérer la conservation de votre copie";
+    erase: "Erase", "Effacer";
 } }
 
 /// The links to what this person can do with the record now.
 pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
     let words = Words::of(visit.language);
+    let may_erase = visit.person.role == Role::Operator && record.originator == visit.person.member;
+    let erase = may_erase.then(|| Cell::link(words.erase, format!("/records/{}/erase", record.id)));
     let actions = match record.state {
-        RecordState::Recalled => return vec![Cell::link(words.recall_status, format!("/recalls/{}", record.id))],
+        RecordState::Recalled => {
+            return [Cell::link(words.recall_status, format!("/recalls/{}", record.id))]
+                .into_iter()
+                .chain(erase)
+                .collect();
+        }
         _ if visit.person.role != Role::Operator => return Vec::new(),
         RecordState::Unknown => return Vec::new(),
         RecordState::Received => [Some((words.release, "release")), Some((words.retain, "retain"))],
@@ -88,5 +105,6 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         .chain([needs_consent.then(|| (consent::title(visit.language), "consent"))])
         .flatten()
         .map(|(text, page)| Cell::link(text, format!("/records/{}/{page}", record.id)))
+        .chain(erase)
         .collect()
 }

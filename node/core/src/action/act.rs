@@ -71,6 +71,7 @@ pub enum ActKind {
     RetainCopy,
     StopRetainingCopy,
     CannotComply,
+    Erase,
     Policy,
     /// One text for several partners.
     Policies,
@@ -104,6 +105,7 @@ impl ActKind {
             Self::RecallLost => ActionName::RecallLost,
             Self::RetainCopy | Self::StopRetainingCopy => ActionName::HoldCopy,
             Self::CannotComply => ActionName::CannotComply,
+            Self::Erase => ActionName::Erase,
             Self::Policy => ActionName::Policy,
             Self::Policies => ActionName::Policies,
             Self::People => ActionName::People,
@@ -154,6 +156,7 @@ impl ActKind {
             ActionName::Recall => vec![Self::Recall],
             ActionName::RecallLost => vec![Self::RecallLost],
             ActionName::CannotComply => vec![Self::CannotComply],
+            ActionName::Erase => vec![Self::Erase],
             ActionName::Policy => vec![Self::Policy],
             ActionName::Policies => vec![Self::Policies],
             ActionName::People => vec![Self::People],

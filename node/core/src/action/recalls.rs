@@ -1,4 +1,6 @@
-//! Actions that recall records or answer recalls.
+//! Actions that recall or erase records, or answer recalls.
+
+use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
@@ -7,9 +9,9 @@ use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::document::Recall;
-use crate::{RecordId, Timestamp, VersionId};
+use crate::{MemberId, RecordId, Timestamp, VersionId};
 
-/// An action on released or received copies.
+/// An action on released or received copies, or the erasure of an own record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum RecallAction {
@@ -43,6 +45,22 @@ pub enum RecallAction {
     },
     /// Answer a recall: it cannot be complied with.
     CannotComply { recall: RecordId, because: String },
+    /// Erase an own record.
+    Erase(Erasure),
+}
+
+/// The decision to erase an own record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Erasure {
+    pub record: RecordId,
+    /// The version that the author saw.
+    pub version: VersionId,
+    /// Why, for this member's own people. It outlasts the record.
+    pub reason: String,
+    /// The parties whose answer to the recall is not waited for.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub overruled: BTreeSet<MemberId>,
 }
 
 impl RecallAction {
@@ -54,6 +72,7 @@ impl RecallAction {
                 About::record(ApprovalKind::Recall, *record)
             }
             Self::CannotComply { recall, .. } => About::record(ApprovalKind::Recall, *recall),
+            Self::Erase(erasure) => About::record(ApprovalKind::Erase, erasure.record),
         }
     }
 
@@ -64,6 +83,7 @@ impl RecallAction {
             Self::HoldCopy { because: Some(_), .. } => Act::new(ActKind::RetainCopy),
             Self::HoldCopy { because: None, .. } => Act::new(ActKind::StopRetainingCopy),
             Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
+            Self::Erase(_) => Act::new(ActKind::Erase),
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::canonical::{self, Hex32};
 use crate::digest::sha256;
 use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
+use crate::erasure::Remainder;
 use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
@@ -63,6 +64,9 @@ pub struct Details {
     /// For a recall: those for whom the record was approved in a dossier.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub dossiers: Vec<Addressee>,
+    /// For an erasure that waits: what it will not remove.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub remains: Vec<Remainder>,
 }
 
 impl Details {
@@ -84,6 +88,7 @@ impl Details {
             gained: None,
             suspended: Vec::new(),
             dossiers: Vec::new(),
+            remains: Vec::new(),
         }
     }
 

@@ -97,6 +97,10 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             Self::CannotComply { originator, record } => {
                 write!(f, "{originator} is told that its recall of {record} cannot be complied with")
             }
+            Self::Erased { record, remains } => {
+                let remains = Vec::from_iter(remains.iter().map(ToString::to_string));
+                write!(f, "{record} is erased. What remains: {}", remains.join("; "))
+            }
             Self::PolicyApplied { party, version, is_copy_written } => {
                 let but = if *is_copy_written {
                     ""

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::canonical::Hex32;
+use crate::erasure::Remainder;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
@@ -63,6 +64,7 @@ impl Outcome {
             Self::CopyRetained { record },
             Self::CopyNoLongerRetained { record },
             Self::CannotComply { originator: party, record },
+            Self::Erased { record, remains: vec![Remainder::Retained { party }, Remainder::Backups { days: 30 }] },
             Self::PolicyApplied { party, version: 3, is_copy_written: false },
             Self::PoliciesApplied { parties: vec![ca, party], are_copies_written: false },
             Self::ClearancesApplied { version: 2 },

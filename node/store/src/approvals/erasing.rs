@@ -1,6 +1,7 @@
 //! Removes the texts about an erased record from approvals and their items.
 
 use comity_core::action::Action;
+use comity_core::approval::ApprovalKind;
 use comity_core::canonical;
 use comity_core::code::Code as _;
 use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
@@ -47,9 +48,11 @@ async fn rewrite(
     erased: &ErasedRecord,
     approval: Approval,
 ) -> Result<(), StoreError> {
-    let (mut action, Approval { id, state, summary, mut outcome, .. }) = (approval.action()?, approval);
+    let (mut action, Approval { id, kind, state, summary, mut outcome, .. }) = (approval.action()?, approval);
     let summary = erased.summary_without_name(&action, &summary).unwrap_or(summary);
-    if erased.concerns(&action) {
+    // The erasure that is carried out keeps its reason. After a crash, it is pending with an outcome.
+    let is_underway = state == ApprovalState::Running || (state == ApprovalState::Pending && outcome.is_some());
+    if erased.concerns(&action) && !(kind == ApprovalKind::Erase && is_underway) {
         erased.erase_texts(&mut action);
         outcome = outcome.map(|outcome| without_text(outcome, state));
     }

@@ -11,7 +11,7 @@ use crate::record_model::answer::Answer;
 use crate::record_model::model::{Action, Approval, Record};
 use crate::record_model::plan::Kind;
 
-const SERVICES: [&str; 7] = ["Record", "Approval", "Recall", "Case", "Task", "Dossier", "Inquiry"];
+const SERVICES: [&str; 8] = ["Record", "Approval", "Recall", "Case", "Task", "Dossier", "Inquiry", "PersonalData"];
 
 /// A reading call. Everybody whose role may make it does so after each step.
 pub struct Read {
@@ -79,6 +79,8 @@ pub const READS: &[Read] = &[
         |ids| GetRecallRequest { id: ids.concat(), }),
     read!("RecallService/ListRecalls", About::Nothing, recalls.list_recalls, |_| ListRecallsRequest {}),
     read!("RecallService/ListLostRecords", About::Nothing, recalls.list_lost_records, |_| ListLostRecordsRequest {}),
+    read!("PersonalDataService/PreviewErasure", EACH_RECORD, personal_data.preview_erasure,
+        |ids| PreviewErasureRequest { record: ids.concat(), }),
     read!("CaseService/GetCase", About::Entry, cases.get_case, |ids| GetCaseRequest { id: ids.concat(), }),
     read!("CaseService/GetCase", About::Record(|it| it.kind == Kind::Proposal), cases.get_case,
         |ids| GetCaseRequest { id: ids.concat(), }),
@@ -104,6 +106,7 @@ const STEPS: &[&str] = &[
     "RecallService/StartRecall",
     "RecallService/HoldCopy",
     "RecallService/AnswerCannotComply",
+    "PersonalDataService/EraseRecord",
     "DossierService/RequestDossier",
     "DossierService/ExportDossier",
     "InquiryService/ReplyToInquiry",

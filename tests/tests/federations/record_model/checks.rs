@@ -28,6 +28,7 @@ const TITLE_WITHOUT_VERSION: &[&str] = &[
     "RecordService/ListTitles",
     "RecordService/ShareRecords",
     "RecallService/StartRecall",
+    "PersonalDataService/EraseRecord",
     "DossierService/RequestDossier",
     "ApprovalService/DecideApproval",
     "InquiryService/ReplyToInquiry",

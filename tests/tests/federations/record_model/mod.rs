@@ -5,6 +5,7 @@
 //! - a step that is hidden from a person changes none of their answers, times aside;
 //! - whoever got a text is in `who-saw`;
 //! - what was taken back reaches no partner and no dossier;
+//! - nobody gets a text of an erased record;
 //! - a decided approval shows no other text than the decided one.
 //!
 //! `PROPTEST_CASES` says how many sequences are drawn, and `PROPTEST_MAX_SHRINK_TIME` for how many milliseconds a
@@ -68,6 +69,7 @@ async fn every_covered_call_succeeds_in_one_sequence() {
         approved(Request::Recall(1)),
         decided(Request::CannotComply(0), Decision::Withdraw),
         Step::Withdraw(0, Actor::Head),
+        approved(Request::Erase(0)),
         Step::Restart { member: 0, is_killed: true },
     ];
     let sequence = Sequence { clearances: [[Level::LOWEST; 2]; 2], policies: [Policy::EVERYTHING; 2], steps };

@@ -43,6 +43,8 @@ pub struct Record {
     pub versions: Vec<Version>,
     pub is_shared: bool,
     pub is_withdrawn: bool,
+    /// An erased record counts as withdrawn, too.
+    pub is_erased: bool,
     pub recall: Option<Recall>,
     /// How much of the newest version the partner's people can read now.
     pub copy: Option<View>,
@@ -101,6 +103,7 @@ pub enum Action {
     Share(Versions),
     Answer { inquiry: usize, records: Versions },
     Recall(usize),
+    Erase(usize),
     Retain { record: usize, is_retained: bool },
     CannotComply(usize),
     Dossier { exhibits: Versions, with_sources: Option<usize>, left_out: BTreeSet<usize> },
@@ -115,9 +118,12 @@ impl Action {
             Self::Share(records) | Self::Answer { records, .. } | Self::Dossier { exhibits: records, .. } => {
                 records.clone()
             }
-            Self::Recall(_) | Self::Retain { .. } | Self::CannotComply(_) | Self::Policy(_) | Self::Clearances(_) => {
-                Versions::new()
-            }
+            Self::Recall(_)
+            | Self::Erase(_)
+            | Self::Retain { .. }
+            | Self::CannotComply(_)
+            | Self::Policy(_)
+            | Self::Clearances(_) => Versions::new(),
         }
     }
 
@@ -126,6 +132,7 @@ impl Action {
         let others = match self {
             Self::Answer { inquiry: record, .. }
             | Self::Recall(record)
+            | Self::Erase(record)
             | Self::Retain { record, .. }
             | Self::CannotComply(record) => [*record].into(),
             Self::Dossier { left_out, .. } => left_out.clone(),
@@ -144,6 +151,7 @@ impl Record {
             versions: vec![version],
             is_shared: false,
             is_withdrawn: false,
+            is_erased: false,
             recall: None,
             copy: None,
             received: BTreeSet::new(),
@@ -198,12 +206,36 @@ impl Model {
         self.may_leave(&approval.action.released())
             && match approval.action {
                 Action::Recall(record) => self.records[record].recall.is_none(),
+                Action::Erase(n) => {
+                    let is_current = self.records[n].versions.len() == approval.requested[&n] + 1;
+                    self.records[n].is_erased || (is_current && !self.needs_recall(n) && !self.is_in_use(n))
+                }
                 Action::Answer { inquiry, .. } => {
                     let record = &self.records[inquiry];
                     record.copy >= Some(View::Read) && record.versions.len() == approval.requested[&inquiry] + 1
                 }
                 _ => true,
             }
+    }
+
+    /// Whether a record has reached the partner or a dossier, and is not recalled.
+    pub fn needs_recall(&self, n: usize) -> bool {
+        let mut dossiers = self.approvals.iter().filter(|it| it.is_done && matches!(it.action, Action::Dossier { .. }));
+        let has_left = !self.records[n].received.is_empty() || dossiers.any(|it| it.action.released().contains_key(&n));
+        has_left && self.records[n].recall.is_none()
+    }
+
+    /// Whether an approval waits for a record, or it is evidence on the entry or an incident of such evidence.
+    fn is_in_use(&self, n: usize) -> bool {
+        let record = &self.records[n];
+        let waits = |it: &&Approval| it.author.member == record.owner && it.decided.is_none();
+        let is_about_it = |it: &Approval| !matches!(it.action, Action::Erase(_)) && it.action.records().contains(&n);
+        let is_on_entry = |it: &Record| !it.is_taken_back() && it.newest().links.contains(&Link::Entry);
+        let leads_to_it =
+            |it: &Record| it.owner == record.owner && is_on_entry(it) && it.newest().links.contains(&Link::Record(n));
+        self.approvals.iter().filter(waits).any(is_about_it)
+            || is_on_entry(record)
+            || (record.kind == Kind::Incident && !record.is_taken_back() && self.records.iter().any(leads_to_it))
     }
 
     pub fn edit(&mut self, record: usize, version: Version) {
@@ -257,6 +289,7 @@ impl Model {
                     record.answer_recall("destroyed");
                 }
             }
+            Action::Erase(n) => (self.records[*n].is_erased, self.records[*n].is_withdrawn) = (true, true),
             Action::CannotComply(record) => self.records[*record].answer_recall("cannot_comply"),
             Action::Dossier { .. } => {}
             Action::Policy(policy) => self.policies[member] = *policy,

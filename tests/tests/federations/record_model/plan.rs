@@ -160,6 +160,7 @@ pub enum Request {
     /// Of the member that owns the first record.
     Share(Vec<Pick>),
     Recall(Pick),
+    Erase(Pick),
     /// Retains a copy, or stops retaining it.
     Retain(Pick),
     CannotComply(Pick),
@@ -248,6 +249,7 @@ fn request() -> impl Strategy<Value = Request> {
     prop_oneof![
         6 => vec(pick(), 1..3).prop_map(Request::Share),
         4 => pick().prop_map(Request::Recall),
+        5 => pick().prop_map(Request::Erase),
         3 => pick().prop_map(Request::Retain),
         2 => pick().prop_map(Request::CannotComply),
         4 => (pick(), vec(pick(), 0..3)).prop_map(|(inquiry, records)| Request::Answer { inquiry, records }),

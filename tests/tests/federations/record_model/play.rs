@@ -253,6 +253,7 @@ impl Play {
         };
         let is_allowed = may_decide && (decision != Decision::Approve || self.model.may_carry_out(approval));
         let verdict = Verdict::of(self.model.may_see_approval(person, approval), is_allowed);
+        let is_due = is_allowed && matches!(approval.action, Action::Erase(_));
         let (mut approvals, planted) = (self.ministries.node(person).approvals(), self.model.canaries.len());
         let (rpc, answer) = if decision == Decision::Withdraw {
             let request = v1::WithdrawApprovalRequest { id: id.clone(), ..Default::default() };
@@ -273,6 +274,7 @@ impl Play {
         match (self.outcome(person, &format!("{decision:?} {n}"), verdict, &answer)?, decision) {
             (true, Decision::Approve) => self.model.carry_out(n),
             (true, Decision::Refuse | Decision::Withdraw) => self.model.close(n),
+            (false, _) if is_due => return Err("the last step had to succeed".to_owned()),
             (false, _) => {
                 self.forget_canaries(planted);
                 // An action that fails ends its approval. After other refusals it goes on waiting.

@@ -49,7 +49,7 @@ impl Model {
     /// How much of the newest version a person can open.
     pub fn view_of(&self, person: Person, record: &Record) -> Option<View> {
         let view = if record.owner == person.member { Some(View::Whole) } else { record.copy };
-        view.filter(|_| person.reads_records() && self.may_know(person, record))
+        view.filter(|_| !record.is_erased && person.reads_records() && self.may_know(person, record))
     }
 
     pub fn may_know_link(&self, person: Person, link: Link) -> bool {
@@ -87,10 +87,19 @@ impl Model {
         }
     }
 
+    /// Whether an erasure has removed the texts of an approval from a person's node. The erasure's own reason stays,
+    /// and so does what a dossier says of its authority and of other records.
+    fn is_erased(&self, person: Person, approval: usize) -> bool {
+        let action = &self.approvals[approval].action;
+        let is_erased = |n: usize| self.records[n].is_erased && self.records[n].owner == person.member;
+        !matches!(action, Action::Erase(_) | Action::Dossier { .. }) && action.records().into_iter().any(is_erased)
+    }
+
     /// Whether a person may get a text from any call.
     pub fn may_read(&self, person: Person, canary: Canary) -> bool {
         match canary {
             Canary::Refused => false,
+            Canary::Reason { approval } | Canary::Statement { approval } if self.is_erased(person, approval) => false,
             Canary::Field { record, version, view } => {
                 let record = &self.records[record];
                 version + 1 == record.versions.len() && self.view_of(person, record) >= Some(view)
@@ -107,8 +116,8 @@ impl Model {
                     let record = &self.records[record];
                     let is_owner = record.owner == person.member;
                     match approval.action {
-                        // The authority is named to everybody who could recall an exhibit.
-                        Action::Dossier { .. } => is_owner && self.view_of(person, record).is_some(),
+                        // The authority is named to everybody who is cleared for an exhibit.
+                        Action::Dossier { .. } => is_owner && person.reads_records() && self.may_know(person, record),
                         // The reason for a recall stays at home, and the reason for not complying goes there.
                         _ => is_owner && self.may_see_recall(person, record),
                     }
@@ -133,7 +142,9 @@ impl Model {
             _ => approval.action.released(),
         };
         let is_decided = named.get(&record).or(decided.get(&record)) == Some(&version);
-        is_decided && (self.records[record].owner == person.member || self.may_read(person, canary))
+        is_decided
+            && !self.records[record].is_erased
+            && (self.records[record].owner == person.member || self.may_read(person, canary))
     }
 
     /// The texts that the files of a dossier must have. They may have no others.

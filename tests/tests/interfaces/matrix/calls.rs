@@ -185,6 +185,10 @@ impl Caller<'_> {
                 v1::StartRecallRequest { record, reason: "A source is at risk.".into(), ..Default::default() }
                     .encode_to_vec()
             }
+            "PersonalDataService/PreviewErasure" => v1::PreviewErasureRequest { record }.encode_to_vec(),
+            "PersonalDataService/EraseRecord" => {
+                v1::EraseRecordRequest { record, reason: "A mistake.".into(), ..Default::default() }.encode_to_vec()
+            }
             "RecallService/GetRecall" => v1::GetRecallRequest { id: subject.recall.clone() }.encode_to_vec(),
             "RecallService/ListRecalls" => v1::ListRecallsRequest::default().encode_to_vec(),
             "RecallService/HoldCopy" => {

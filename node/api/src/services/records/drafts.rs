@@ -143,6 +143,9 @@ fn written(written: DraftWritten) -> v1::DraftWritten {
             v1::DraftWritten { id: id.to_string(), etag: version.to_string(), ..empty }
         }
         DraftWritten::Existing(id) => v1::DraftWritten { id: id.to_string(), is_existing: true, ..empty },
+        DraftWritten::Erased(id) => {
+            v1::DraftWritten { id: id.to_string(), is_existing: true, is_erased: true, ..empty }
+        }
         DraftWritten::Refused(error) => {
             let refusal = v1::Code { code: error.reason().as_str().to_owned(), ..Default::default() };
             v1::DraftWritten { refusal: Some(refusal), message: error.to_string(), ..empty }

@@ -61,6 +61,8 @@ pub enum DraftWritten {
     Stored(RecordId),
     /// This draft was created for the key before.
     Existing(RecordId),
+    /// This draft was created for the key, and was erased.
+    Erased(RecordId),
     Refused {
         reason: Option<Reason>,
         message: String,
@@ -207,6 +209,7 @@ async fn call(node: &Node, drafts: Vec<v1::DraftWrite>, check_only: bool) -> Res
     }
     let read = |draft: v1::DraftWritten| match draft.refusal {
         Some(code) => Ok(DraftWritten::Refused { reason: code.code.parse().ok(), message: draft.message }),
+        None if draft.is_erased => parse("drafts.id", &draft.id).map(DraftWritten::Erased),
         None if draft.is_existing => parse("drafts.id", &draft.id).map(DraftWritten::Existing),
         None if answer.is_stored => parse("drafts.id", &draft.id).map(DraftWritten::Stored),
         None => Ok(DraftWritten::Valid),

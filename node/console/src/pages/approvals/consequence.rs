@@ -57,6 +57,9 @@ texts! { struct Words {
     share_later: "if you approve, nothing is sent yet, because it needs a newer version of comity. After their upgrade, it will be sent {}.", "si vous approuvez, rien n’est encore transmis, car une version plus récente de comity est nécessaire. Après leur mise à jour, il sera transmis {}.";
     share_unknown: "if you approve, it is sent immediately {}, as far as your policies allow. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}, dans la mesure où vos politiques le permettent. Il pourra être rappelé, mais aura peut-être déjà été lu.";
     table_all: "if you approve, this text is sent immediately to all states for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement à tous les États pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
+    erase: "if you approve, the record and all its versions are erased immediately. This cannot be undone.",
+        "si vous approuvez, le document et toutes ses versions sont effacés immédiatement. Cette décision est \
+        irrévocable.";
 } }
 
 /// The sentence above the button, from the details that the node gives.
@@ -107,6 +110,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Pins => words.pins.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
+        ActKind::Erase => words.erase.to_owned(),
         ActKind::RetainCopy => words.retain.to_owned(),
         ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),
         ActKind::CannotComply => words.cannot_comply.to_owned(),

@@ -30,7 +30,6 @@ texts! { pub(crate) struct Words {
     common: "These words for publication also appear in the assessment or the sources. Check that they give nothing away:", "Ces mots destinés à la publication figurent aussi dans l’évaluation ou les sources. Vérifiez qu’ils ne révèlent rien :";
     see_both: "See them in both places", "Les voir aux deux endroits";
     stated: "What others will read", "Ce que d’autres liront";
-    recall: "About this recall", "À propos de ce rappel";
     changes: "What changes", "Ce qui change";
     new: "What is new", "Ce qui est nouveau";
     returning: "The clearances and policies that return. Later changes are lost",
@@ -60,8 +59,9 @@ pub(super) struct Content {
     pub(super) level: u8,
     /// The texts that others will read.
     pub(super) stated: Vec<Fact>,
-    /// The recipients and the reason of a recall.
+    /// The recipients and the reason of a recall or an erasure.
     pub(super) recall: Vec<Fact>,
+    pub(super) recall_heading: &'static str,
     /// What a policy for several partners replaces.
     pub(super) policies: Option<Table>,
     pub(super) change: Option<Change>,
@@ -105,6 +105,7 @@ impl Content {
             level,
             stated: details.map(|it| stated(language, it)).unwrap_or_default(),
             recall: details.map(|it| recall::facts(language, it)).unwrap_or_default(),
+            recall_heading: recall::heading(language, details),
             policies: pending.and_then(|details| policies::replaced(language, details)),
             change: change.map(|change| Change { level, ..change }),
             cases: cases.into_iter().map(|case| Case { level, ..case }).collect(),

@@ -72,6 +72,7 @@ texts! { struct Words {
     waiting: "The node was waiting for more members.", "Le nœud attendait d’autres membres.";
     more_to_declare: "A member had seen further entries of the log, whose loss must also be declared.", "Un membre avait vu d’autres entrées du journal, dont la perte doit aussi être déclarée.";
     rolled_back: "The node was out of service: its copy of the members’ log was rolled back.", "Le nœud n’était pas en service : sa copie du journal des membres est revenue à un état antérieur.";
+    erased: "{} has been erased.", "{} a été effacé.";
 } }
 
 /// `None` while there is no outcome.
@@ -160,6 +161,10 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::LostRecordsRecalled { count, has_more } => {
             let more = has_more.then(|| words.more_lost.to_owned());
             one(words.lost_recalled, &[&count.to_string()]).into_iter().chain(more).collect()
+        }
+        Outcome::Erased { record, remains } => {
+            let remains = remains.iter().map(|it| language.remainder(it));
+            one(words.erased, &[&record.to_string()]).into_iter().chain(remains).collect()
         }
         Outcome::CopyRetained { record } => one(words.retained, &[&record.to_string()]),
         Outcome::CopyNoLongerRetained { record } => one(words.not_retained, &[&record.to_string()]),

@@ -1,7 +1,5 @@
 //! The steps that ask for an approval.
 
-use std::collections::BTreeSet;
-
 use comity_core::Role;
 use comity_proto::v1;
 use tonic::{Response, Status};
@@ -62,12 +60,17 @@ impl Play {
                 by_operator(owner, Action::Share(records))
             }
             Request::Recall(pick) => {
-                let dossiers = model.approvals.iter().filter(|it| matches!(it.action, Action::Dossier { .. }));
-                let exhibits = dossiers.filter(|it| it.is_done).flat_map(|it| it.action.released().into_keys());
-                let exhibits = BTreeSet::from_iter(exhibits.map(|n| &model.records[n].id));
-                let has_left = |it: &Record| !it.received.is_empty() || exhibits.contains(&it.id);
-                let n = self.record(pick, |it| it.recall.is_none() && has_left(it))?;
+                let n = super::picked(
+                    (0..model.records.len())
+                        .filter(|n| model.records[*n].kind != Kind::Reply && model.needs_recall(*n)),
+                    pick,
+                )?;
                 by_operator(model.records[n].owner, Action::Recall(n))
+            }
+            Request::Erase(pick) => {
+                let may_fit = |it: &Record| !it.is_erased && (it.received.is_empty() || it.recall.is_some());
+                let n = self.record(pick, |it| matches!(actor, Actor::Regardless(_)) || may_fit(it))?;
+                by_operator(model.records[n].owner, Action::Erase(n))
             }
             Request::Retain(pick) => {
                 let record = self.record(pick, |it| it.copy.is_some() || it.is_retained)?;
@@ -138,6 +141,10 @@ impl Play {
             Action::Recall(n) => {
                 let request = v1::StartRecallRequest { record: id(n), reason: text, ..Default::default() };
                 ("RecallService/StartRecall", node.recalls().start_recall(request).await)
+            }
+            Action::Erase(n) => {
+                let request = v1::EraseRecordRequest { record: id(n), reason, ..Default::default() };
+                ("PersonalDataService/EraseRecord", node.personal_data().erase_record(request).await)
             }
             Action::Retain { record, is_retained } => {
                 let because = if *is_retained { text } else { String::new() };

@@ -1,0 +1,177 @@
+//! The erasure of an own record: the request, what prevents it, and what remains.
+
+use std::collections::BTreeSet;
+
+use comity_core::action::{Erasure, RecallAction};
+use comity_core::document::Document;
+use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::recall::Answer;
+use comity_core::same_subject::Mention;
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Violations};
+use comity_store::recalls::PartyAnswer;
+use comity_store::records::StoredRecord;
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::recalls::{Recalls, answer_statement};
+use crate::records::uses::UsesFor;
+
+const REASON_MAX_CHARS: usize = 1_000;
+/// The most other records that a preview names.
+const RECORDS_MAX: usize = 100;
+
+/// What the erasure of a record would do, as far as one person may know.
+#[derive(Debug, Clone)]
+pub struct ErasurePreview {
+    /// Whether the record is erased already.
+    pub is_erased: bool,
+    /// Empty if it can be erased.
+    pub obstacles: Vec<ErasureObstacle>,
+    /// Copies outside the ministry come first.
+    pub remains: Vec<Remainder>,
+    /// It covers the record and the others that are named.
+    pub marking: Marking,
+}
+
+impl Recalls {
+    /// What prevents the erasure of an own record, and what would remain or has remained.
+    ///
+    /// # Errors
+    /// There never was such a record, or this person may not see it.
+    #[boxed]
+    pub async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
+        let is_erased = self.is_erased(id).await? && self.records.may_know(person, id).await?;
+        let mut obstacles = Vec::new();
+        if !is_erased {
+            let row = self.records.own_row(person, id).await?;
+            obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(person)).await?;
+        }
+        let own = self.records.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
+        let (mut remains, mut marking) = (self.remains(id).await?, own.marking);
+        for other in self.records.referring_to(person, id).await?.iter().take(RECORDS_MAX) {
+            remains.push(Remainder::Record { record: other.id() });
+            marking = marking.combine(other.marking());
+        }
+        Ok(ErasurePreview { is_erased, obstacles, remains, marking })
+    }
+
+    /// Asks that an own record be erased.
+    ///
+    /// # Errors
+    /// There is none, the reason is missing or names its subject, or it has an obstacle.
+    #[boxed]
+    pub async fn ask_erasure(
+        &self,
+        author: &SpiffeId,
+        record: RecordId,
+        reason: String,
+        mut overruled: BTreeSet<MemberId>,
+    ) -> Result<Asked, AppError> {
+        let row = self.records.own_row(author, record).await?;
+        if reason.trim().is_empty() || reason.chars().count() > REASON_MAX_CHARS {
+            return Err(Violations::one("reason", FieldProblem::empty_or_too_long(&reason, REASON_MAX_CHARS)).into());
+        }
+        if matches!(&row.document, Document::Proposal(it) if Mention::is_named(&it.subject, &reason)) {
+            let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
+            return Err(Violations::one("reason", problem).into());
+        }
+        ensure_none(&self.obstacles(&row, &overruled, UsesFor::Requester(author)).await?)?;
+        let parties = self.parties_of(record).await?;
+        overruled.retain(|party| parties.iter().any(|it| it.party == *party && it.answer.is_none()));
+        let mut summary = format!("erase {record} for good");
+        if !overruled.is_empty() {
+            let parties = Vec::from_iter(overruled.iter().map(MemberId::as_str));
+            summary = format!("{summary}, without an answer to its recall from {}", parties.join(", "));
+        }
+        let erasure = Erasure { record, version: row.version, reason, overruled };
+        Ok(Asked::new(author, RecallAction::Erase(erasure), summary, Some(row.version)))
+    }
+
+    /// The obstacles that have arisen since the request.
+    pub(crate) async fn new_obstacles(
+        &self,
+        erasure: &Erasure,
+        whom: UsesFor<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
+        match self.store.records().get(erasure.record).await.map_err(InternalError::Store)? {
+            Some(row) => self.obstacles(&row, &erasure.overruled, whom).await,
+            None => Ok(Vec::new()),
+        }
+    }
+
+    pub(super) async fn erase(&self, erasure: &Erasure) -> Result<Outcome, AppError> {
+        // INVARIANT: this error is stored for all readers of the approval, so it names nothing.
+        if !self.new_obstacles(erasure, UsesFor::Node).await?.is_empty() {
+            let problem = "the record is in use, and was not erased: request its erasure again to see why. If nothing \
+                           is named, ask a colleague with a higher clearance";
+            return Err(AppError::Precondition { reason: Reason::NotErasable, problem: problem.to_owned() });
+        }
+        let (record, eraser) = (erasure.record, self.store.eraser());
+        let mut remains = self.remains(record).await?;
+        eraser.erase(self.records.with_ballots(record), erasure.version, comity_system::now()).await?;
+        // The node goes on trying, and warns its administrator.
+        remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
+        Ok(Outcome::Erased { record, remains })
+    }
+
+    async fn obstacles(
+        &self,
+        row: &StoredRecord,
+        overruled: &BTreeSet<MemberId>,
+        whom: UsesFor<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
+        let mut obstacles = self.records.uses(row, whom).await?;
+        let receivers = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
+        if row.recalled.is_none() && !(receivers.is_empty() && self.records.addressees_of(row.id).await?.is_empty()) {
+            obstacles.push(ErasureObstacle::NotRecalled);
+        }
+        let silent = self.parties_of(row.id).await?.into_iter().filter(|it| it.answer.is_none()).map(|it| it.party);
+        obstacles
+            .extend(silent.filter(|it| !overruled.contains(it)).map(|party| ErasureObstacle::Unanswered { party }));
+        Ok(obstacles)
+    }
+
+    /// What an erasure leaves, as everybody who is cleared for the record may know it.
+    pub(crate) async fn remains(&self, id: RecordId) -> Result<Vec<Remainder>, AppError> {
+        let (mut remains, mut days) = (Vec::new(), 0);
+        for PartyAnswer { party, answer, envelope, .. } in self.parties_of(id).await? {
+            match answer {
+                Some(Answer::Destroyed) => {
+                    days = days.max(envelope.as_deref().and_then(answer_statement).map_or(0, |it| it.backup_days));
+                }
+                Some(Answer::Retained) => remains.push(Remainder::Retained { party }),
+                Some(Answer::CannotComply) => remains.push(Remainder::CannotComply { party }),
+                None => remains.push(Remainder::Unanswered { party }),
+            }
+        }
+        remains.extend(self.records.addressees_of(id).await?.into_iter().map(|to| Remainder::Dossier { to }));
+        remains.extend((days > 0).then_some(Remainder::PartnersBackups { days }));
+        remains.extend(self.records.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
+        remains.extend((!self.records.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
+        remains.extend((self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days }));
+        remains.extend(self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer));
+        remains.extend([Remainder::Traces, Remainder::OtherSources]);
+        Ok(remains)
+    }
+
+    /// The parties of a record's recall.
+    async fn parties_of(&self, record: RecordId) -> Result<Vec<PartyAnswer>, AppError> {
+        let recall = self.store.recalls().get(record).await.map_err(InternalError::Store)?;
+        Ok(recall.filter(|it| it.record == record).map(|it| it.parties).unwrap_or_default())
+    }
+
+    async fn is_erased(&self, record: RecordId) -> Result<bool, AppError> {
+        Ok(self.store.eraser().is_erased(record).await.map_err(InternalError::Store)?)
+    }
+}
+
+fn ensure_none(obstacles: &[ErasureObstacle]) -> Result<(), AppError> {
+    if obstacles.is_empty() {
+        return Ok(());
+    }
+    let all = Vec::from_iter(obstacles.iter().map(ToString::to_string)).join("; ");
+    Err(AppError::Precondition { reason: Reason::NotErasable, problem: format!("it cannot be erased yet: {all}") })
+}

@@ -1,0 +1,178 @@
+//! What still needs an own record, so that it cannot be erased.
+
+use std::collections::BTreeSet;
+
+use comity_core::action::{Action, RecallAction, RecordAction};
+use comity_core::document::{Document, LinkTarget, ReadBody};
+use comity_core::dossier::has_expired;
+use comity_core::erased_record::ErasedRecord;
+use comity_core::erasure::ErasureObstacle;
+use comity_core::list::{Ballot, BallotState, CaseId, EntryId, ListState, is_proposal_of_annulled};
+use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_store::approvals::{Approval, ApprovalState};
+use comity_store::records::StoredRecord;
+
+use crate::error::{AppError, InternalError};
+use crate::records::dossier_omissions::with_successors;
+use crate::records::view::RecordView;
+use crate::records::{Position, ROWS_PER_PAGE, Records, ensure_not_taken_back};
+
+/// For whom the uses of a record are looked for.
+#[derive(Clone, Copy)]
+pub(crate) enum UsesFor<'a> {
+    /// A person who may request its erasure. What is hidden from them is left out.
+    Requester(&'a SpiffeId),
+    /// A person who reads that request, which is no obstacle to itself.
+    Approver(&'a SpiffeId),
+    /// The node, before it erases the record.
+    Node,
+}
+
+impl<'a> UsesFor<'a> {
+    const fn reader(self) -> Option<&'a SpiffeId> {
+        match self {
+            Self::Requester(person) | Self::Approver(person) => Some(person),
+            Self::Node => None,
+        }
+    }
+}
+
+impl Records {
+    /// A record with its ballots. For the proposal of an annulled entry, those are all ballots on the entry.
+    pub(crate) fn with_ballots(&self, record: RecordId) -> ErasedRecord {
+        self.consensus.read(|list| {
+            let mut ballots = CaseId::Proposal(record).find(list).1;
+            ballots.retain(|ballot| ballot.proposal() == Some(record) || is_proposal_of_annulled(list, record));
+            ErasedRecord { record, ballots: ballots.iter().map(|ballot| ballot.id).collect() }
+        })
+    }
+
+    /// The entries that have or had a proposal's text, unless an annulment has erased it.
+    pub(crate) fn entries_with_text(&self, proposal: RecordId) -> BTreeSet<EntryId> {
+        self.consensus.read(|list| {
+            ballots_on(list, proposal).filter_map(adopted_entry).filter(|it| !list.is_annulled(it)).cloned().collect()
+        })
+    }
+
+    /// The ballots, entries, approvals and dossiers that need a record.
+    pub(crate) async fn uses(&self, row: &StoredRecord, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
+        let mut uses = self.consensus.read(|list| {
+            // A node that is behind does not know its own ballot yet.
+            let unknown = row.ballot.filter(|ballot| list.ballot(ballot).is_none());
+            let unknown = unknown.map(|ballot| ErasureObstacle::OpenBallot { ballot });
+            Vec::from_iter(use_by_list(list, &LinkTarget::Record(row.id)).or(unknown))
+        });
+        uses.extend(self.whole_of(row).await?.map(|record| ErasureObstacle::PartOf { record }));
+        if ensure_not_taken_back(row).is_ok() {
+            uses.extend(self.use_as_evidence(row, whom.reader()).await?);
+            for (approval, selection) in self.approved_dossiers().await? {
+                if selection.exhibits.iter().any(|it| (it.record, it.version) == (row.id, row.version))
+                    && approval.decided.is_some_and(|at| !has_expired(at, comity_system::now()))
+                    && self.counts_for(whom, &approval, &RecordAction::Dossier(Box::new(selection)).into()).await?
+                {
+                    uses.push(ErasureObstacle::WritableDossier { approval: approval.id });
+                }
+            }
+        }
+        let (erased, now, mut below) = (self.with_ballots(row.id), comity_system::now(), None);
+        loop {
+            let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
+            let found = found.map_err(InternalError::Store)?;
+            below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
+            for approval in found.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
+                let action = approval.action().map_err(InternalError::Store)?;
+                if erased.concerns(&action) && self.counts_for(whom, &approval, &action).await? {
+                    uses.push(ErasureObstacle::WaitingApproval { approval: approval.id });
+                }
+            }
+            if below.is_none() {
+                return Ok(uses);
+            }
+        }
+    }
+
+    async fn counts_for(&self, whom: UsesFor<'_>, approval: &Approval, action: &Action) -> Result<bool, AppError> {
+        if matches!(action, Action::Recall(RecallAction::Erase(_))) && !matches!(whom, UsesFor::Requester(_)) {
+            return Ok(false);
+        }
+        let Some(reader) = whom.reader() else { return Ok(true) };
+        Ok(self.visible_basis(reader, approval, action).await?.is_some())
+    }
+
+    /// The record of a recall, or of a grant under which a party still has it.
+    async fn whole_of(&self, row: &StoredRecord) -> Result<Option<RecordId>, AppError> {
+        Ok(match &row.document {
+            Document::Recall(recall) => Some(recall.about),
+            Document::Grant(grant) => {
+                let released = self.store.records().get(grant.about).await.map_err(InternalError::Store)?;
+                let mut terms = released.iter().flat_map(|it| it.shares.values()).flat_map(|share| &share.onward);
+                terms.any(|onward| onward.grant == row.id).then_some(grant.about)
+            }
+            _ => None,
+        })
+    }
+
+    async fn use_as_evidence(
+        &self,
+        row: &StoredRecord,
+        reader: Option<&SpiffeId>,
+    ) -> Result<Option<ErasureObstacle>, AppError> {
+        let (records, mut evidence) = (self.store.records(), vec![row.clone()]);
+        if row.id.kind() == RecordKind::Incident {
+            let ids = records.linking_to(&[LinkTarget::Record(row.id)]).await.map_err(InternalError::Store)?;
+            evidence = records.get_many(&Vec::from_iter(ids)).await.map_err(InternalError::Store)?;
+        }
+        for row in evidence.iter().filter(|row| ensure_not_taken_back(row).is_ok()) {
+            let links = match reader {
+                Some(reader) if !self.may_see_own(reader, row) => continue,
+                Some(reader) => self.visible_links(reader, row).await?,
+                None => row.document.links().to_vec(),
+            };
+            if let Some(found) = self.consensus.read(|list| links.iter().find_map(|link| use_by_list(list, link))) {
+                let entry = if let ErasureObstacle::ListedEntry { entry } = found { Some(entry) } else { None };
+                return Ok(Some(ErasureObstacle::EvidenceInUse { entry }));
+            }
+        }
+        Ok(None)
+    }
+
+    /// The own and received records that answer a record, link to it or release it, and that the person may see.
+    pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
+        let (related, mut found) = (self.related(person, &LinkTarget::Record(id), None).await?, Vec::new());
+        let refers = |view: &RecordView| match view.body() {
+            Some(ReadBody::Grant(grant)) if grant.about == id => true,
+            Some(ReadBody::DelistingRefusal(refusal)) if refusal.request == id => true,
+            _ => related.has(view),
+        };
+        for kind in [RecordKind::Evidence, RecordKind::Opinion, RecordKind::Request, RecordKind::Grant] {
+            for place in [Position::OWN, Position::RECEIVED] {
+                found.extend(self.all_of(person, kind, &refers, place).await?);
+            }
+        }
+        Ok(found)
+    }
+}
+
+/// The listed entry that a link leads to, or the open ballot or listed entry of its proposal.
+fn use_by_list(list: &ListState, target: &LinkTarget) -> Option<ErasureObstacle> {
+    let listed = |entry: &EntryId| {
+        let entry = with_successors(list, entry).pop()?;
+        list.entry(&entry)?.is_listed().then_some(ErasureObstacle::ListedEntry { entry })
+    };
+    match target {
+        LinkTarget::Entry(entry) => listed(entry),
+        LinkTarget::Record(proposal) => ballots_on(list, *proposal).find_map(|ballot| match ballot.state {
+            BallotState::Open => Some(ErasureObstacle::OpenBallot { ballot: ballot.id }),
+            _ => listed(adopted_entry(ballot)?),
+        }),
+    }
+}
+
+fn ballots_on(list: &ListState, proposal: RecordId) -> impl Iterator<Item = &Ballot> {
+    list.ballots().filter(move |ballot| ballot.proposal() == Some(proposal))
+}
+
+fn adopted_entry(ballot: &Ballot) -> Option<&EntryId> {
+    let BallotState::Adopted(entry) = &ballot.state else { return None };
+    entry.as_ref().or(ballot.motion.entry())
+}

@@ -1,0 +1,58 @@
+//! The sentences for what an erasure does not remove.
+
+use comity_core::erasure::Remainder;
+
+use crate::language::Language;
+use crate::texts::{fill, texts};
+
+texts! { pub(crate) struct Words {
+    remains: "What remains", "Ce qui subsiste";
+    reason: "Reason for the erasure", "Motif de l’effacement";
+    overruled: "Do not wait for a reply to the recall from", "Ne pas attendre la réponse au rappel de";
+    retained: "A copy is retained by {}.", "Une copie est conservée par {}.";
+    cannot_comply: "A copy exists that cannot be destroyed by {}.",
+        "Il existe une copie qui ne peut pas être détruite par {}.";
+    unanswered: "A copy may still be held by {}: the recall has not been answered.",
+        "Une copie peut encore être détenue par {} : le rappel est resté sans réponse.";
+    partners_backups: "Partners that destroyed it keep backups for up to {} days after their reply.",
+        "Les partenaires qui l’ont détruit conservent des sauvegardes jusqu’à {} jours après leur réponse.";
+    dossier: "It is in a dossier for {}. Inform that authority yourselves.",
+        "Il figure dans un dossier destiné à {}. Informez vous-mêmes cette autorité.";
+    entry: "The text of the entry {} stays published.", "Le texte de l’inscription {} reste publié.";
+    ballots: "Every state keeps its ballots, with the reasons for votes.",
+        "Chaque État conserve ses scrutins, avec les motifs des votes.";
+    record: "The record {}, which refers to it, stays.", "Le document {}, qui y renvoie, subsiste.";
+    other_sources: "Other records, official lists, exports and printouts with the same name stay.",
+        "Les autres documents, listes officielles, exportations et impressions portant le même nom subsistent.";
+    traces: "Its number, its marking, its entries in the access log and the reason for the erasure stay.",
+        "Son numéro, son marquage, ses entrées au journal des accès et le motif de l’effacement subsistent.";
+    backups: "Your node’s backups keep it for up to {} days.",
+        "Les sauvegardes de votre nœud le conservent jusqu’à {} jours.";
+    server: "The database server keeps it in encrypted form. Ask your administrator to rotate the store’s key.",
+        "Le serveur de base de données le conserve sous forme chiffrée. Demandez à votre administrateur de remplacer \
+        la clé du stockage.";
+    log: "It stays on the node’s disk while another program reads the database. Tell your administrator.",
+        "Il reste sur le disque du nœud tant qu’un autre programme lit la base de données. Prévenez votre \
+        administrateur.";
+} }
+
+impl Language {
+    pub(crate) fn remainder(self, remainder: &Remainder) -> String {
+        let words = Words::of(self);
+        match remainder {
+            Remainder::Retained { party } => fill(words.retained, &[&self.the(party.as_str())]),
+            Remainder::CannotComply { party } => fill(words.cannot_comply, &[&self.the(party.as_str())]),
+            Remainder::Unanswered { party } => fill(words.unanswered, &[&self.the(party.as_str())]),
+            Remainder::PartnersBackups { days } => fill(words.partners_backups, &[&days.to_string()]),
+            Remainder::Dossier { to } => fill(words.dossier, &[&to.to_string()]),
+            Remainder::Entry { entry } => fill(words.entry, &[&entry.to_string()]),
+            Remainder::Ballots => words.ballots.to_owned(),
+            Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
+            Remainder::OtherSources => words.other_sources.to_owned(),
+            Remainder::Traces => words.traces.to_owned(),
+            Remainder::Backups { days } => fill(words.backups, &[&days.to_string()]),
+            Remainder::DatabaseServer => words.server.to_owned(),
+            Remainder::WriteAheadLog => words.log.to_owned(),
+        }
+    }
+}

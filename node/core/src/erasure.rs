@@ -1,0 +1,77 @@
+//! What prevents the erasure of an own record, and what an erasure leaves behind.
+
+use crate::dossier::Addressee;
+use crate::list::{BallotId, EntryId};
+use crate::{MemberId, RecordId};
+
+crate::code::codes! {
+    /// Why a record cannot be erased now. The English text ends with what to do.
+    #[derive(thiserror::Error)]
+    pub enum ErasureObstacle {
+        #[error("ballot {:.10} on it is open: withdraw it, or wait for the decision", .ballot.to_string())]
+        OpenBallot = "OPEN_BALLOT" { ballot: BallotId },
+        #[error("the listed entry {entry} rests on it: the members must delist that first")]
+        ListedEntry = "LISTED_ENTRY" { entry: EntryId },
+        /// It is evidence on a listed entry or an open ballot, or an incident of such evidence.
+        #[error("it is evidence for {}: withdraw or recall it first", .entry.as_ref().map_or(
+            "an open ballot".to_owned(), |entry| format!("the listed entry {entry}")
+        ))]
+        EvidenceInUse = "EVIDENCE_IN_USE" { entry: Option<EntryId> },
+        #[error("approval {approval} is waiting: have it decided or withdrawn first")]
+        WaitingApproval = "WAITING_APPROVAL" { approval: String },
+        #[error("it is an exhibit of the approved dossier {approval}: recall it, so that this cannot be written")]
+        WritableDossier = "WRITABLE_DOSSIER" { approval: String },
+        #[error("it has gone to a partner or into a dossier: recall it first")]
+        NotRecalled = "NOT_RECALLED",
+        #[error("{party} has not answered its recall: wait for the answer, or overrule {party}")]
+        Unanswered = "UNANSWERED" { party: MemberId },
+        /// It is the recall of that record, or has the terms on which a party holds it.
+        #[error("it is the recall or an onward release of {record}: erase that record")]
+        PartOf = "PART_OF" { record: RecordId },
+    }
+}
+
+crate::code::codes! {
+    /// Something that an erasure does not remove.
+    #[derive(thiserror::Error)]
+    pub enum Remainder {
+        #[error("{party} retains a copy")]
+        Retained = "RETAINED" { party: MemberId },
+        #[error("{party} cannot comply with the recall, so a copy exists")]
+        CannotComply = "CANNOT_COMPLY" { party: MemberId },
+        #[error("{party} has not answered the recall, and may still have a copy")]
+        Unanswered = "UNANSWERED" { party: MemberId },
+        #[error("the backups of partners that destroyed it, for up to {days} days after their answers")]
+        PartnersBackups = "PARTNERS_BACKUPS" { days: u32 },
+        #[error("the dossier for {to}: you must tell that authority yourselves")]
+        Dossier = "DOSSIER" { to: Addressee },
+        #[error("the published text of the entry {entry}")]
+        Entry = "ENTRY" { entry: EntryId },
+        #[error("its ballots in the members' log, with the reasons for votes")]
+        Ballots = "BALLOTS",
+        #[error("the record {record}, which refers to it")]
+        Record = "RECORD" { record: RecordId },
+        #[error("other records, official lists, exports and printouts that have the same name")]
+        OtherSources = "OTHER_SOURCES",
+        #[error("its id, its marking, its entries in the access log, and the reason for this erasure")]
+        Traces = "TRACES",
+        #[error("this node's backups, for up to {days} days")]
+        Backups = "BACKUPS" { days: u32 },
+        #[error("its encrypted rows in PostgreSQL's files, which can be read until the store's key is rotated")]
+        DatabaseServer = "DATABASE_SERVER",
+        #[error("its encrypted rows in national.db-wal, until the program that reads national.db has ended")]
+        WriteAheadLog = "WRITE_AHEAD_LOG",
+    }
+}
+
+crate::code::serialized_as_raw!(Remainder);
+
+impl Remainder {
+    /// Whether it is a copy at a partner or an authority.
+    pub const fn is_outside_copy(&self) -> bool {
+        matches!(
+            self,
+            Self::Retained { .. } | Self::CannotComply { .. } | Self::Unanswered { .. } | Self::Dossier { .. }
+        )
+    }
+}
