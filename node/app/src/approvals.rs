@@ -348,6 +348,8 @@ mod decided_tests;
 #[cfg(test)]
 mod dossier_tests;
 #[cfg(test)]
+mod erasure_tests;
+#[cfg(test)]
 pub(crate) mod link_tests;
 #[cfg(test)]
 pub(crate) mod marking_tests;

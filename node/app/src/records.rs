@@ -31,6 +31,7 @@ mod related;
 mod replaced_terms;
 mod sets;
 pub(crate) mod sharing;
+mod texts;
 pub(crate) mod titles;
 pub(crate) mod uses;
 pub(crate) mod view;

@@ -116,6 +116,13 @@ impl TestNode {
         self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row
     }
 
+    /// Lets [`operator`] and [`approver`] erase a record.
+    pub(crate) async fn erase(&self, record: RecordId) {
+        let asked = self.recalls.ask_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
+        self.approve(asked.unwrap()).await;
+        assert!(self.store.eraser().is_erased(record).await.unwrap());
+    }
+
     /// Replaces a record's document, as [`operator`].
     pub(crate) async fn edit(&self, record: RecordId, document: &str) {
         let version = self.stored(record).await.version;

@@ -22,6 +22,7 @@ mod navigation;
 mod news;
 mod official_lists;
 mod partners;
+mod personal_data;
 mod proposals;
 mod recalls;
 mod record_actions;

@@ -84,6 +84,14 @@ impl Conditions {
         self.0.iter().filter(move |it| may_read(&it.marking)).map(|it| unreleased(&it.marking))
     }
 
+    /// Each text and each reason for a removal, with its marking.
+    pub fn texts(&self) -> impl Iterator<Item = (&String, Marking)> {
+        self.0.iter().flat_map(|it| {
+            let reason = it.removal.iter().map(|removal| &removal.reason);
+            reason.chain([&it.text]).map(|text| (text, unreleased(&it.marking)))
+        })
+    }
+
     /// Each condition as a reader sees it. Of one above their clearance they learn that it exists.
     pub fn shown(self, record: RecordId, may_read: impl Fn(&Marking) -> bool) -> Vec<Attention> {
         let show = |(Condition { text, marking, removal }, number)| {

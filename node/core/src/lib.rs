@@ -39,6 +39,7 @@ pub mod fault;
 pub mod ftm;
 pub mod gaps;
 pub mod genesis;
+pub mod holdings;
 mod known_sync;
 pub mod list;
 pub mod marking;

@@ -65,6 +65,8 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecallService/ListLostRecords", READERS, ["looked for lost records", "recherche de documents perdus"]),
     Rpc::for_people("RecallService/RecallLostRecords", OPERATORS, ["asked to recall lost records", "demande de rappel de documents perdus"]).repeatable(),
 
+    Rpc::for_people("PersonalDataService/SearchPerson", READERS,
+        ["searched for a person", "recherche d’une personne"]).within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("PersonalDataService/PreviewErasure", READERS,
         ["checked whether it can be erased", "vérification préalable à l’effacement"]),
     Rpc::for_people("PersonalDataService/EraseRecord", OPERATORS,

@@ -53,6 +53,7 @@ pub(crate) struct Name {
     pub(crate) bracketed: Places,
     /// The word that a short field may have cut, if the name is long enough for that.
     pub(crate) cut: Places,
+    pub(crate) is_korean: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -65,6 +66,12 @@ pub(crate) struct Term {
 impl Term {
     pub(crate) fn is_joined(&self) -> bool {
         !self.places.is_power_of_two()
+    }
+
+    /// Whether a search for this term finds a word, or neighbouring words written together.
+    pub(crate) fn finds(&self, other: &Word, is_joined: bool) -> bool {
+        let likeness = self.word.likeness_joined(other, (self.is_joined(), is_joined));
+        likeness.is_some_and(|(_, cost)| self.word.is_close(other, cost, self.is_joined() || is_joined))
     }
 }
 
@@ -115,7 +122,7 @@ impl Name {
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
         let written = tokens.into_iter().map(|token| token.written).collect();
-        Self { class, written, terms, main, needed, bracketed, cut }
+        Self { class, written, terms, main, needed, bracketed, cut, is_korean }
     }
 
     pub(crate) fn all(&self) -> Places {

@@ -14,7 +14,7 @@ use crate::respelling::typed_name;
 /// What somebody typed.
 #[derive(Debug, Clone)]
 pub struct NameSearch {
-    lower_case: String,
+    pub(crate) lower_case: String,
     number: String,
     /// Read as a name of each class.
     names: Vec<Name>,
@@ -47,16 +47,16 @@ impl NameSearch {
         })
     }
 
+    /// The text as a person's name, without a date of birth.
+    pub(crate) fn as_person(&self) -> Option<&Name> {
+        self.before_date.iter().chain(&self.names).find(|name| name.class == Class::Person)
+    }
+
     /// Whether a name has the text, or a spelling of each of its words. Filters use this, so nothing looser counts.
     pub fn is_in(&self, name: &str, kind: SubjectKind) -> bool {
         let has_words = |asked: &Name| {
             let listed = Name::new(tokens(name), asked.class);
-            let is_there = |a: &&Term| {
-                listed.terms.iter().any(|b| {
-                    let likeness = a.word.likeness_joined(&b.word, (a.is_joined(), b.is_joined()));
-                    likeness.is_some_and(|(_, cost)| a.word.is_close(&b.word, cost, a.is_joined() || b.is_joined()))
-                })
-            };
+            let is_there = |a: &&Term| listed.terms.iter().any(|b| a.finds(&b.word, b.is_joined()));
             let there = asked.terms.iter().filter(is_there).fold(0, |places, term| places | term.places);
             // `Sheikh` can be a family name.
             let may_lack =

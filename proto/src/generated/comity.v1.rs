@@ -17817,6 +17817,64 @@ pub mod peer_service_server {
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchPersonRequest {
+    /// In any script or spelling.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// At most 1,000, which is the default. Each page repeats the search.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SearchPersonResponse {
+    /// Those with the whole name come first.
+    #[prost(message, repeated, tag = "1")]
+    pub holdings: ::prost::alloc::vec::Vec<Holding>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The number of holdings on all pages.
+    #[prost(uint64, tag = "3")]
+    pub total: u64,
+    /// OWN_RECORDS, PARTNER_COPIES, ENTRIES, BALLOTS or OFFICIAL_RECORDS (count). The message names the fields.
+    #[prost(message, repeated, tag = "4")]
+    pub searched: ::prost::alloc::vec::Vec<Caution>,
+    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS or FILES.
+    #[prost(message, repeated, tag = "5")]
+    pub not_searched: ::prost::alloc::vec::Vec<Caution>,
+}
+/// Something that has a name which was searched for.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Holding {
+    /// own-record, partner-copy, entry, ballot or official-list.
+    #[prost(string, tag = "1")]
+    pub place: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// The title of a record, or else the name of the subject.
+    #[prost(string, tag = "3")]
+    pub title: ::prost::alloc::string::String,
+    /// Only for a record.
+    #[prost(message, optional, tag = "4")]
+    pub title_code: ::core::option::Option<Code>,
+    /// The kind of a record's document, such as proposal or inquiry.
+    #[prost(string, tag = "5")]
+    pub kind: ::prost::alloc::string::String,
+    /// For a record: a marking that covers it and the texts with the name, in one line.
+    #[prost(string, tag = "6")]
+    pub banner: ::prost::alloc::string::String,
+    /// withdrawn, recalled, delisted, merged, or empty.
+    #[prost(string, tag = "7")]
+    pub ended: ::prost::alloc::string::String,
+    /// The fields of its document that have the name, or earlier_version, conditions, petitioner, statement or votes.
+    #[prost(string, repeated, tag = "8")]
+    pub fields: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only some words of the name were found.
+    #[prost(bool, tag = "9")]
+    pub is_partial: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PreviewErasureRequest {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
@@ -17943,6 +18001,34 @@ pub mod personal_data_service_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// Searches own records, partners' copies, entries, ballots and official lists for a name, within the caller's
+        /// clearance. The access log gets the ids that are shown, and never the name.
+        pub async fn search_person(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SearchPersonRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchPersonResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PersonalDataService/SearchPerson",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.PersonalDataService", "SearchPerson"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// What prevents the erasure of one of this member's records, and what would remain. Also for an erased record.
         pub async fn preview_erasure(
             &mut self,
@@ -18007,6 +18093,15 @@ pub mod personal_data_service_server {
     /// Generated trait containing gRPC methods that should be implemented for use with PersonalDataServiceServer.
     #[async_trait]
     pub trait PersonalDataService: std::marker::Send + std::marker::Sync + 'static {
+        /// Searches own records, partners' copies, entries, ballots and official lists for a name, within the caller's
+        /// clearance. The access log gets the ids that are shown, and never the name.
+        async fn search_person(
+            &self,
+            request: tonic::Request<super::SearchPersonRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchPersonResponse>,
+            tonic::Status,
+        >;
         /// What prevents the erasure of one of this member's records, and what would remain. Also for an erased record.
         async fn preview_erasure(
             &self,
@@ -18098,6 +18193,52 @@ pub mod personal_data_service_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
+                "/comity.v1.PersonalDataService/SearchPerson" => {
+                    #[allow(non_camel_case_types)]
+                    struct SearchPersonSvc<T: PersonalDataService>(pub Arc<T>);
+                    impl<
+                        T: PersonalDataService,
+                    > tonic::server::UnaryService<super::SearchPersonRequest>
+                    for SearchPersonSvc<T> {
+                        type Response = super::SearchPersonResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SearchPersonRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PersonalDataService>::search_person(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SearchPersonSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/comity.v1.PersonalDataService/PreviewErasure" => {
                     #[allow(non_camel_case_types)]
                     struct PreviewErasureSvc<T: PersonalDataService>(pub Arc<T>);

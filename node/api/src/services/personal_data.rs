@@ -1,6 +1,10 @@
 //! `PersonalDataService`.
 
+use comity_app::Holding;
+use comity_core::FieldProblem;
 use comity_core::access::Touched;
+use comity_core::holdings::{Ended, NotSearched};
+use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
@@ -10,12 +14,35 @@ use crate::convert::{self, parse};
 use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
-use crate::status;
+use crate::{paging, status};
 
 service!(PersonalData);
 
 #[tonic::async_trait]
 impl v1::personal_data_service_server::PersonalDataService for PersonalData {
+    async fn search_person(
+        &self,
+        request: Request<v1::SearchPersonRequest>,
+    ) -> Result<Response<v1::SearchPersonResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::SearchPersonRequest { name, page_size, page_token } = request.into_inner();
+        scope.touch(Touched::resource("personal-data"));
+        convert::page_size(page_size)?;
+        let name = NameSearch::new(&name).filter(|_| name.contains(char::is_alphanumeric));
+        let name = name.ok_or_else(|| status::field("name", FieldProblem::Empty.explained("expected a name")))?;
+        let held = self.node.holdings(&caller.peer.id, name).await.map_err(status::of)?;
+        let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
+        let (page, next_page_token) = paging::page(held.found, wanted, Holding::key)?;
+        scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));
+        Ok(Response::new(v1::SearchPersonResponse {
+            holdings: page.into_iter().map(holding).collect(),
+            next_page_token,
+            total,
+            searched: convert::cautions(held.searched),
+            not_searched: convert::cautions(Vec::from(NotSearched::ALWAYS)),
+        }))
+    }
+
     async fn preview_erasure(
         &self,
         request: Request<v1::PreviewErasureRequest>,
@@ -41,5 +68,20 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
+    }
+}
+
+fn holding(found: Holding) -> v1::Holding {
+    let (kind, banner) = found.record.map(|(kind, marking)| (kind.to_string(), marking.to_string())).unzip();
+    v1::Holding {
+        place: found.place.to_string(),
+        id: found.id,
+        title: found.title.to_string(),
+        title_code: kind.is_some().then(|| convert::code(&found.title)),
+        kind: kind.unwrap_or_default(),
+        banner: banner.unwrap_or_default(),
+        ended: found.ended.map_or("", Ended::as_str).to_owned(),
+        fields: found.fields.into_iter().collect(),
+        is_partial: found.fit == Fit::Partial,
     }
 }

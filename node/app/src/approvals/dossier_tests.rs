@@ -19,7 +19,7 @@ use super::view::{Decided, SetDecision};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier, RecordView};
 
-async fn with_evidence() -> (TestNode, EntryId, RecordId) {
+pub(super) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let node = TestNode::with_rules(2).await;
     let proposal = node.draft().await.id;
     let entry = table(&node, proposal, None).await;
@@ -29,7 +29,7 @@ async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     (node, entry, created.unwrap().row.id)
 }
 
-async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
+pub(super) async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
     ask_adding(node, entry, &[]).await
 }
 
@@ -47,12 +47,17 @@ async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Resul
     Ok(node.approvals.ask(asked).await.unwrap().approval.id)
 }
 
-async fn approve(node: &TestNode, id: &str) -> Result<(), Reason> {
+pub(super) async fn approve(node: &TestNode, id: &str) -> Result<(), Reason> {
     node.approve_with(id, SetDecision::default()).await.map(drop).map_err(|error| error.reason())
 }
 
 /// Returns the index.
-async fn write(node: &TestNode, who: SpiffeId, id: &str, change: fn(&mut Enclosures)) -> Result<String, Reason> {
+pub(super) async fn write(
+    node: &TestNode,
+    who: SpiffeId,
+    id: &str,
+    change: fn(&mut Enclosures),
+) -> Result<String, Reason> {
     let view = node.approvals.approval(&who, id).await.unwrap();
     let Action::Record(RecordAction::Dossier(selection)) = &view.action else { panic!("{view:?}") };
     let proof_size = node.agreed_list.consensus().read(|list| list.public_log().size());

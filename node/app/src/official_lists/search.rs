@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use comity_core::holdings::{Ended, Place, Searched};
 use comity_core::same_subject::{Candidate, Group, Profile};
 use comity_core::subject::SourceRecord;
-use comity_names::{Found, KeptPairs, NameSearch};
+use comity_names::{Fit, Found, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::holdings::Holding;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::kept::Joined;
 
@@ -124,6 +126,27 @@ impl OfficialLists {
             }
             found.extend(positions(|found| &found.shorter));
             found.into_iter().filter_map(|at| MatchedSubject::at(&subjects, at)).collect()
+        });
+        look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+    }
+
+    /// The records of the imported lists that have a name.
+    pub(crate) async fn holdings(&self, sought: NameSearch) -> Result<(Vec<Holding>, Searched), AppError> {
+        let subjects = self.joined().await?;
+        let look = tokio::task::spawn_blocking(move || {
+            let (mut all, mut count) = (Vec::new(), 0);
+            for list in &subjects.imported {
+                let Found { fitting, shorter, .. } = list.index.search(&sought);
+                let found = fitting.union(&shorter).filter_map(|at| Some((at, list.profiles.get(*at)?)));
+                all.extend(found.map(|(at, profile)| Holding {
+                    ended: (!profile.is_on_its_list()).then_some(Ended::Delisted),
+                    fields: ["names".to_owned()].into(),
+                    fit: if fitting.contains(at) { Fit::Whole } else { Fit::Partial },
+                    ..Holding::new(Place::OfficialList, profile.record().to_string(), profile.name())
+                }));
+                count += list.profiles.len() as u64;
+            }
+            (all, Searched::OfficialRecords { count })
         });
         look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
     }

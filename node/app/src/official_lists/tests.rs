@@ -151,3 +151,19 @@ async fn an_import_is_read_without_a_search_and_the_other_lists_are_not_read_aga
     assert_eq!([0, 1].map(|at| after.imported[at].is_current(&after.snapshots(), later)), [false, true]);
     shutdown.cancel();
 }
+
+#[tokio::test]
+async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
+    let (node, author, filter) = (node_with_a_gap().await, operator(), missing_entries());
+    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let draft = async || node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap().drafts;
+    for _ in 0..2 {
+        let drafted = draft().await.remove(0);
+        let crate::Drafted::Proposal(id) = drafted.what else { panic!("{drafted:?}") };
+        node.erase(id).await;
+        assert!(draft().await.is_empty());
+        let dismissed = node.official_lists.dismissed_gaps(&author).await.unwrap();
+        assert_eq!(Vec::from_iter(dismissed.iter().map(|it| &*it.gap.subject)), ["DOE, Ada"]);
+        node.official_lists.judge_gaps(&author, &drafted.gaps, "new facts".to_owned(), true).await.unwrap();
+    }
+}

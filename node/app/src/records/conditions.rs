@@ -81,14 +81,14 @@ impl Records {
         Ok((all, markings))
     }
 
-    async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
+    pub(super) async fn stored_conditions(&self, id: RecordId) -> Result<Conditions, AppError> {
         if id.kind() != RecordKind::Evidence {
             return Ok(Conditions::default());
         }
         Ok(self.note::<Conditions>(id).await?.unwrap_or_default())
     }
 
-    fn may_read_condition(&self, person: &SpiffeId, marking: &Marking) -> bool {
+    pub(super) fn may_read_condition(&self, person: &SpiffeId, marking: &Marking) -> bool {
         self.policies.is_cleared(person, self.members.member(), marking, comity_system::now())
     }
 }

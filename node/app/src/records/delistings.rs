@@ -134,6 +134,12 @@ impl DelistingRecord {
 }
 
 impl Records {
+    /// Who wrote each request that this member received, by the request's id.
+    pub(super) async fn petitioners(&self) -> Result<BTreeMap<String, String>, AppError> {
+        let notes = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
+        Ok(notes.into_iter().map(|it| (it.matter, String::from_utf8_lossy(&it.document).into_owned())).collect())
+    }
+
     /// Registers a request for delisting. Where another member proposed the entry, it is told once another person has
     /// approved.
     ///
@@ -306,9 +312,7 @@ impl Records {
                 _ => None,
             })
             .collect();
-        let wrote = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
-        let read = |it: Judgement| (it.matter, String::from_utf8_lossy(&it.document).into_owned());
-        let mut wrote: BTreeMap<String, String> = wrote.into_iter().map(read).collect();
+        let mut wrote = self.petitioners().await?;
         let mut views = Vec::new();
         for found in &all {
             let ReadBody::DelistingRequest(request) = &found.content else { continue };

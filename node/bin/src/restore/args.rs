@@ -26,7 +26,8 @@ pub(crate) struct Args {
     /// The node is installed here and stopped: restore only its national store
     #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "root"])]
     pub(super) store_only: bool,
-    /// A copy of the lost data folder's file `erasures`, which names what was destroyed or withdrawn since the backup; may be repeated
+    /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the
+    /// backup; may be repeated
     #[arg(long, value_name = "FILE")]
     pub(super) erasures: Vec<PathBuf>,
     /// A copy of the lost data folder's file `pins`, which has the pinned keys; may be repeated, and the newest counts

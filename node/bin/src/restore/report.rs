@@ -22,9 +22,8 @@ pub(super) fn restored(manifest: &Manifest, kept: Kept) {
         None => say("No pinned keys are known. If you had pinned any, pin them again"),
     }
     if !kept.has_newer_erasures {
-        say(
-            "No erasures are known from after the backup. If you withdrew or recalled a record since, withdraw it again",
-        );
+        say("No erasures are known from after the backup. If you withdrew, recalled or erased a record since, do \
+             that again");
     }
 }
 

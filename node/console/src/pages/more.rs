@@ -46,6 +46,8 @@ texts! { struct Purposes {
         "Demander des documents à des partenaires, et répondre à leurs demandes.";
     dossiers: "The evidence that was approved for prosecutors, and what has changed since.",
         "Les pièces approuvées pour des autorités de poursuite, et ce qui a changé depuis.";
+    personal_data: "Find and erase what your ministry holds on a person.",
+        "Rechercher et effacer ce que votre ministère détient sur une personne.";
     screening: "Find out whether somebody is on the agreed list or an official one.",
         "Savoir si une personne figure sur la liste commune ou sur une liste officielle.";
     recalls: "Records that must be destroyed, and who has confirmed it.",
@@ -105,6 +107,7 @@ fn purpose(language: Language, path: &str) -> &'static str {
         "/requests" => words.requests,
         "/inquiries" => words.inquiries,
         "/dossiers" => words.dossiers,
+        "/personal-data" => words.personal_data,
         "/screening" => words.screening,
         "/recalls" => words.recalls,
         "/releases" => words.releases,

@@ -19,6 +19,7 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
     super::inquiries::PAGES,
     super::dossiers::PAGES,
     super::screening::PAGES,
+    super::personal_data::PAGES,
     recalls::PAGES,
     releases::PAGES,
     super::record_actions::PAGES,

@@ -17,6 +17,7 @@ pub(super) const READS: &[&str] = &[
     "RecordService/ListDrafts",
     "RecordService/ExportDrafts",
     "DossierService/ExportDossier",
+    "PersonalDataService/SearchPerson",
 ];
 
 #[derive(Debug)]

@@ -79,6 +79,8 @@ pub const READS: &[Read] = &[
         |ids| GetRecallRequest { id: ids.concat(), }),
     read!("RecallService/ListRecalls", About::Nothing, recalls.list_recalls, |_| ListRecallsRequest {}),
     read!("RecallService/ListLostRecords", About::Nothing, recalls.list_lost_records, |_| ListLostRecordsRequest {}),
+    read!("PersonalDataService/SearchPerson", About::Nothing, personal_data.search_person,
+        |_| SearchPersonRequest { name: "canary".into(), }),
     read!("PersonalDataService/PreviewErasure", EACH_RECORD, personal_data.preview_erasure,
         |ids| PreviewErasureRequest { record: ids.concat(), }),
     read!("CaseService/GetCase", About::Entry, cases.get_case, |ids| GetCaseRequest { id: ids.concat(), }),

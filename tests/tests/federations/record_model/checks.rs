@@ -29,6 +29,7 @@ const TITLE_WITHOUT_VERSION: &[&str] = &[
     "RecordService/ShareRecords",
     "RecallService/StartRecall",
     "PersonalDataService/EraseRecord",
+    "PersonalDataService/SearchPerson",
     "DossierService/RequestDossier",
     "ApprovalService/DecideApproval",
     "InquiryService/ReplyToInquiry",

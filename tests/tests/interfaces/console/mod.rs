@@ -18,6 +18,7 @@ mod inquiries;
 mod links;
 mod officers;
 mod own;
+mod personal_data;
 mod pins;
 mod policies;
 mod proposals;

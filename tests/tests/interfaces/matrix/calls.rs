@@ -185,6 +185,9 @@ impl Caller<'_> {
                 v1::StartRecallRequest { record, reason: "A source is at risk.".into(), ..Default::default() }
                     .encode_to_vec()
             }
+            "PersonalDataService/SearchPerson" => {
+                v1::SearchPersonRequest { name: "quiet title".into(), ..Default::default() }.encode_to_vec()
+            }
             "PersonalDataService/PreviewErasure" => v1::PreviewErasureRequest { record }.encode_to_vec(),
             "PersonalDataService/EraseRecord" => {
                 v1::EraseRecordRequest { record, reason: "A mistake.".into(), ..Default::default() }.encode_to_vec()

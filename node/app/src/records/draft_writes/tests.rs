@@ -2,7 +2,7 @@ use comity_core::canonical;
 use comity_core::reason::Reason;
 
 use super::*;
-use crate::test_node::{TestNode, operator, proposal};
+use crate::test_node::{TestNode, operator, person, proposal};
 
 fn new(key: &str) -> DraftWrite {
     DraftWrite {
@@ -70,5 +70,16 @@ async fn drafts_are_read_in_pages_and_a_call_saves_at_most_a_thousand() {
         let (first, token) = node.records.drafts(&author, wanted, "", 200).await.unwrap();
         let (second, end) = node.records.drafts(&author, wanted, &token, 200).await.unwrap();
         assert_eq!((first.len(), second.len(), second[0].row.id, end.as_str()), (200, 1, ids[0], ""));
+    }
+}
+
+#[tokio::test]
+async fn the_key_of_an_erased_draft_makes_no_other_for_its_author_or_a_colleague() {
+    let node = TestNode::new().await;
+    let save = async |who| node.records.save_drafts(&who, vec![new("a")], false).await.unwrap().0.remove(0);
+    let id = stored_id(&save(operator()).await);
+    node.erase(id).await;
+    for who in [operator(), person("operator", "other")] {
+        assert!(matches!(save(who).await, DraftWritten::Erased(erased) if erased == id));
     }
 }

@@ -1,0 +1,47 @@
+//! `comity personal-data search`.
+
+use std::num::NonZeroUsize;
+
+use clap::Args;
+use comity_client::answer::Holdings;
+
+use crate::failure::Failure;
+use crate::page::{Page, Style, one_line};
+use crate::session::Session;
+
+#[derive(Debug, Clone, Args)]
+pub(crate) struct SearchOptions {
+    /// The name, in any script or spelling
+    #[arg(required = true)]
+    name: Vec<String>,
+    /// Show at most so many
+    #[arg(long, value_name = "N", default_value = "1000")]
+    limit: NonZeroUsize,
+}
+
+pub(super) async fn run(options: SearchOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let found = Holdings::find(&node, &options.name.join(" "), options.limit.get()).await?;
+    session.output.show(&found, |style| page(style, &found))
+}
+
+fn page(style: &Style, found: &Holdings) -> String {
+    let mut page = Page::new(style);
+    for it in &found.holdings {
+        let ended = it.ended.map(|ended| format!(", {ended}")).unwrap_or_default();
+        page.heading(&format!("{}  {}{ended}", it.id, it.place));
+        page.field("title", one_line(&it.title.english));
+        page.field("marking", &it.banner);
+        page.field(if it.is_partial { "partly in" } else { "found in" }, it.fields.join(", "));
+    }
+    page.heading(&match (found.total, found.holdings.len() as u64) {
+        (0, _) => "Nothing found".to_owned(),
+        (total, shown) if shown < total => {
+            format!("{shown} of {total} shown: give more of the name, or --limit {total}")
+        }
+        (total, _) => format!("{total} found; some may be about namesakes"),
+    });
+    page.fields("searched", found.searched.iter().map(|it| &it.english));
+    page.fields("not searched", found.not_searched.iter().map(|it| &it.english));
+    page.finish()
+}

@@ -1,0 +1,102 @@
+//! What prevents the erasure of a record, and what is left of it afterwards.
+
+use comity_core::dossier::DossierChange;
+use comity_core::erasure::{ErasureObstacle, Remainder};
+use comity_core::reason::Reason;
+use comity_core::testing::member;
+use comity_core::{RecordId, RecordKind};
+use comity_names::NameSearch;
+use serde_json::json;
+
+use super::dossier_tests::{approve, ask, with_evidence, write};
+use super::link_tests::{adopt, table};
+use crate::test_node::{TestNode, operator, person, policy_officer, proposal};
+use crate::{ItemQuery, ProposalToTable};
+
+async fn obstacles(node: &TestNode, id: RecordId) -> Vec<ErasureObstacle> {
+    let found = node.recalls.preview_erasure(&operator(), id).await.unwrap().obstacles;
+    assert_eq!(refusal(node, id, "A mistake.").await, (!found.is_empty()).then_some(Reason::NotErasable));
+    found
+}
+
+async fn refusal(node: &TestNode, id: RecordId, reason: &str) -> Option<Reason> {
+    node.recalls.ask_erasure(&operator(), id, reason.into(), [].into()).await.err().map(|error| error.reason())
+}
+
+#[tokio::test]
+async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
+    let node = TestNode::new().await;
+    let id = node.draft().await.id;
+    for reason in [" ", "Ada Doe is somebody else."] {
+        assert_eq!(refusal(&node, id, reason).await, Some(Reason::FieldInvalid));
+    }
+    let asked = node.ballots.ask_table(&operator(), id, None, None).await.unwrap();
+    let approval = node.approvals.ask(asked).await.unwrap().approval.id;
+    assert_eq!(obstacles(&node, id).await, [ErasureObstacle::WaitingApproval { approval: approval.clone() }]);
+    approve(&node, &approval).await.unwrap();
+    let ballot = node.records.ballot_of(id).unwrap();
+    assert_eq!(obstacles(&node, id).await, [ErasureObstacle::OpenBallot { ballot }]);
+}
+
+#[tokio::test]
+async fn after_an_annulment_and_an_erasure_no_approval_or_item_has_the_name() {
+    let (node, author) = (TestNode::with_rules(2).await, operator());
+    let id = node.draft().await.id;
+    let set = node.ballots.ask_table_all(&author, vec![ProposalToTable { id, expected: None, amends: None }]).await;
+    let set = node.approvals.ask(set.unwrap().asked.unwrap()).await.unwrap().approval.id;
+    node.approvals.withdraw(&author, &set).await.unwrap();
+    let entry = table(&node, id, None).await;
+    assert_eq!(obstacles(&node, id).await, [ErasureObstacle::ListedEntry { entry: entry.clone() }]);
+    let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Somebody else.".into()).await.unwrap()).await;
+    node.erase(id).await;
+
+    let query = ItemQuery { size: 10, ..ItemQuery::default() };
+    let mut shown = format!("{:?}", node.approvals.approval_items(&author, &set, &query).await.unwrap());
+    for view in node.approvals.approvals(&author, true, None, "", 100).await.unwrap().0 {
+        let details = node.approvals.approval_details(&author, &view, 1).await.unwrap();
+        shown = format!("{shown} {view:?} {details:?}");
+    }
+    assert!(shown.contains("A mistake.") && !shown.contains("DOE") && !shown.contains("A title"), "{shown}");
+    let held = node.holdings(&author, NameSearch::new("Doe").unwrap()).await.unwrap();
+    assert!(held.found.is_empty(), "{held:?}");
+}
+
+#[tokio::test]
+async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
+    let (node, entry, record) = with_evidence().await;
+    let approval = ask(&node, &entry).await.unwrap();
+    approve(&node, &approval).await.unwrap();
+    write(&node, operator(), &approval, |_| ()).await.unwrap();
+    let expected = [
+        ErasureObstacle::EvidenceInUse { entry: Some(entry) },
+        ErasureObstacle::WritableDossier { approval },
+        ErasureObstacle::NotRecalled,
+    ];
+    assert_eq!(obstacles(&node, record).await, expected);
+    node.approve(node.recalls.ask_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
+    node.erase(record).await;
+
+    let remains = node.recalls.preview_erasure(&operator(), record).await.unwrap().remains;
+    assert!(matches!(&remains[0], Remainder::Dossier { to } if to.authority == "The prosecutor"), "{remains:?}");
+    let dossiers = node.records.dossiers(&operator(), &|_, _| true).await.unwrap();
+    assert_eq!(dossiers[0].changes[0].change, DossierChange::ExhibitWithdrawn { exhibit: 1, record });
+}
+
+#[tokio::test]
+async fn a_hidden_approval_is_not_named_and_still_prevents_the_erasure() {
+    let (node, senior) = (TestNode::new().await, person("operator", "senior"));
+    let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
+    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    let (id, secret) = (node.draft().await.id, proposal("Hidden").replace("confidential", "secret"));
+    let secret = node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap().row;
+    let asked = node.records.ask_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None).await;
+    let hidden = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
+
+    assert_eq!(obstacles(&node, id).await, []);
+    let asked = node.recalls.ask_erasure(&operator(), id, "A mistake.".into(), [].into()).await.unwrap();
+    let erasure = node.approvals.ask(asked).await.unwrap().approval.id;
+    let decided = format!("{:?}", node.approve_with(&erasure, Default::default()).await);
+    assert!(decided.contains("was not erased") && !decided.contains(&hidden), "{decided}");
+    assert_eq!(node.stored(id).await.document.title(), "A title");
+}

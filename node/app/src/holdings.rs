@@ -1,0 +1,199 @@
+//! One search for a name in everything that this member holds.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::document::Title;
+use comity_core::holdings::{Ended, Place, Searched};
+use comity_core::list::{BallotState, EntryStatus};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
+use comity_names::{Fit, NameSearch, ProseSearch};
+use serde_json::Value;
+use tokio::sync::mpsc;
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::node::Node;
+
+/// So many are read at a time, and wait for the comparison.
+const AT_ONCE: usize = 200;
+/// Fields whose values are fixed words or random ids.
+const CODES: [&str; 7] = ["kind", "quality", "script", "language", "scheme", "tier", "version"];
+pub(crate) const EARLIER_VERSION: &str = "earlier_version";
+
+/// Something that has the name.
+#[derive(Debug, Clone)]
+pub struct Holding {
+    /// What it is.
+    pub place: Place,
+    /// Its id in that place.
+    pub id: String,
+    /// A record's title, or else the subject's name.
+    pub title: Title,
+    /// For a record: its kind, and a marking that also covers the texts with the name.
+    pub record: Option<(RecordKind, Marking)>,
+    /// `None` while it is in use.
+    pub ended: Option<Ended>,
+    /// The fields that have the name.
+    pub fields: BTreeSet<String>,
+    /// The best of those fields.
+    pub fit: Fit,
+}
+
+/// The result of a search.
+#[derive(Debug, Clone)]
+pub struct Holdings {
+    /// In the order of [`Holding::key`].
+    pub found: Vec<Holding>,
+    /// What was read.
+    pub searched: Vec<Searched>,
+}
+
+/// Something with the texts of it that the reader may read.
+pub(crate) struct Candidate {
+    holding: Holding,
+    /// Each with its field, and with its marking if that is not the record's.
+    texts: Vec<(String, String, Option<Marking>)>,
+}
+
+/// Takes candidates to the thread that compares them.
+pub(crate) struct Candidates(mpsc::Sender<Candidate>);
+
+impl Holding {
+    pub(crate) fn new(place: Place, id: String, name: &str) -> Self {
+        let title = Title::Text { text: name.to_owned() };
+        Self { place, id, title, record: None, ended: None, fields: BTreeSet::new(), fit: Fit::Partial }
+    }
+
+    /// A unique key that sorts whole names first, and then by place.
+    pub fn key(&self) -> (bool, u8, String) {
+        (self.fit == Fit::Partial, self.place as u8, self.id.clone())
+    }
+}
+
+impl Candidate {
+    pub(crate) fn new(holding: Holding) -> Self {
+        Self { holding, texts: Vec::new() }
+    }
+
+    pub(crate) fn add(&mut self, field: &str, text: String, marking: Option<&Marking>) {
+        // INVARIANT: an id is not searched, because it may be that of a record which is hidden from the reader.
+        if text.parse::<RecordId>().is_err() {
+            self.texts.push((field.to_owned(), text, marking.cloned()));
+        }
+    }
+
+    /// Adds every text of a JSON document under `field`, or else under its own field.
+    pub(crate) fn add_json(&mut self, json: &[u8], field: Option<&str>, marking: Option<&Marking>) {
+        let value = serde_json::from_slice(json).unwrap_or_else(|_| String::from_utf8_lossy(json).into());
+        self.add_value(value, field, marking);
+    }
+
+    fn add_value(&mut self, value: Value, field: Option<&str>, marking: Option<&Marking>) {
+        match value {
+            Value::String(text) => self.add(field.unwrap_or("text"), text, marking),
+            Value::Array(items) => items.into_iter().for_each(|item| self.add_value(item, field, marking)),
+            Value::Object(members) => {
+                for (name, value) in members.into_iter().filter(|(name, _)| !CODES.contains(&name.as_str())) {
+                    let field = field.or((!value.is_object()).then_some(&name));
+                    self.add_value(value, field, marking);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn compare(self, search: &mut ProseSearch) -> Option<Holding> {
+        let (mut holding, mut seen) = (self.holding, BTreeSet::new());
+        for (field, text, marking) in &self.texts {
+            let is_unchanged = !seen.insert(text) && field == EARLIER_VERSION;
+            if !is_unchanged && let Some(fit) = search.fit(text) {
+                holding.fit = holding.fit.max(fit);
+                holding.fields.insert(field.clone());
+                if let (Some((_, all)), Some(marking)) = (&mut holding.record, marking) {
+                    *all = all.combine(marking);
+                }
+            }
+        }
+        (!holding.fields.is_empty()).then_some(holding)
+    }
+}
+
+impl Candidates {
+    pub(crate) async fn send(&self, candidate: Candidate) -> Result<(), InternalError> {
+        self.0.send(candidate).await.map_err(|error| InternalError::Stopped(error.to_string()))
+    }
+}
+
+impl Node {
+    /// Everything with a name that a person is cleared for.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn holdings(&self, person: &SpiffeId, name: NameSearch) -> Result<Holdings, AppError> {
+        let ((sender, mut receiver), mut search) = (mpsc::channel(AT_ONCE), ProseSearch::new(name.clone()));
+        let candidates = Candidates(sender);
+        let compared = tokio::task::spawn_blocking(move || {
+            Vec::from_iter(std::iter::from_fn(|| receiver.blocking_recv()).filter_map(|it| it.compare(&mut search)))
+        });
+        let mut searched = Vec::from(self.records.send_texts(person, &candidates).await?);
+        if self.agreed_list.ensure_holds_list().is_ok() {
+            searched.extend(self.send_texts_of_list(&candidates).await?);
+        }
+        drop(candidates);
+        let (mut found, official) = self.official_lists.holdings(name).await?;
+        searched.push(official);
+        found.extend(compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?);
+        found.sort_by_cached_key(Holding::key);
+        Ok(Holdings { found, searched })
+    }
+
+    async fn send_texts_of_list(&self, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
+        let mut entries = BTreeMap::new();
+        for view in self.agreed_list.entries(None, true, usize::MAX).await? {
+            // An annulled entry has no text, and nothing may tie a name to its number.
+            let Some(part) = &view.public_part else { continue };
+            let ended = match view.entry.status {
+                EntryStatus::Listed => None,
+                EntryStatus::Delisted { .. } => Some(Ended::Delisted),
+                EntryStatus::Merged { .. } => Some(Ended::Merged),
+            };
+            let holding = Holding::new(Place::Entry, view.entry.id.to_string(), part.subject.primary_name());
+            let mut entry = Candidate::new(Holding { ended, ..holding });
+            entry.add_json(&view.text, None, None);
+            entry.add_json(&canonical::to_vec(&view.entry.measures), Some("measures"), None);
+            entries.insert(view.entry.id, entry);
+        }
+        let (mut count, mut below) = (0, None);
+        loop {
+            let ballots = self.ballots.ballots(false, below, AT_ONCE).await?;
+            let Some(last) = ballots.last() else { break };
+            below = Some(last.ballot.leaf);
+            for view in ballots.iter().filter(|view| !view.is_annulled) {
+                let (ballot, motion) = (&view.ballot, &view.ballot.motion);
+                let entry = match &ballot.state {
+                    BallotState::Adopted(new) => new.as_ref().or(motion.entry()).and_then(|id| entries.get_mut(id)),
+                    _ => None,
+                };
+                let field =
+                    if motion.has_subject() { entry.is_some().then_some(EARLIER_VERSION) } else { Some("statement") };
+                let mut alone = Candidate::new(Holding::new(Place::Ballot, ballot.id.to_string(), &view.subject));
+                let candidate = entry.unwrap_or(&mut alone);
+                candidate.add_json(&view.text, field, None);
+                for reason in ballot.votes.values().filter_map(|vote| vote.reason.clone()) {
+                    candidate.add("votes", reason, None);
+                }
+                candidates.send(alone).await?;
+                count += 1;
+            }
+        }
+        let searched = [Searched::Entries { count: entries.len() as u64 }, Searched::Ballots { count }];
+        for entry in entries.into_values() {
+            candidates.send(entry).await?;
+        }
+        Ok(searched)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,55 @@
+use comity_core::Tier;
+use comity_core::conditions::ConditionChange;
+use comity_core::testing::{member, proposal_id};
+use serde_json::json;
+
+use super::*;
+use crate::approvals::link_tests::{adopt, table};
+use crate::test_node::{TestNode, operator, person, policy_officer, proposal};
+
+async fn search(node: &TestNode, who: &SpiffeId, name: &str) -> Holdings {
+    node.holdings(who, NameSearch::new(name).unwrap()).await.unwrap()
+}
+
+/// The place and the fields of each holding.
+async fn found(node: &TestNode, who: &SpiffeId, name: &str) -> Vec<String> {
+    let line = |it: Holding| format!("{} {}", it.place, Vec::from_iter(it.fields).join(" "));
+    search(node, who, name).await.found.into_iter().map(line).collect()
+}
+
+#[tokio::test]
+async fn a_name_is_found_after_an_amendment_has_removed_it_and_after_a_delisting() {
+    let (node, who) = (TestNode::with_rules(2).await, operator());
+    let id = node.draft().await.id;
+    node.edit(id, &proposal("A title").replace("The case.", "Deputy of Anna Orlo.")).await;
+    node.receive(proposal_id(member("DE"), 1), Some(&proposal("ORLO, Ana").replace("CA", "FR").replace("DE", "CA")))
+        .await;
+    let entry = table(&node, id, None).await;
+    let records = ["own-record statement_of_case", "partner-copy title"];
+    assert_eq!(found(&node, &who, "Анна Орло").await, [&records[..], &["entry statement_of_case"]].concat());
+
+    table(&node, node.draft().await.id, Some(entry.clone())).await;
+    let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap()).await;
+    assert_eq!(found(&node, &who, "Anna Orlo").await, [&records[..], &["entry earlier_version statement"]].concat());
+    assert_eq!(search(&node, &who, "Anna Orlo").await.found[2].ended, Some(Ended::Delisted));
+}
+
+#[tokio::test]
+async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_downgrade() {
+    let (node, senior) = (TestNode::new().await, person("operator", "senior"));
+    let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
+    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    let tape = |title, tier| json!({ "title": title, "marking": { "tier": tier }, "material": "audio" }).to_string();
+    let (secret, lower) = (tape("Anna Orlo speaks", "secret"), tape("A tape", "restricted"));
+    let row = node.records.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap().row;
+    node.records.change_conditions(&senior, row.id, ConditionChange::Add("Ask Anna Orlo.".into())).await.unwrap();
+    let hidden = search(&node, &operator(), "Anna Orlo").await;
+    assert_eq!((hidden.found.len(), &hidden.searched[0]), (0, &Searched::OwnRecords { count: 0 }));
+
+    node.records.update_record(&senior, row.id, row.version, lower.as_bytes()).await.unwrap();
+    assert_eq!(found(&node, &operator(), "tape").await, ["own-record title"]);
+    assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
+    assert_eq!(found(&node, &senior, "Anna Orlo").await, ["own-record conditions earlier_version"]);
+    assert_eq!(search(&node, &senior, "Anna Orlo").await.found.remove(0).record.unwrap().1.tier, Tier::Secret);
+}

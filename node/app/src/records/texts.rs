@@ -1,0 +1,75 @@
+//! The texts of records and of the notes on them, for a search by name.
+
+use comity_core::SpiffeId;
+use comity_core::holdings::{Ended, Place, Searched};
+use comity_store::records::StoredRecord;
+
+use crate::error::{AppError, InternalError};
+use crate::holdings::{Candidate, Candidates, EARLIER_VERSION, Holding};
+use crate::records::view::{RecordStanding, RecordView};
+use crate::records::{Position, ROWS_PER_PAGE, Records};
+
+impl Records {
+    /// Sends each own and received record that a person may see.
+    pub(crate) async fn send_texts(&self, person: &SpiffeId, to: &Candidates) -> Result<[Searched; 2], AppError> {
+        let (mut petitioners, mut own, mut received) = (self.petitioners().await?, 0, 0);
+        for (mut position, count) in [(Position::OWN, &mut own), (Position::RECEIVED, &mut received)] {
+            loop {
+                let rows = self.rows_from(person, None, position).await?;
+                position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
+                for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
+                    let mut candidate = Candidate::new(holding(view));
+                    match view {
+                        RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
+                        RecordView::Received(copy) => {
+                            copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
+                        }
+                    }
+                    if let Some(petitioner) = petitioners.remove(&view.id().to_string()) {
+                        candidate.add("petitioner", petitioner, None);
+                    }
+                    to.send(candidate).await?;
+                    *count += 1;
+                }
+                if position.below.is_none() {
+                    break;
+                }
+            }
+        }
+        Ok([Searched::OwnRecords { count: own }, Searched::PartnerCopies { count: received }])
+    }
+
+    /// INVARIANT: an earlier version or a condition is searched only if the person is cleared for its own marking.
+    async fn add_own_texts(&self, person: &SpiffeId, row: &StoredRecord, to: &mut Candidate) -> Result<(), AppError> {
+        to.add_json(&row.document.to_json(), None, None);
+        for (text, marking) in self.stored_conditions(row.id).await?.texts() {
+            if self.may_read_condition(person, &marking) {
+                to.add("conditions", text.clone(), Some(&marking));
+            }
+        }
+        if row.ordinal == 1 {
+            return Ok(());
+        }
+        let records = self.store.records();
+        for earlier in records.versions(row.id).await.map_err(InternalError::Store)? {
+            if earlier.ordinal < row.ordinal
+                && let Some(document) = records.version(row.id, earlier.version).await.map_err(InternalError::Store)?
+                && self.policies.is_cleared(person, row.id.originator(), document.marking(), earlier.at)
+            {
+                to.add_json(&document.to_json(), Some(EARLIER_VERSION), Some(document.marking()));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn holding(view: &RecordView) -> Holding {
+    let (place, ended) = match view.standing() {
+        RecordStanding::Received => (Place::PartnerCopy, None),
+        RecordStanding::Withdrawn => (Place::OwnRecord, Some(Ended::Withdrawn)),
+        RecordStanding::Recalled => (Place::OwnRecord, Some(Ended::Recalled)),
+        RecordStanding::Draft | RecordStanding::Shared | RecordStanding::Tabled => (Place::OwnRecord, None),
+    };
+    let (bare, record) = (Holding::new(place, view.id().to_string(), ""), Some((view.kind(), view.marking().clone())));
+    Holding { title: view.title_code().unwrap_or(bare.title), record, ended, ..bare }
+}

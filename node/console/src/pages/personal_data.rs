@@ -1,0 +1,212 @@
+//! What the ministry holds on a person. The form is posted, so that no address has the name.
+
+use askama::Template;
+use comity_client::Coded;
+use comity_client::answer::{Holding, Holdings};
+use comity_core::document::Title;
+use comity_core::holdings::{Ended, NotSearched, Place, Searched};
+use comity_core::rpc::Rpc;
+use comity_core::{RecordKind, Role};
+
+use super::record_page;
+use crate::language::capitalised;
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::parts::{Cell, Form, Item, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+const ROWS_MAX: usize = 1_000;
+
+pub(super) const PAGES: &[Page] = &[Page {
+    path: "/personal-data",
+    call: Rpc::named("PersonalDataService/SearchPerson"),
+    in_navigation: Some(|language| Words::of(language).title),
+    show: |visit| Box::pin(async { form(visit).content(HighestMarking::default()) }),
+    send: Some(|visit| Box::pin(send(visit))),
+}];
+
+texts! { struct Words {
+    title: "Personal data", "Données personnelles";
+    intro: "Find what your ministry holds on a person. Your auditors see that you searched and what you were shown. \
+        The name is not stored, and no partner learns it.",
+        "Recherchez ce que votre ministère détient sur une personne. Vos auditeurs voient que vous avez fait une \
+        recherche et ce qui vous a été présenté. Le nom n’est pas conservé et aucun partenaire n’en a \
+        connaissance.";
+    name: "Name", "Nom";
+    name_hint: "In any script or spelling. Search again for each alias, and for the family name alone.",
+        "Quelles qu’en soient l’écriture et l’orthographe. Recommencez pour chaque alias, et pour le seul nom de \
+        famille.";
+    button: "Search", "Rechercher";
+    nothing: "Nothing that was searched has this name.", "Ce nom ne figure dans aucun des éléments examinés.";
+    found: "Results: {}. Some may be about namesakes.", "Résultats : {}. Certains peuvent concerner des homonymes.";
+    too_many: "Only the first {} of {} results are shown. Enter more of the name.",
+        "Seuls les {} premiers résultats sur {} sont affichés. Précisez le nom.";
+    whole: "With the whole name", "Avec le nom complet";
+    partial: "With a part of the name", "Avec une partie du nom";
+    what: "Title or name", "Titre ou nom";
+    place: "Held as", "Nature";
+    fields: "Found in", "Trouvé dans";
+    marking: "Marking", "Marquage";
+    action: "Erasure", "Effacement";
+    erase: "Erase", "Effacer";
+    own: "Your ministry’s record", "Document de votre ministère";
+    copy: "A partner’s record", "Document d’un partenaire";
+    entry: "Entry of the agreed list", "Inscription sur la liste commune";
+    ballot: "Ballot", "Scrutin";
+    official: "Official list", "Liste officielle";
+    withdrawn: "Withdrawn", "Retiré";
+    recalled: "Recalled", "Rappelé";
+    delisted: "Delisted", "Inscription radiée";
+    merged: "Merged", "Inscription fusionnée";
+    searched: "What was searched", "Ce qui a été examiné";
+    own_records: "Your ministry’s records ({}): every text of every version, the conditions on evidence, and who \
+        wrote a request for delisting.",
+        "Documents de votre ministère ({}) : tous les textes de toutes les versions, les conditions attachées aux \
+        preuves et les auteurs des demandes de radiation.";
+    copies: "Partners’ records ({}): every text that was released to you.",
+        "Documents des partenaires ({}) : tous les textes qui vous ont été communiqués.";
+    entries: "Entries ({}), also delisted ones: every text of every version, and their measures.",
+        "Inscriptions ({}), même radiées : tous les textes de toutes les versions, et leurs mesures.";
+    ballots: "Ballots ({}): the text or statement, and the reasons for the votes that count.",
+        "Scrutins ({}) : le texte ou l’exposé, et les motifs des votes pris en compte.";
+    official_records: "Records of official lists ({}), also removed ones: names, aliases and numbers.",
+        "Fiches des listes officielles ({}), même retirées : noms, alias et numéros.";
+    not_searched: "What was not searched", "Ce qui n’a pas été examiné";
+    above: "Anything above your clearance.", "Tout ce qui dépasse votre habilitation.";
+    closed: "Copies that are retained after a recall, or unconfirmed after a restore.",
+        "Les copies conservées après un rappel, ou non confirmées après une restauration.";
+    decisions: "Approvals, and the reasons for decisions on gaps and matches.",
+        "Les demandes d’approbation, et les motifs des décisions sur les lacunes et les rapprochements.";
+    official_texts: "The other fields and the earlier versions of official lists.",
+        "Les autres champs et les versions antérieures des listes officielles.";
+    files: "Dossiers, exports and backups.", "Les dossiers, les exports et les sauvegardes.";
+    kept: "What is kept, and for how long", "Ce qui est conservé, et pour combien de temps";
+    kept_own: "Your ministry’s records are kept with all their versions until two of you erase them. A withdrawal or \
+        a recall does not erase them.",
+        "Les documents de votre ministère sont conservés avec toutes leurs versions jusqu’à ce que deux d’entre vous \
+        les effacent. Un retrait ou un rappel ne les efface pas.";
+    kept_copies: "A partner’s record is kept until that partner takes it back, or its release ends. Ask the partner \
+        to recall it.",
+        "Le document d’un partenaire est conservé jusqu’à ce que celui-ci le reprenne ou que sa communication prenne \
+        fin. Demandez-lui de le rappeler.";
+    kept_entries: "An entry is kept after its delisting. Its text is erased only if the states annul it.",
+        "Une inscription est conservée après sa radiation. Son texte n’est effacé que si les États l’annulent.";
+    kept_always: "Official lists, the reasons for votes and the access log cannot be erased.",
+        "Les listes officielles, les motifs des votes et le journal des accès ne peuvent pas être effacés.";
+    kept_outside: "An erasure does not reach dossiers, exports, printouts or backups.",
+        "Un effacement n’atteint ni les dossiers, ni les exports, ni les impressions, ni les sauvegardes.";
+} }
+
+#[derive(Template)]
+#[template(path = "personal_data.html")]
+struct PersonalDataPage {
+    words: &'static Words,
+    form: Form,
+    item: Item,
+    tables: Vec<Table>,
+    lists: Vec<(&'static str, Vec<String>)>,
+}
+
+impl PersonalDataPage {
+    fn content(&self, marking: HighestMarking) -> Result<PageContent, Problem> {
+        PageContent::new(self.words.title, marking, self)
+    }
+}
+
+fn form(visit: &Visit) -> PersonalDataPage {
+    let words = Words::of(visit.language);
+    let kept = [words.kept_own, words.kept_copies, words.kept_entries, words.kept_always, words.kept_outside];
+    PersonalDataPage {
+        words,
+        form: visit.form(),
+        item: visit.field("name", words.name).hint(words.name_hint).into(),
+        tables: Vec::new(),
+        lists: vec![(words.kept, kept.map(str::to_owned).into())],
+    }
+}
+
+async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (words, mut page) = (Words::of(visit.language), form(visit));
+    let found = Holdings::find(visit.node(), visit.typed("name"), ROWS_MAX).await?;
+    let mut columns = vec![words.what, words.place, words.fields, words.marking];
+    columns.extend((visit.person.role == Role::Operator).then_some(words.action));
+    for (caption, is_partial) in [(words.whole, false), (words.partial, true)] {
+        let rows =
+            Vec::from_iter(found.holdings.iter().filter(|it| it.is_partial == is_partial).map(|it| row(visit, it)));
+        page.tables.extend((!rows.is_empty()).then(|| Table::new(visit.language, caption, &columns, rows)));
+    }
+    page.lists.insert(0, (words.searched, found.searched.iter().map(|it| searched(words, it)).collect()));
+    page.lists.insert(1, (words.not_searched, found.not_searched.iter().map(|it| not_searched(words, it)).collect()));
+    let status = match (found.total, found.holdings.len() as u64) {
+        (0, _) => words.nothing.to_owned(),
+        (total, shown) if shown < total => fill(words.too_many, &[&shown.to_string(), &total.to_string()]),
+        (total, _) => fill(words.found, &[&total.to_string()]),
+    };
+    let records = HighestMarking::of(found.holdings.iter().map(|it| it.banner.as_str()).filter(|it| !it.is_empty()));
+    let ballots = HighestMarking::not_public(found.holdings.iter().any(|it| it.place == Place::Ballot));
+    Ok(Done::show(page.content(records.and(&ballots))?.status(status.into())))
+}
+
+fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
+    let (language, words, id) = (visit.language, Words::of(visit.language), &found.id);
+    let (place, to) = match found.place {
+        Place::OwnRecord => (words.own, address_of_record(found)),
+        Place::PartnerCopy => (words.copy, address_of_record(found)),
+        Place::Entry => (words.entry, Some(format!("/list/{id}"))),
+        Place::Ballot => (words.ballot, Some(format!("/ballots/{id}"))),
+        Place::OfficialList => (words.official, None),
+        Place::Unknown => ("", None),
+    };
+    let ended = found.ended.map_or("", |ended| match ended {
+        Ended::Withdrawn => words.withdrawn,
+        Ended::Recalled => words.recalled,
+        Ended::Delisted => words.delisted,
+        Ended::Merged => words.merged,
+    });
+    let title = Some(capitalised(&language.title(&found.title))).filter(|title| !title.is_empty());
+    let title = Cell::link(title.as_deref().unwrap_or(place), to.unwrap_or_default());
+    let mut row = vec![
+        if found.place == Place::Ballot { title } else { title.note(id) },
+        Cell::from(place).note(ended),
+        capitalised(&Vec::from_iter(found.fields.iter().map(|field| language.term("field", field))).join(", ")).into(),
+        if found.banner.is_empty() { Cell::default() } else { Cell::marking(&found.banner) },
+    ];
+    let erase = (found.place == Place::OwnRecord).then(|| Cell::link(words.erase, format!("/records/{id}/erase")));
+    row.extend((visit.person.role == Role::Operator).then(|| erase.unwrap_or_default()));
+    row
+}
+
+fn address_of_record(found: &Holding) -> Option<String> {
+    match (found.kind, &found.title.code) {
+        (Some(RecordKind::Inquiry), _) => Some(format!("/inquiries/{}", found.id)),
+        (_, Some(Title::Opinion { proposal, .. })) => record_page::address_of(*proposal),
+        (_, Some(Title::DelistingRequest { entry })) => Some(format!("/list/{entry}")),
+        _ => record_page::address_of(found.id.parse().ok()?),
+    }
+}
+
+fn searched(words: &Words, what: &Coded<Searched>) -> String {
+    let (text, count) = match &what.code {
+        Some(Searched::OwnRecords { count }) => (words.own_records, count),
+        Some(Searched::PartnerCopies { count }) => (words.copies, count),
+        Some(Searched::Entries { count }) => (words.entries, count),
+        Some(Searched::Ballots { count }) => (words.ballots, count),
+        Some(Searched::OfficialRecords { count }) => (words.official_records, count),
+        None => return what.english.clone(),
+    };
+    fill(text, &[&count.to_string()])
+}
+
+fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
+    let text = match what.code {
+        Some(NotSearched::AboveClearance) => words.above,
+        Some(NotSearched::ClosedCopies) => words.closed,
+        Some(NotSearched::Decisions) => words.decisions,
+        Some(NotSearched::OfficialTexts) => words.official_texts,
+        Some(NotSearched::Files) => words.files,
+        None => &what.english,
+    };
+    text.to_owned()
+}
