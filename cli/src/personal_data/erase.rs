@@ -79,6 +79,7 @@ fn next_step(record: RecordId, obstacle: &ErasureObstacle) -> String {
         }
         ErasureObstacle::ListedEntry { entry } => format!("comity list delist {entry} --help"),
         ErasureObstacle::WaitingApproval { approval } => format!("comity approve show {approval}"),
+        ErasureObstacle::UntoldAuthority { .. } => "comity dossier list".to_owned(),
         ErasureObstacle::WritableDossier { .. } | ErasureObstacle::NotRecalled => {
             format!("comity recall start {record} --reason TEXT")
         }

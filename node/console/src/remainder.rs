@@ -19,8 +19,8 @@ texts! { pub(crate) struct Words {
     dossier: "It is in a dossier for {}. Inform that authority yourselves.",
         "Il figure dans un dossier destiné à {}. Informez vous-mêmes cette autorité.";
     entry: "The text of the entry {} stays published.", "Le texte de l’inscription {} reste publié.";
-    ballots: "Every state keeps its ballots, with the reasons for votes.",
-        "Chaque État conserve ses scrutins, avec les motifs des votes.";
+    ballots: "Every state keeps its ballots, with their statements and the reasons for votes.",
+        "Chaque État conserve ses scrutins, avec leurs exposés et les motifs des votes.";
     record: "The record {}, which refers to it, stays.", "Le document {}, qui y renvoie, subsiste.";
     other_sources: "Other records, official lists, exports and printouts with the same name stay.",
         "Les autres documents, listes officielles, exportations et impressions portant le même nom subsistent.";
@@ -34,6 +34,10 @@ texts! { pub(crate) struct Words {
     log: "It stays on the node’s disk while another program reads the database. Tell your administrator.",
         "Il reste sur le disque du nœud tant qu’un autre programme lit la base de données. Prévenez votre \
         administrateur.";
+    dismissal: "If it comes from an official list or a spreadsheet, it is not drafted again. Colleagues without a \
+        clearance see that its gap is dismissed, and can guess that there was a draft.",
+        "S’il provient d’une liste officielle ou d’un tableur, il ne sera pas recréé. Les collègues non habilités \
+        voient que sa lacune est écartée, et peuvent en déduire l’existence d’un projet.";
 } }
 
 impl Language {
@@ -49,6 +53,7 @@ impl Language {
             Remainder::Ballots => words.ballots.to_owned(),
             Remainder::Record { record } => fill(words.record, &[&record.to_string()]),
             Remainder::OtherSources => words.other_sources.to_owned(),
+            Remainder::Dismissal => words.dismissal.to_owned(),
             Remainder::Traces => words.traces.to_owned(),
             Remainder::Backups { days } => fill(words.backups, &[&days.to_string()]),
             Remainder::DatabaseServer => words.server.to_owned(),

@@ -6,7 +6,7 @@ use crate::RecordId;
 use crate::action::{Action, CommandAction, RecallAction, RecordAction};
 use crate::document::Purpose;
 use crate::dossier::Omission;
-use crate::list::BallotId;
+use crate::list::{BallotId, EntryId};
 
 /// The placeholder for an erased text. It is not empty, so that actions and documents stay valid.
 pub const ERASED_TEXT: &str = "(erased)";
@@ -16,9 +16,17 @@ pub const ERASED_TEXT: &str = "(erased)";
 pub struct ErasedRecord {
     pub record: RecordId,
     pub ballots: BTreeSet<BallotId>,
+    /// The annulled entries that had its text.
+    pub entries: BTreeSet<EntryId>,
 }
 
 impl ErasedRecord {
+    /// The ids of the record, its ballots and its entries, in this order.
+    pub fn ids(&self) -> Vec<String> {
+        let others = self.ballots.iter().map(ToString::to_string).chain(self.entries.iter().map(ToString::to_string));
+        [self.record.to_string()].into_iter().chain(others).collect()
+    }
+
     /// Whether an action is about the record or one of its ballots, or creates the record.
     pub fn concerns(&self, action: &Action) -> bool {
         let created = match action {
@@ -31,10 +39,13 @@ impl ErasedRecord {
             || action.commands().iter().any(|command| self.concerns_command(command))
     }
 
-    /// Whether a command is about the record or one of its ballots.
+    /// Whether a command is about the record or one of its ballots, or is a motion on one of its entries.
     pub fn concerns_command(&self, command: &CommandAction) -> bool {
         let about = command.about();
-        about.records.contains(&self.record) || about.ballot.is_some_and(|ballot| self.ballots.contains(&ballot))
+        about.records.contains(&self.record)
+            || about.ballot.is_some_and(|ballot| self.ballots.contains(&ballot))
+            || matches!(command, CommandAction::Motion { motion, .. }
+                if motion.entry().is_some_and(|entry| self.entries.contains(entry)))
     }
 
     /// Replaces the texts of an action that it [concerns](Self::concerns). Ids, parties and authorities stay.
@@ -96,8 +107,8 @@ fn reason_of(command: &mut CommandAction) -> Option<&mut String> {
     match command {
         CommandAction::Vote { reason, .. } => reason.as_mut(),
         CommandAction::Hold { reason, .. } | CommandAction::Object { reason, .. } => Some(reason),
+        CommandAction::Motion { statement, .. } => Some(statement),
         CommandAction::Table { .. }
-        | CommandAction::Motion { .. }
         | CommandAction::Withdraw { .. }
         | CommandAction::ExtendHold { .. }
         | CommandAction::LiftHold { .. }

@@ -21,6 +21,8 @@ crate::code::codes! {
         WaitingApproval = "WAITING_APPROVAL" { approval: String },
         #[error("it is an exhibit of the approved dossier {approval}: recall it, so that this cannot be written")]
         WritableDossier = "WRITABLE_DOSSIER" { approval: String },
+        #[error("it is new evidence for the dossier {approval}: tell that authority, and tick the task off")]
+        UntoldAuthority = "UNTOLD_AUTHORITY" { approval: String },
         #[error("it has gone to a partner or into a dossier: recall it first")]
         NotRecalled = "NOT_RECALLED",
         #[error("{party} has not answered its recall: wait for the answer, or overrule {party}")]
@@ -47,7 +49,7 @@ crate::code::codes! {
         Dossier = "DOSSIER" { to: Addressee },
         #[error("the published text of the entry {entry}")]
         Entry = "ENTRY" { entry: EntryId },
-        #[error("its ballots in the members' log, with the reasons for votes")]
+        #[error("its ballots in the members' log, with their statements and the reasons for votes")]
         Ballots = "BALLOTS",
         #[error("the record {record}, which refers to it")]
         Record = "RECORD" { record: RecordId },
@@ -55,6 +57,9 @@ crate::code::codes! {
         OtherSources = "OTHER_SOURCES",
         #[error("its id, its marking, its entries in the access log, and the reason for this erasure")]
         Traces = "TRACES",
+        #[error("a digest of its spreadsheet key and the dismissal of its gap, if it has these. Colleagues without a \
+                 clearance see that dismissal, and can guess that there was a draft")]
+        Dismissal = "DISMISSAL",
         #[error("this node's backups, for up to {days} days")]
         Backups = "BACKUPS" { days: u32 },
         #[error("its encrypted rows in PostgreSQL's files, which can be read until the store's key is rotated")]

@@ -118,6 +118,7 @@ async fn erase(
     rows::delete_shares(connection, id).await?;
     for sql in [
         "DELETE FROM record_version WHERE record = $1",
+        "UPDATE record SET request_id = NULL WHERE id = $1",
         "DELETE FROM record_link WHERE record = $1",
         "DELETE FROM judgement WHERE matter LIKE $1 || '%'",
     ] {
@@ -174,10 +175,10 @@ async fn erase_reason_of_recall(connection: &mut Connection, sealer: &Sealer, id
     rows::insert_version(connection, &key, row.id, row.ordinal, &revision).await
 }
 
-/// Empties the stored answers that name the record or one of its ballots, and forgets the digests of their requests.
+/// Empties the stored answers that have one of [`ErasedRecord::ids`], and forgets the digests of their requests.
 /// Their rows stay, so that a repeated request is refused and not executed again. So does the id of a created record.
 async fn erase_answers(connection: &mut Connection, sealer: &Sealer, erased: &ErasedRecord) -> Result<(), StoreError> {
-    let ids = Vec::from_iter(erased.ballots.iter().map(ToString::to_string).chain([erased.record.to_string()]));
+    let ids = erased.ids();
     let mut after = String::new();
     loop {
         let select = query("SELECT id, seal_key, answer, at FROM answered_call WHERE id > $1 ORDER BY id LIMIT 500");

@@ -19,7 +19,11 @@ const CANARY: &str = "CANARY";
 const BALLOT: Hex32 = Hex32([0xab; 32]);
 
 fn erased() -> ErasedRecord {
-    ErasedRecord { record: record("FR", 1), ballots: [BALLOT].into() }
+    ErasedRecord {
+        record: record("FR", 1),
+        ballots: [BALLOT].into(),
+        entries: ["CW-2026-0001".parse().unwrap()].into(),
+    }
 }
 
 fn recall_id() -> RecordId {

@@ -17,7 +17,7 @@ use crate::open_error::OpenError;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
-/// An erased own record is followed by its ballots and by [`ERASED`].
+/// An erased own record is followed by its ballots, its annulled entries and [`ERASED`].
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -53,8 +53,7 @@ impl Erasures {
 
     /// Appends an own record that is being erased, and syncs the file.
     pub(crate) async fn add_erased(&self, erased: &ErasedRecord) -> Result<(), StoreError> {
-        let ids = [erased.record.to_string()].into_iter().chain(erased.ballots.iter().map(ToString::to_string));
-        self.append(Vec::from_iter(ids).join(" ") + ERASED).await.map(drop)
+        self.append(erased.ids().join(" ") + ERASED).await.map(drop)
     }
 
     /// Every erased own record.
@@ -112,7 +111,9 @@ fn parse_taken_back(line: &str) -> Option<TakenBack> {
 fn parse_erased(line: &str) -> Option<ErasedRecord> {
     let mut ids = line.strip_suffix(ERASED)?.split(' ');
     let record = ids.next()?.parse().ok()?;
-    Some(ErasedRecord { record, ballots: ids.map(|id| id.parse().ok()).collect::<Option<_>>()? })
+    let entries = BTreeSet::from_iter(ids.clone().filter_map(|id| id.parse().ok()));
+    let ballots = BTreeSet::from_iter(ids.clone().filter_map(|id| id.parse().ok()));
+    (ballots.len() + entries.len() == ids.count()).then_some(ErasedRecord { record, ballots, entries })
 }
 
 /// The record that a line of the file names. `None` for an incomplete line.

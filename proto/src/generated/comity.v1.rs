@@ -17884,11 +17884,12 @@ pub struct PreviewErasureResponse {
     #[prost(bool, tag = "1")]
     pub is_erased: bool,
     /// OPEN_BALLOT (ballot), LISTED_ENTRY (entry), EVIDENCE_IN_USE (entry, unless it is for an open ballot),
-    /// WAITING_APPROVAL (approval), WRITABLE_DOSSIER (approval), NOT_RECALLED, UNANSWERED (party) or PART_OF (record).
+    /// WAITING_APPROVAL, WRITABLE_DOSSIER or UNTOLD_AUTHORITY (approval), NOT_RECALLED, UNANSWERED (party) or
+    /// PART_OF (record).
     #[prost(message, repeated, tag = "2")]
     pub obstacles: ::prost::alloc::vec::Vec<Caution>,
     /// RETAINED, CANNOT_COMPLY or UNANSWERED (party), PARTNERS_BACKUPS or BACKUPS (days), DOSSIER (to), ENTRY (entry),
-    /// RECORD (record), BALLOTS, OTHER_SOURCES, TRACES or DATABASE_SERVER.
+    /// RECORD (record), BALLOTS, DISMISSAL, OTHER_SOURCES, TRACES or DATABASE_SERVER.
     #[prost(message, repeated, tag = "3")]
     pub remains: ::prost::alloc::vec::Vec<Caution>,
     /// A marking that covers the record and the others that are named, in one line.

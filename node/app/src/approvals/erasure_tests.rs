@@ -48,7 +48,7 @@ async fn after_an_annulment_and_an_erasure_no_approval_or_item_has_the_name() {
     let entry = table(&node, id, None).await;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::ListedEntry { entry: entry.clone() }]);
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Somebody else.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Not DOE.".into()).await.unwrap()).await;
     node.erase(id).await;
 
     let query = ItemQuery { size: 10, ..ItemQuery::default() };
@@ -81,6 +81,13 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
     assert!(matches!(&remains[0], Remainder::Dossier { to } if to.authority == "The prosecutor"), "{remains:?}");
     let dossiers = node.records.dossiers(&operator(), &|_, _| true).await.unwrap();
     assert_eq!(dossiers[0].changes[0].change, DossierChange::ExhibitWithdrawn { exhibit: 1, record });
+
+    let links = [&dossiers[0].selection.entry];
+    let alibi = json!({ "title": "An alibi", "marking": { "tier": "official" }, "material": "audio", "links": links });
+    let alibi = node.records.create_record(&operator(), RecordKind::Evidence, alibi.to_string().as_bytes(), None).await;
+    let (alibi, approval) = (alibi.unwrap().row.id, dossiers[0].approval.clone());
+    node.records.withdraw_record(&operator(), alibi, None).await.unwrap();
+    assert_eq!(obstacles(&node, alibi).await, [ErasureObstacle::UntoldAuthority { approval }]);
 }
 
 #[tokio::test]

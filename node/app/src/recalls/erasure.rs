@@ -9,7 +9,7 @@ use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
 use comity_core::same_subject::Mention;
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Violations};
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations};
 use comity_store::recalls::PartyAnswer;
 use comity_store::records::StoredRecord;
 
@@ -137,7 +137,13 @@ impl Recalls {
     /// What an erasure leaves, as everybody who is cleared for the record may know it.
     pub(crate) async fn remains(&self, id: RecordId) -> Result<Vec<Remainder>, AppError> {
         let (mut remains, mut days) = (Vec::new(), 0);
-        for PartyAnswer { party, answer, envelope, .. } in self.parties_of(id).await? {
+        let parties = self.parties_of(id).await?;
+        if parties.is_empty() && self.is_erased(id).await? {
+            // A backup from before the recall has none of the answers.
+            let receivers = self.store.outbox().ever_received(id).await.map_err(InternalError::Store)?;
+            remains.extend(receivers.into_iter().map(|party| Remainder::Unanswered { party }));
+        }
+        for PartyAnswer { party, answer, envelope, .. } in parties {
             match answer {
                 Some(Answer::Destroyed) => {
                     days = days.max(envelope.as_deref().and_then(answer_statement).map_or(0, |it| it.backup_days));
@@ -153,6 +159,7 @@ impl Recalls {
         remains.extend((!self.records.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
         remains.extend((self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days }));
         remains.extend(self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer));
+        remains.extend((id.kind() == RecordKind::Proposal).then_some(Remainder::Dismissal));
         remains.extend([Remainder::Traces, Remainder::OtherSources]);
         Ok(remains)
     }

@@ -384,7 +384,10 @@ impl Records {
                 let now = copy.discover.terms.as_ref().map(|terms| (terms.purpose.as_ref(), terms.until));
                 Ok(granted.to == self.members.member() && now != Some((Some(&granted.purpose), granted.until)))
             }
-            Err(AppError::NotFound(_)) => Ok(granted.to == self.members.member()),
+            Err(AppError::NotFound(_)) => {
+                let is_erased = self.store.eraser().is_erased(granted.record).await.map_err(InternalError::Store)?;
+                Ok(granted.to == self.members.member() || (is_erased && self.may_know(person, granted.record).await?))
+            }
             Err(error) => Err(error),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{Action, RecallAction, RecordAction};
 use comity_core::document::{Document, LinkTarget, ReadBody};
-use comity_core::dossier::has_expired;
+use comity_core::dossier::{DossierChange, has_expired};
 use comity_core::erased_record::ErasedRecord;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::list::{Ballot, BallotState, CaseId, EntryId, ListState, is_proposal_of_annulled};
@@ -43,7 +43,12 @@ impl Records {
         self.consensus.read(|list| {
             let mut ballots = CaseId::Proposal(record).find(list).1;
             ballots.retain(|ballot| ballot.proposal() == Some(record) || is_proposal_of_annulled(list, record));
-            ErasedRecord { record, ballots: ballots.iter().map(|ballot| ballot.id).collect() }
+            let entries = ballots_on(list, record).filter_map(adopted_entry).filter(|it| list.is_annulled(it));
+            ErasedRecord {
+                record,
+                ballots: ballots.iter().map(|it| it.id).collect(),
+                entries: entries.cloned().collect(),
+            }
         })
     }
 
@@ -73,6 +78,13 @@ impl Records {
                     uses.push(ErasureObstacle::WritableDossier { approval: approval.id });
                 }
             }
+        }
+        if let Some(reader) = whom.reader() {
+            // This task follows from the record's links, so it would go with them.
+            let news = DossierChange::NewEvidence { record: row.id };
+            let dossiers = self.dossiers(reader, &|_, _| true).await?.into_iter();
+            let untold = dossiers.filter(|it| it.changes.iter().any(|it| it.change == news && it.told.is_none()));
+            uses.extend(untold.map(|it| ErasureObstacle::UntoldAuthority { approval: it.approval }));
         }
         let (erased, now, mut below) = (self.with_ballots(row.id), comity_system::now(), None);
         loop {

@@ -24,7 +24,7 @@ pub(crate) async fn erase_texts(
     erased: &ErasedRecord,
 ) -> Result<(), StoreError> {
     let ids = Vec::from_iter(erased.ballots.iter().map(|ballot| format!("{:.10}", ballot.to_string())));
-    let (ids, mut after) = ([ids, vec![erased.record.to_string()]].concat(), 0_i64);
+    let (ids, mut after) = ([ids, erased.ids()].concat(), 0_i64);
     let has_id = |text: &str| ids.iter().any(|id| text.contains(id));
     loop {
         let select = query("SELECT * FROM approval WHERE position > $1 ORDER BY position LIMIT 200");

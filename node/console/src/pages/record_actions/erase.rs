@@ -50,6 +50,8 @@ texts! { struct Words {
         "Rappelez-le : il a été transmis à un partenaire ou versé à un dossier.";
     part_of: "Erase {}: this is its recall or its onward release.",
         "Effacez {} : il s’agit de son rappel ou de sa transmission à un tiers.";
+    untold: "Tell the authority that has the dossier {} of this evidence, and tick the task off.",
+        "Signalez cette preuve à l’autorité qui détient le dossier {}, puis cochez la tâche.";
 } }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -130,6 +132,7 @@ fn next_step(language: Language, id: RecordId, obstacle: &Coded<ErasureObstacle>
             link(words.approval, approval, format!("/approvals/{approval}"))
         }
         Some(ErasureObstacle::WritableDossier { approval }) => link(words.dossier, approval, recall),
+        Some(ErasureObstacle::UntoldAuthority { approval }) => link(words.untold, approval, "/dossiers".to_owned()),
         Some(ErasureObstacle::NotRecalled) => Cell::link(words.recall, recall),
         Some(ErasureObstacle::PartOf { record }) => link(words.part_of, record, format!("/records/{record}/erase")),
         Some(ErasureObstacle::Unanswered { .. }) | None => Cell::from(&obstacle.english),
