@@ -1,13 +1,11 @@
 //! Formats records, public parts and subjects as readable pages.
 
-use std::collections::BTreeSet;
-
 use comity_client::answer::{Released, ViewDocument};
 use comity_core::designation::Designation;
 use comity_core::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::marking::Marking;
-use comity_core::proposal::{IncidentMention, Involvement, MeasureSought, Proposal, PublicPart, Source};
+use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source};
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Subject};
 use serde_json::Value;
 
@@ -32,8 +30,7 @@ pub(crate) fn document(page: &mut Page, document: &Document) {
 fn body(page: &mut Page, body: &ReadBody) {
     match body {
         ReadBody::Proposal(body) => {
-            subject(page, &body.subject);
-            case(page, &body.statement_of_case, &body.involvement, &body.measures, &body.incidents);
+            public_part(page, &body.clone().into_public_part());
             assessment(page, body.assessment.as_deref());
         }
         ReadBody::Opinion(body) => {
@@ -136,8 +133,7 @@ fn links(page: &mut Page, links: impl Iterator<Item = String>) {
 /// A whole proposal.
 pub(crate) fn proposal(page: &mut Page, proposal: &Proposal) {
     marking(page, &proposal.marking);
-    subject(page, &proposal.subject);
-    case(page, &proposal.statement_of_case, &proposal.involvement, &proposal.measures, &proposal.incidents);
+    public_part(page, &proposal.public_part());
     assessment(page, proposal.assessment.as_deref());
     sources(page, &proposal.sources);
 }
@@ -145,7 +141,7 @@ pub(crate) fn proposal(page: &mut Page, proposal: &Proposal) {
 /// Shows the part of a proposal that all members see.
 pub(crate) fn public_part(page: &mut Page, part: &PublicPart) {
     subject(page, &part.subject);
-    case(page, &part.statement_of_case, &part.involvement, &part.measures, &part.incidents);
+    case(page, part);
 }
 
 /// What a partner released, document by document.
@@ -219,7 +215,7 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
     };
     let link = |link: &Link| {
         let record = link.record.as_ref().filter(|_| link.has_name()).map(|r| format!(" ({r})")).unwrap_or_default();
-        format!("{}: {}{record}", link.relation.as_str().replace('_', " "), link.name)
+        format!("{}: {}{record}{}", link.relation.as_str().replace('_', " "), link.name, link.period().suffix())
     };
     let craft = subject.craft.as_ref();
     vec![
@@ -290,17 +286,17 @@ fn address_line(address: &Address) -> String {
     }
 }
 
-fn case(
-    page: &mut Page,
-    statement: &str,
-    involvement: &BTreeSet<Involvement>,
-    measures: &[MeasureSought],
-    incidents: &[IncidentMention],
-) {
-    page.heading("Statement of case");
-    page.prose(statement);
+fn case(page: &mut Page, part: &PublicPart) {
+    let PublicPart { subject: _, statement_of_case, measures, incidents, involvement, events, language, translations } =
+        part;
+    page.heading(&format!("Statement of case{}", language.as_ref().map(|it| format!(" ({it})")).unwrap_or_default()));
+    page.prose(statement_of_case);
     let involvement: Vec<String> = involvement.iter().map(ToString::to_string).collect();
     page.field("chemical weapons", involvement.join(", "));
+    for translation in translations {
+        page.heading(&format!("Translation ({})", translation.language));
+        page.prose(&translation.statement_of_case);
+    }
     if !measures.is_empty() {
         page.heading("Measures sought");
         for measure in measures {
@@ -309,6 +305,13 @@ fn case(
         }
     }
     mentions(page, incidents);
+    if !events.is_empty() {
+        page.heading("Events");
+        for event in events {
+            let more = String::from_iter(event.authority.iter().chain(&event.reference).flat_map(|it| [", ", it]));
+            page.prose(&format!("{}: {}{more}", event.date.in_words(), event.kind.as_str().replace('_', " ")));
+        }
+    }
 }
 
 fn mentions(page: &mut Page, incidents: &[IncidentMention]) {
@@ -319,6 +322,11 @@ fn mentions(page: &mut Page, incidents: &[IncidentMention]) {
             let agent = incident.agent.as_ref().map(|a| format!(", {a}")).unwrap_or_default();
             let finding = incident.finding.as_ref().map(|f| format!(". {f}")).unwrap_or_default();
             page.prose(&format!("{}, {}{country}{agent}{finding}", incident.date.in_words(), incident.place));
+            page.field(
+                "role",
+                Vec::from_iter(incident.roles.iter().map(|it| it.as_str().replace('_', " "))).join(", "),
+            );
+            page.fields("attributed by", &incident.attributed_by);
         }
     }
 }

@@ -29,7 +29,7 @@ pub(crate) fn end(End { status, name, entry }: &End) -> String {
 }
 
 pub(crate) fn tie(tie: &Tie) -> String {
-    format!("{}: {}", relation(&tie.relation), end(&tie.end))
+    format!("{}: {}{}", relation(&tie.relation), end(&tie.end), tie.period.suffix())
 }
 
 /// Says below a page who the entries are that its texts link to. The texts themselves are shown as they are stored and signed.

@@ -105,7 +105,7 @@ pub(crate) async fn run(command: NodeCommand, session: &mut Session<'_>) -> Resu
     match command {
         NodeCommand::Status => show(session).await,
         NodeCommand::RotateStoreKey => rotate_store_key(session).await,
-        NodeCommand::Restore { declare_loss: _, reason, yes } => restore(session, reason, yes).await,
+        NodeCommand::Restore { declare_loss: _, reason, yes } => Box::pin(restore(session, reason, yes)).await,
         NodeCommand::Archive { before } => archive(session, before).await,
         NodeCommand::StartUnconfirmed { reason, yes } => start_unconfirmed(session, reason, yes).await,
     }

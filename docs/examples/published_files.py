@@ -9,6 +9,7 @@ from datetime import datetime, timezone
 
 from published_links import Links
 
+EIGHTH_SCHEMA_SHA256 = "dd507f200f37f7c57aaa3b70e346e01a8dd435c6797db625a668bf2539c387a7"
 SCHEMA_SHA256 = "5feb48925ef55a9788f6553d826c2a1e57d6e2318bcc2d30dc3578aa42a5f3d1"
 OLDER_SCHEMA_SHA256 = "41012a5658eef81a10c82b0785c894df82c026fa3e72a5867f4b87dfdf77ab83"
 SEPARATORS = "\v\f\r\x1c\x1d\x1e\x85\u2028\u2029"
@@ -40,7 +41,7 @@ class Proven:
         self.genesis, self.federation, self.size, self.root = genesis, federation, size, root
         self.entries, self.time, self.is_annulled, self.history = agreed.entries, agreed.time, agreed.is_annulled, history
         self.cosigned_seconds, self.contacts = cosigned_seconds, contacts
-        self.edition = 1
+        self.edition, self.rules_version = 1, agreed.version
 
     def is_forged(self, identifier):
         return self.edition >= 6 and identifier.get("scheme") == "false"
@@ -150,6 +151,7 @@ def check(folder, proven, read_json, need):
         content = (folder / said["name"]).read_bytes()
         if said["name"] == "list.xsd":
             schema = SCHEMA_SHA256 if proven.edition >= 6 else OLDER_SCHEMA_SHA256
+            schema = EIGHTH_SCHEMA_SHA256 if proven.edition >= 8 else schema
             need(hashlib.sha256(content).hexdigest() == schema, "list.xsd: not the schema of this edition")
         elif said["name"] != "proof.json":
             need(said["name"] in made, f"{said['name']}: no file of a published list")
@@ -609,7 +611,10 @@ def links_table(proven: Proven) -> bytes:
     links, rows = Links(proven, proven.size), ["source_id source_name relation target_id target_name target_status schema id".split()]
     for entry in proven.listed():
         own = [entry["id"], primary_name(entry["part"]["subject"])]
-        rows += [[*own, e.relation, e.end.id, e.end.name, e.end.status, e.schema, e.id] for e in links.edges(entry["id"])]
+        for e in links.edges(entry["id"]):
+            rows.append([*own, e.relation, e.end.id, e.end.name, e.end.status, e.schema, e.id, *e.dates])
+    rows[0] += ["from", "until"]
+    rows = [row if proven.rules_version >= 4 else row[:-2] for row in rows]
     return "\ufeff".encode() + csv_file(proven, [[guarded(cell) for cell in row] for row in rows])
 
 
@@ -756,7 +761,9 @@ def subject_elements(proven, xml, of):
     for one in of.get("programmes", []):
         xml.text("programme", one["code"], authority=one["authority"])
     for one in of.get("links", []):
-        xml.text("link", one["name"], relation=one["relation"], record=record_name(one["record"]) if "record" in one else None)
+        record = record_name(one["record"]) if "record" in one else None
+        dates = {end: one.get(end) for end in ("from", "until")}
+        xml.text("link", one["name"], relation=one["relation"], record=record, **dates)
     if "craft" in of:
         xml.open("craft")
         xml.optional(of["craft"], callSign="call_sign", type="craft_type", tonnage="tonnage", grossTonnage="gross_tonnage")
@@ -974,7 +981,10 @@ def detail_rows(entry):
     rows += [(one["kind"], one["value"]) for one in of.get("contacts", [])]
     rows += [("programme", f"{one['authority']}: {one['code']}") for one in of.get("programmes", [])]
     for one in of.get("links", []):
-        rows.append((one["relation"].replace("_", " "), one["name"] + "".join(f" ({record_name(r)})" for r in values(one, "record"))))
+        name = one["name"] + "".join(f" ({record_name(r)})" for r in values(one, "record"))
+        dates = [(end, date) for end in ("from", "until") for date in values(one, end)]
+        period = "".join(f" {end} {'about ' * date.endswith('~')}{date.rstrip('~')}" for end, date in dates)
+        rows.append((one["relation"].replace("_", " "), f"{name},{period}" if period else name))
     for field in ("call_sign", "craft_type", "tonnage", "gross_tonnage", "flag", "owner"):
         rows += [(field.replace("craft_", "").replace("_", " "), text) for text in values(of.get("craft", {}), field)]
     rows += [(one["list"], one["id"]) for one in of.get("source_records", [])]

@@ -39,6 +39,7 @@ class Edge:
     schema: str
     properties: dict[str, str]
     end: End
+    dates: list[str]
 
 
 def key_of(link: Json) -> tuple[str, str]:
@@ -118,5 +119,8 @@ class Links:
                 rows = rows_for(self.proven.edition, subject["kind"], link)
                 fitting = (row[:4] for row in rows if end.kind in row[4])
                 schema, role, own, other = next(fitting, ("UnknownLink", stated, "subject", "object"))
-                edges.append(Edge(f"{entry}-link-{serial}", SYNONYMS.get(stated, stated), schema, {own: entry, other: end.id, "role": role}, end))
+                dates = [link.get("from", ""), link.get("until", "")]
+                dated = {name: it.rstrip("~") for name, it in zip(("startDate", "endDate"), dates, strict=True) if it}
+                relation, properties = SYNONYMS.get(stated, stated), {own: entry, other: end.id, "role": role, **dated}
+                edges.append(Edge(f"{entry}-link-{serial}", relation, schema, properties, end, dates))
         return edges

@@ -108,11 +108,7 @@ fn put(
     for relation in links {
         let record = SourceRecord { list: source.list.clone(), id: relation.party.to_string() };
         let Some(name) = references.name(relation.party) else { continue };
-        push_within(&mut profile.subject.links, || Link {
-            relation: relation.kind.clone(),
-            name: name.to_owned(),
-            record: Some(record),
-        });
+        push_within(&mut profile.subject.links, || Link::new(relation.kind.clone(), name.to_owned(), Some(record)));
     }
     let mut designation = Designation::new(source.record(&uid.to_string()), profile.subject);
     for entry in entries {

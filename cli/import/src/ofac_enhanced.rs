@@ -106,7 +106,7 @@ fn put(
             let list = if listed.contains(&id) { own } else { other };
             Some(SourceRecord { list: list.parse().ok()?, id: id.to_string() })
         });
-        profile.subject.links.push(Link { relation, name: name.to_owned(), record });
+        profile.subject.links.push(Link::new(relation, name.to_owned(), record));
     }
     let mut designation = Designation::new(source.record(&uid.to_string()), profile.subject);
     designation.legal_basis = texts(record, "legalAuthorities", "legalAuthority").map(str::to_owned).collect();

@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use comity_core::csv::{guarded, row};
+use comity_core::document::DocumentVersion;
 use comity_core::ftm::{self, Entity};
 use comity_core::network::{EndStatus, Relation};
 use comity_core::subject::Link;
@@ -11,8 +12,18 @@ use crate::lines::with_spaces;
 use crate::link_history::{Links, Target};
 use crate::proven::{Proven, Standing};
 
-const COLUMNS: [&str; 8] =
-    ["source_id", "source_name", "relation", "target_id", "target_name", "target_status", "schema", "id"];
+const COLUMNS: [&str; 10] = [
+    "source_id",
+    "source_name",
+    "relation",
+    "target_id",
+    "target_name",
+    "target_status",
+    "schema",
+    "id",
+    "from",
+    "until",
+];
 
 pub(crate) struct Edge<'a> {
     pub(crate) entity: Entity,
@@ -43,14 +54,16 @@ pub(crate) fn of<'a>(proven: &Proven, links: &Links<'_>, standing: &'a Standing<
         let stub = stub.map(|(name, record)| ftm::stub(id.clone(), kind, &name, record));
         let (edition, relation) = (proven.edition().number(), link.relation.as_str());
         let entity = ftm::edge(edition, format!("{own}-link-{number}"), (&own, subject.kind), relation, (&id, kind));
-        Some(Edge { entity, stub, link, target, target_id: id })
+        Some(Edge { entity: ftm::dated(entity, link.period()), stub, link, target, target_id: id })
     };
     (1..).zip(&subject.links).filter_map(edge).collect()
 }
 
 pub(crate) fn write_csv(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
+    let has_dates = proven.list().list.rules_version() >= DocumentVersion::FOURTH.needs_rules();
+    let width = COLUMNS.len() - if has_dates { 0 } else { 2 };
     // Without a byte order mark, Excel does not read UTF-8.
-    writeln!(out, "\u{FEFF}{}", row(COLUMNS.into_iter(), ','))?;
+    writeln!(out, "\u{FEFF}{}", row(COLUMNS.into_iter().take(width), ','))?;
     let links = proven.link_history().at(proven.list().size);
     for standing in proven.listed() {
         for Edge { entity, stub, link, target, target_id } in of(proven, &links, &standing) {
@@ -61,6 +74,7 @@ pub(crate) fn write_csv(proven: &Proven, out: &mut dyn Write) -> io::Result<()> 
                 Target::Unlisted { .. } => (of_stub, EndStatus::NameOnly),
             };
             let (own, relation) = (standing.id.to_string(), Relation::of(link.relation.as_str()).code);
+            let [from, until] = [link.from, link.until].map(|it| it.map(|date| date.to_string()).unwrap_or_default());
             let cells = [
                 own.as_str(),
                 standing.part.subject.primary_name(),
@@ -70,11 +84,13 @@ pub(crate) fn write_csv(proven: &Proven, out: &mut dyn Write) -> io::Result<()> 
                 status.as_str(),
                 &entity.schema,
                 &entity.id,
+                &from,
+                &until,
             ];
             writeln!(
                 out,
                 "{}",
-                with_spaces(&row(cells.map(guarded).iter().map(String::as_str), ','), proven.edition())
+                with_spaces(&row(cells.map(guarded).iter().take(width).map(String::as_str), ','), proven.edition())
             )?;
         }
     }

@@ -236,7 +236,7 @@ fn details(standing: &Standing<'_>) -> Vec<Vec<String>> {
     subject.programmes.iter().for_each(|p| add("programme", format!("{}: {}", p.authority, p.code)));
     for link in &subject.links {
         let record = link.record.as_ref().map(|r| format!(" ({}:{})", r.list, r.id)).unwrap_or_default();
-        add(&link.relation.as_str().replace('_', " "), format!("{}{record}", link.name));
+        add(&link.relation.as_str().replace('_', " "), format!("{}{record}{}", link.name, link.period().suffix()));
     }
     if let Some(craft) = &subject.craft {
         for (what, text) in [

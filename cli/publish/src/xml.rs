@@ -14,8 +14,10 @@ use crate::proven::{Proven, Standing};
 const NAMESPACE: &str = "urn:comity:list:1";
 
 /// The schema, as it is published.
-pub(crate) fn schema(edition: Edition) -> &'static str {
-    if edition >= Edition::Sixth { include_str!("list.xsd") } else { include_str!("list-before-sixth.xsd") }
+pub(crate) fn schema(edition: Edition) -> String {
+    let text = if edition >= Edition::Sixth { include_str!("list.xsd") } else { include_str!("list-before-sixth.xsd") };
+    let is_in_edition = |line: &&str| edition >= Edition::Eighth || !line.contains("<!-- edition 8 -->");
+    text.split_inclusive('\n').filter(is_in_edition).collect()
 }
 
 pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
@@ -114,8 +116,10 @@ fn subject(xml: &mut Elements<'_>, subject: &Subject) -> io::Result<()> {
     }
     for link in &subject.links {
         let record = link.record.as_ref().map(|record| format!("{}:{}", record.list, record.id));
-        let mut attributes = vec![("relation", link.relation.as_str())];
-        attributes.extend(record.as_deref().map(|record| ("record", record)));
+        let [from, until] = [link.from, link.until].map(|date| date.map(|date| date.to_string()));
+        let (mut attributes, optional) =
+            (vec![("relation", link.relation.as_str())], [("record", record), ("from", from), ("until", until)]);
+        attributes.extend(optional.iter().filter_map(|(name, value)| Some((*name, value.as_deref()?))));
         xml.text("link", &attributes, &link.name)?;
     }
     if let Some(craft) = &subject.craft {

@@ -40,6 +40,8 @@ subject:
     - relation: linked_to
       name: MERIDAN CENTER FOR MATERIALS RESEARCH
       record: {list: us-ofac-sdn, id: "900001"}
+      # from: 2013-05            # this and the other fields behind a # need version 4 of the rules
+      # until: 2018
   notes:
     - What a source says and no other field holds.
 
@@ -62,6 +64,15 @@ incidents:
     country: SY
     agent: sarin
     finding: "Report of the commission of inquiry, paragraph 12"
+    # roles: [supplied]          # ordered, planned, carried_out, produced, supplied, transported, concealed, …
+    # attributed_by: Commission of inquiry
+
+# events:                        # warrant, indictment, conviction, acquittal, warrant_quashed, death, …
+#   - {kind: warrant, date: 2023-11-14, authority: Court of Tellban, reference: 23/114}
+# language: en                   # of the statement of case
+# translations:
+#   - language: fr
+#     statement_of_case: Le général Qasreli a dirigé la production.
 
 # Not published: for those who may read the record.
 assessment: |

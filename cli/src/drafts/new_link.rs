@@ -60,7 +60,7 @@ impl NewLink {
             let found = found.unchecked().map_err(|error| Failure::error(format!("record {record}: {error}")))?;
             found.subject.primary_name().to_owned()
         };
-        Ok(Self { link: Link { relation, name, record: Some(record) }, records })
+        Ok(Self { link: Link::new(relation, name, Some(record)), records })
     }
 
     /// Adds it, unless the subject has it or is its other end. `entry` is the subject's own, if it has one.
@@ -87,7 +87,7 @@ mod tests {
     fn a_link_is_added_once_and_never_to_its_own_end() {
         let TypedLink(relation, record) = TypedLink::parse("Employed by=cw-2026-0001").unwrap();
         let records = vec![record.clone(), "us:9".parse().unwrap()];
-        let new = NewLink { link: Link { relation, name: "CW-2026-0001".into(), record: Some(record) }, records };
+        let new = NewLink { link: Link::new(relation, "CW-2026-0001".into(), Some(record)), records };
         let links = |id: &str, links| {
             let subject =
                 json!({"kind": "person", "names": [], "links": links, "source_records": [{"list": "us", "id": id}]});

@@ -1,6 +1,6 @@
 //! Has the node check all rows, stores them, and says what was done.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use comity_client::Node;
@@ -46,11 +46,12 @@ pub(super) async fn save(
     session.output.working("checking the drafts");
     let checked = DraftWrite::check_all(node, &writes(&rows)).await.map_err(refused)?;
     note_results(&mut rows, checked);
-    let mut error = None;
+    let (mut error, mut warned) = (None, Vec::new());
     if !options.dry_run && (options.skip_refused || count(&rows, RowResult::Refused) == 0) {
         session.output.working("storing the drafts");
         let saved;
         (saved, error) = DraftWrite::save_all(node, &writes(&rows)).await;
+        warned = warnings(&saved);
         note_results(&mut rows, saved);
     }
     // A refused row may be that of a draft which seems to be missing.
@@ -67,7 +68,7 @@ pub(super) async fn save(
         return Err(refused(error));
     }
     session.output.note(&summary(&rows, stored));
-    not_taken_over(&rows).for_each(|note| session.output.note(&note));
+    not_taken_over(&rows).chain(warned).for_each(|note| session.output.note(&note));
     missing.notes().iter().for_each(|note| session.output.note(note));
     withdrawn?;
     if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
@@ -87,6 +88,16 @@ pub(super) async fn save(
             Err(Failure::new(exit, format!("{} refused{advice}", counted(refused, "draft"))))
         }
     }
+}
+
+/// Each of the node's warnings once, with its drafts.
+fn warnings(saved: &[DraftWritten]) -> Vec<String> {
+    let mut drafts = BTreeMap::<_, Vec<_>>::new();
+    for written in saved {
+        let DraftWritten::Stored(id, warnings) = written else { continue };
+        warnings.iter().for_each(|warning| drafts.entry(warning).or_default().push(id.to_string()));
+    }
+    drafts.into_iter().map(|(warning, ids)| format!("warning: {}: {warning}", ids.join(", "))).collect()
 }
 
 /// Says where the drafts stay different from the file.
@@ -112,7 +123,7 @@ fn note_results(rows: &mut [Row], results: Vec<DraftWritten>) {
     for (row, result) in rows.iter_mut().filter(|row| row.write.is_some()).zip(results) {
         match result {
             DraftWritten::Valid => {}
-            DraftWritten::Stored(id) => (row.id, row.is_stored) = (Some(id), true),
+            DraftWritten::Stored(id, _) => (row.id, row.is_stored) = (Some(id), true),
             DraftWritten::Existing(id) => {
                 row.id = Some(id);
                 row.leave(RowResult::ImportedBefore);

@@ -41,6 +41,7 @@ use comity_core::action::{CommandAction, RecordAction};
 use comity_core::document::{Document, check_answer};
 use comity_core::list::{BallotId, BallotState};
 use comity_core::outcome::Outcome;
+use comity_core::proposal::SubjectEvent;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::NationalStore;
@@ -204,6 +205,9 @@ impl Records {
         self.number_links(&mut document).await?;
         let mut violations = Violations::default();
         self.check_marking(author, document.marking(), &mut violations);
+        if let Document::Proposal(proposal) = &document {
+            SubjectEvent::check_past(&proposal.events, comity_system::now(), &mut violations);
+        }
         if let Some(about) = document.about() {
             let of = self.marking_of(author, about).await?;
             check_answer(self.members.member(), about, &of, document.marking(), &mut violations);

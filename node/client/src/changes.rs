@@ -128,7 +128,14 @@ fn short(value: &Value, others: &[&Value]) -> String {
 fn plain(value: &Value) -> String {
     match value {
         Value::String(text) => text.replace('\n', " "),
-        Value::Object(fields) => fields.values().map(plain).collect::<Vec<_>>().join(", "),
+        Value::Object(fields) => {
+            // A date by itself does not say whether a link began or ended then.
+            let part = |(name, value): (&String, &Value)| match name.as_str() {
+                "from" | "until" if fields.contains_key("relation") => format!("{name} {}", plain(value)),
+                _ => plain(value),
+            };
+            fields.iter().map(part).collect::<Vec<_>>().join(", ")
+        }
         Value::Array(items) => items.iter().map(plain).collect::<Vec<_>>().join(", "),
         other => other.to_string(),
     }

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use comity_core::network::Relation;
-use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source};
+use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent};
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
@@ -11,6 +11,7 @@ use comity_core::word_runs::WordRuns;
 
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
+use crate::links::dated;
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
 
@@ -43,6 +44,11 @@ texts! { pub(crate) struct Words {
     incidents: "Incidents", "Incidents";
     labelled: "{}: {}", "{} : {}";
     record: "{}, no. {}", "{}, nº {}";
+    language: "Language of the statement", "Langue de l’exposé des motifs";
+    translation: "Translation ({})", "Traduction ({})";
+    events: "Proceedings and other events", "Procédures et autres événements";
+    role: "Role: {}", "Rôle : {}";
+    attributed: "Attributed by: {}", "Attribution : {}";
 } }
 
 /// The public part and, if the reader may see them, the other parts.
@@ -72,9 +78,17 @@ impl Case {
             Cell::from(language.term("imposes", measure.kind.as_str())).note(measure.note.clone().unwrap_or_default())
         };
         let involvement = part.involvement.iter().map(|involved| language.term("involvement", involved.as_str()));
+        let translations = part.translations.iter().map(|it| {
+            Fact::new(
+                fill(words.translation, &[&language.term("language", it.language.as_str())]),
+                &it.statement_of_case,
+            )
+        });
+        let original = part.language.iter().map(|it| Fact::new(words.language, language.term("language", it.as_str())));
         let reasons = [
             Fact::several(words.involvement, involvement),
             Fact::several(words.incidents, part.incidents.iter().map(|incident| incident_cell(language, incident))),
+            Fact::several(words.events, part.events.iter().map(|event| event_cell(language, event))),
             Fact::several(words.measures, part.measures.iter().map(measure)),
         ];
         Self {
@@ -85,7 +99,7 @@ impl Case {
             subject: subject_facts(language, &part.subject),
             links: part.subject.links.clone(),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
-            reasons: reasons.into_iter().flatten().collect(),
+            reasons: original.chain(translations).chain(reasons.into_iter().flatten()).collect(),
             assessment: Vec::new(),
             sources: Vec::new(),
         }
@@ -98,15 +112,8 @@ impl Case {
 
     /// The parts that a partner receives that may read a proposal.
     pub(crate) fn released(language: Language, body: ProposalRead) -> Self {
-        let assessment = body.assessment.map(|text| Run::of(&text, &[])).unwrap_or_default();
-        let part = PublicPart {
-            subject: body.subject,
-            statement_of_case: body.statement_of_case,
-            measures: body.measures,
-            incidents: body.incidents,
-            involvement: body.involvement,
-        };
-        Self { assessment, ..Self::new(language, &part) }
+        let assessment = body.assessment.as_ref().map(|text| Run::of(text, &[])).unwrap_or_default();
+        Self { assessment, ..Self::new(language, &body.into_public_part()) }
     }
 
     #[must_use]
@@ -202,7 +209,20 @@ pub(crate) fn incident_cell(language: Language, incident: &IncidentMention) -> C
     let country = incident.country.map(|country| language.member(country.as_str()).to_owned());
     let parts = [Some(language.dates(incident.date)), Some(incident.place.clone()), country, incident.agent.clone()];
     let line = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");
-    Cell::from(line).note(incident.finding.clone().unwrap_or_default())
+    let words = Words::of(language);
+    let roles = Vec::from_iter(incident.roles.iter().map(|role| language.term("attack_role", role.as_str())));
+    let notes = [
+        (!roles.is_empty()).then(|| fill(words.role, &[&roles.join(", ")])),
+        incident.attributed_by.as_ref().map(|body| fill(words.attributed, &[body])),
+        incident.finding.clone(),
+    ];
+    Cell::from(line).note(Vec::from_iter(notes.into_iter().flatten()).join(". "))
+}
+
+fn event_cell(language: Language, event: &SubjectEvent) -> Cell {
+    let (date, kind) = (language.date(event.date), language.term("subject_event", event.kind.as_str()));
+    let source = Vec::from_iter(event.authority.iter().chain(&event.reference).map(String::as_str));
+    Cell::from(fill(Words::of(language).labelled, &[&date, &kind])).note(source.join(", "))
 }
 
 /// The fields of a subject that have a value.
@@ -221,7 +241,7 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
     });
     let craft = craft.filter_map(|(code, value)| Some(Fact::new(language.term("craft", code), value.as_ref()?)));
     let link = |link: &Link| {
-        let relation = language.relation(&Relation::of(link.relation.as_str()));
+        let relation = dated(language, &Relation::of(link.relation.as_str()), link.period());
         let record = link
             .record
             .as_ref()
@@ -319,7 +339,7 @@ mod tests {
         subject.names = names.iter().map(name).collect();
         subject.birth_dates = vec!["1961".parse::<DateRange>().unwrap()];
         let statement_of_case = statement.to_owned();
-        PublicPart { subject, statement_of_case, measures: vec![], incidents: vec![], involvement: [].into() }
+        PublicPart::new(subject, statement_of_case)
     }
 
     #[test]

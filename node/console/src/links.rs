@@ -1,7 +1,7 @@
 //! The other end of a link, with its present name.
 
 use comity_client::answer::Entry;
-use comity_core::network::{End, EndStatus, Relation};
+use comity_core::network::{End, EndStatus, Period, Relation};
 use comity_core::subject::Link;
 
 use crate::case::Case;
@@ -16,6 +16,12 @@ texts! { struct Words {
     delisted: "{}, no longer listed", "{}, ne figure plus sur la liste";
     annulled: "annulled", "annulée";
 } }
+
+/// A relation with its dates: `Commands (2013 – June 2015)`.
+pub(crate) fn dated(language: Language, relation: &Relation, period: Period) -> String {
+    let dates = period.words(|date| language.date(date)).into_iter().nth(language as usize);
+    language.relation(relation) + &dates.filter(|it| !it.is_empty()).map(|it| format!(" ({it})")).unwrap_or_default()
+}
 
 pub(crate) fn end_cell(language: Language, end: &End) -> Cell {
     let words = Words::of(language);
@@ -38,7 +44,7 @@ pub(crate) async fn name_links(visit: &Visit, cases: Vec<&mut Case>) -> Result<(
         let cells = subject.iter_mut().filter(|fact| fact.label == words.link).flat_map(|fact| &mut fact.values);
         for (cell, link) in cells.zip(links.iter()) {
             if let Some(end) = number(link).and_then(|number| ends.get(&number)) {
-                let relation = visit.language.relation(&Relation::of(link.relation.as_str()));
+                let relation = dated(visit.language, &Relation::of(link.relation.as_str()), link.period());
                 *cell = end_cell(visit.language, end);
                 cell.text = fill(words.labelled, &[&relation, &end.name]);
             }

@@ -83,17 +83,9 @@ mod tests {
 
     fn proposal(public: &str, assessment: &str, source: &str) -> Proposal {
         let source = Source { description: source.to_owned(), reliability: None, credibility: None, locator: None };
-        Proposal {
-            title: "x".to_owned(),
-            marking: Marking::originator_only(Tier::Restricted),
-            subject: Subject::new(SubjectKind::Person),
-            statement_of_case: public.to_owned(),
-            measures: vec![],
-            incidents: vec![],
-            involvement: [].into(),
-            assessment: Some(assessment.to_owned()),
-            sources: vec![source],
-        }
+        let part = crate::proposal::PublicPart::new(Subject::new(SubjectKind::Person), public.to_owned());
+        let bare = Proposal::of_text(part, Marking::originator_only(Tier::Restricted));
+        Proposal { assessment: Some(assessment.to_owned()), sources: vec![source], ..bare }
     }
 
     #[test]

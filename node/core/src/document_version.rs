@@ -20,8 +20,10 @@ impl DocumentVersion {
     pub const SECOND: Self = Self(Self::FIRST.0.saturating_add(1));
     /// Adds requests for assistance and their replies.
     pub const THIRD: Self = Self(Self::SECOND.0.saturating_add(1));
+    /// Adds the dates of links, roles in attacks and who attributed them, events, and translations.
+    pub const FOURTH: Self = Self(Self::THIRD.0.saturating_add(1));
     /// The newest version that this software reads and writes.
-    pub const CURRENT: Self = Self::THIRD;
+    pub const CURRENT: Self = Self::FOURTH;
 
     /// `None` for 0.
     pub fn new(number: u32) -> Option<Self> {
@@ -40,7 +42,7 @@ impl DocumentVersion {
     /// The first version of the rules under which a tabling may declare this version. Rules 1 and 2 know no declaration.
     ///
     /// INVARIANT: a public text of document version N needs rules N, so that every node can read it before it is tabled. No public text
-    /// has version 2 or 3: rules 3 let a tabling declare these, and comity 0.3.0 would stall on such a text. The next version is 4.
+    /// has version 2 or 3: rules 3 let a tabling declare these, and comity 0.3.0 would stall on such a text.
     pub fn needs_rules(self) -> u32 {
         self.get().max(3)
     }

@@ -15,7 +15,7 @@ pub use self::edge::{edge, implied_kind, stub};
 pub use self::entity::{Entity, kind_of, schema_of};
 pub use self::identifier::is_identifier;
 pub use self::read::{Described, NotASubject, Sanction, read};
-pub use self::write::{ForgedDocuments, decision, incidents, measure, subject, subject_without_links};
+pub use self::write::{ForgedDocuments, dated, decision, incidents, measure, subject, subject_without_links};
 
 #[cfg(test)]
 mod tests;

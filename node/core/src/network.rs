@@ -2,6 +2,7 @@
 //!
 //! None of this is a rule of the log. An adopted text is applied as it is, whatever its links say.
 
+mod period;
 mod relation;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -9,10 +10,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::period::Period;
 pub use self::relation::{Relation, VOCABULARY};
 use crate::export::{PublicEntry, PublicList, PublishedStatus};
 use crate::list::EntryId;
-use crate::subject::{Link, SourceRecord, Subject};
+use crate::subject::{Link, Slug, SourceRecord, Subject};
 use crate::violation::{FieldProblem, Violations};
 
 /// All entries, with their links resolved.
@@ -50,6 +52,8 @@ pub struct Tie {
     pub relation: Relation,
     #[serde(flatten)]
     pub end: End,
+    #[serde(skip_serializing_if = "Period::is_unknown")]
+    pub period: Period,
 }
 
 /// Somebody at the end of a link.
@@ -73,6 +77,31 @@ pub enum EndStatus {
     NameOnly,
     Delisted,
     Annulled,
+}
+
+impl Tie {
+    /// The other end's name for a picture, in the language with this index in [`Period::words`]. The years come first,
+    /// because a long name is cut.
+    pub fn caption(&self, language: usize) -> String {
+        let years = self.period.words(|date| date.year().to_string()).into_iter().nth(language);
+        let years = years.filter(|years| !years.is_empty()).map(|years| format!("({years}) "));
+        years.unwrap_or_default() + &self.end.name
+    }
+
+    /// The same link, as its other end sees it. `own` is this end.
+    fn back_to(&self, own: End) -> Self {
+        Self { relation: self.relation.inverse(), end: own, period: self.period }
+    }
+}
+
+/// In order, and without those that say less than another. Each end can state a link, and one that lacks the last day
+/// would make an ended relation look current.
+fn most_precise(ties: BTreeSet<Tie>) -> Vec<Tie> {
+    let says_less =
+        |a: Period, b: Period| a != b && a.until.is_none() && a.from.is_none_or(|from| b.from == Some(from));
+    let ties = Vec::from_iter(ties);
+    let same = ties.chunk_by(|a, b| (&a.relation, &a.end) == (&b.relation, &b.end));
+    same.flat_map(|all| all.iter().filter(|a| !all.iter().any(|b| says_less(a.period, b.period)))).cloned().collect()
 }
 
 impl End {
@@ -103,6 +132,16 @@ impl LinkedText {
 }
 
 impl Link {
+    /// A link without dates.
+    pub const fn new(relation: Slug, name: String, record: Option<SourceRecord>) -> Self {
+        Self { relation, name, record, from: None, until: None }
+    }
+
+    /// Its dates.
+    pub const fn period(&self) -> Period {
+        Period { from: self.from, until: self.until }
+    }
+
     /// The number that it gives as its name, or else as its record. There may be no such entry.
     pub fn number(&self) -> Option<EntryId> {
         let of_record = self.record.as_ref().map(SourceRecord::entry);
@@ -145,20 +184,23 @@ impl Network {
         let mut ties: BTreeMap<EntryId, BTreeSet<Tie>> = BTreeMap::new();
         for (id, (_, text)) in self.entries.iter().filter(|(id, _)| self.after_merges(id) == Some(id)) {
             let Some(own) = self.end(id).filter(|own| statuses.contains(&own.status)) else { continue };
-            for link in &text.links {
-                let (relation, end) = (Relation::of(link.relation.as_str()), self.end_of(link));
-                match &end.entry {
+            for tie in text.links.iter().map(|link| self.tie_of(link)) {
+                match &tie.end.entry {
                     Some(other) if other == id => continue,
-                    Some(other) if statuses.contains(&end.status) => {
-                        let back = Tie { relation: relation.inverse(), end: own.clone() };
-                        ties.entry(other.clone()).or_default().insert(back);
+                    Some(other) if statuses.contains(&tie.end.status) => {
+                        ties.entry(other.clone()).or_default().insert(tie.back_to(own.clone()));
                     }
                     _ => {}
                 }
-                ties.entry(id.clone()).or_default().insert(Tie { relation, end });
+                ties.entry(id.clone()).or_default().insert(tie);
             }
         }
-        Self { ties: ties.into_iter().map(|(id, ties)| (id, Vec::from_iter(ties))).collect(), ..self }
+        Self { ties: ties.into_iter().map(|(id, ties)| (id, most_precise(ties))).collect(), ..self }
+    }
+
+    /// A link, as the entry that has it sees it.
+    pub fn tie_of(&self, link: &Link) -> Tie {
+        Tie { relation: Relation::of(link.relation.as_str()), end: self.end_of(link), period: link.period() }
     }
 
     /// The network of a proven list.
@@ -186,15 +228,14 @@ impl Network {
     /// As [`Self::ties`]. For a delisted entry, its own links and those that listed entries have to it.
     pub fn ties_also_if_delisted(&self, entry: &EntryId) -> Vec<Tie> {
         let Some((Standing::Delisted, text)) = self.entries.get(entry) else { return self.ties(entry).to_vec() };
-        let own =
-            text.links.iter().map(|it| Tie { relation: Relation::of(it.relation.as_str()), end: self.end_of(it) });
+        let own = text.links.iter().map(|link| self.tie_of(link));
         let mut ties: BTreeSet<Tie> = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
         for (other, theirs) in &self.ties {
             for tie in theirs.iter().filter(|tie| tie.end.entry.as_ref() == Some(entry)) {
-                ties.extend(self.end(other).map(|end| Tie { relation: tie.relation.inverse(), end }));
+                ties.extend(self.end(other).map(|end| tie.back_to(end)));
             }
         }
-        Vec::from_iter(ties)
+        most_precise(ties)
     }
 
     /// The ties of each relation, the fewest first, so that a director is not lost behind the staff.
@@ -233,7 +274,7 @@ impl Network {
                 continue;
             };
             let record = Some(SourceRecord::of_entry(&entry));
-            let numbered = Link { relation: link.relation.clone(), name: entry.to_string(), record };
+            let numbered = Link { name: entry.to_string(), record, ..link.clone() };
             links.extend(Some(numbered).filter(|numbered| !links.contains(numbered)));
         }
         *links != before
@@ -287,7 +328,8 @@ pub fn only_holder(holders: &BTreeSet<EntryId>, is_listed: impl Fn(&EntryId) -> 
 pub fn are_numbered(before: &[Link], after: &[Link]) -> bool {
     let becomes = |old: &Link, new: &Link| {
         let can_lead_there = old.number().map_or(old.record.is_some(), |number| Some(number) == new.number());
-        old == new || (old.relation == new.relation && !new.has_name() && can_lead_there)
+        let is_otherwise_same = *new == Link { name: new.name.clone(), record: new.record.clone(), ..old.clone() };
+        old == new || (is_otherwise_same && !new.has_name() && can_lead_there)
     };
     after.len() <= before.len()
         && before.iter().all(|old| after.iter().any(|new| becomes(old, new)))

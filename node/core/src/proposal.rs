@@ -1,13 +1,17 @@
 //! Proposals: a member's reasons for designating a subject.
 
+mod event;
 mod involvement;
 mod lost;
+mod translation;
 
 use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::event::SubjectEvent;
 pub use self::involvement::Involvement;
+pub use self::translation::Translation;
 use crate::document_version::DocumentVersion;
 use crate::edtf::DateRange;
 use crate::list::command::measure::Measure;
@@ -35,6 +39,13 @@ pub struct Proposal {
     /// What the subject has to do with chemical weapons.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub involvement: BTreeSet<Involvement>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub events: Vec<SubjectEvent>,
+    /// That of the statement of case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<Slug>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translations: Vec<Translation>,
     /// Further information that is never published.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assessment: Option<String>,
@@ -56,6 +67,13 @@ pub struct ProposalRead {
     pub incidents: Vec<IncidentMention>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub involvement: BTreeSet<Involvement>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub events: Vec<SubjectEvent>,
+    /// That of the statement of case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<Slug>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translations: Vec<Translation>,
     /// Further information that is never published.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub assessment: Option<String>,
@@ -85,6 +103,30 @@ pub struct IncidentMention {
     /// Who found it: the title of a report, and the paragraph.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finding: Option<String>,
+    /// What the subject did: `ordered`, `carried_out`, `supplied`, …
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub roles: BTreeSet<Slug>,
+    /// The body that attributed the attack.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attributed_by: Option<String>,
+}
+
+impl IncidentMention {
+    /// An attack, with nothing about who is responsible.
+    pub const fn new(date: DateRange, place: String, country: Option<CountryCode>, agent: Option<String>) -> Self {
+        Self { date, place, country, agent, finding: None, roles: BTreeSet::new(), attributed_by: None }
+    }
+
+    /// The same attack, without what one text says about its own subject.
+    #[must_use]
+    pub fn bare(&self) -> Self {
+        Self::new(self.date, self.place.clone(), self.country, self.agent.clone())
+    }
+
+    /// Whether it has a field of [`DocumentVersion::FOURTH`].
+    pub(crate) fn has_attribution(&self) -> bool {
+        !self.roles.is_empty() || self.attributed_by.is_some()
+    }
 }
 
 /// A source of information, with the two grades of NATO (STANAG 2511): how reliable the source is, and how likely the information.
@@ -132,6 +174,13 @@ pub struct PublicPart {
     pub incidents: Vec<IncidentMention>,
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub involvement: BTreeSet<Involvement>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub events: Vec<SubjectEvent>,
+    /// That of the statement of case.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<Slug>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translations: Vec<Translation>,
 }
 
 impl Proposal {
@@ -192,33 +241,60 @@ impl Proposal {
             measures: self.measures.clone(),
             incidents: self.incidents.clone(),
             involvement: self.involvement.clone(),
+            events: self.events.clone(),
+            language: self.language.clone(),
+            translations: self.translations.clone(),
             assessment: self.assessment.clone(),
         }
     }
 
     /// A proposal with this public part and nothing else, named after its subject.
     pub fn of_text(part: PublicPart, marking: Marking) -> Self {
-        let PublicPart { subject, statement_of_case, measures, incidents, involvement } = part;
+        let PublicPart { subject, statement_of_case, measures, incidents, involvement, events, language, translations } =
+            part;
         let title = subject.primary_name().chars().take(Self::TITLE_MAX_CHARS).collect();
         let (assessment, sources) = (None, Vec::new());
-        Self { title, marking, subject, statement_of_case, measures, incidents, involvement, assessment, sources }
+        Self {
+            title,
+            marking,
+            subject,
+            statement_of_case,
+            measures,
+            incidents,
+            involvement,
+            events,
+            language,
+            translations,
+            assessment,
+            sources,
+        }
     }
 
     /// The part that all members would see if it were tabled.
     pub fn public_part(&self) -> PublicPart {
-        PublicPart {
-            subject: self.subject.clone(),
-            statement_of_case: self.statement_of_case.clone(),
-            measures: self.measures.clone(),
-            incidents: self.incidents.clone(),
-            involvement: self.involvement.clone(),
-        }
+        self.read_body().into_public_part()
+    }
+}
+
+impl ProposalRead {
+    /// The part that all members would see if it were tabled.
+    pub fn into_public_part(self) -> PublicPart {
+        let Self {
+            subject, statement_of_case, measures, incidents, involvement, events, language, translations, ..
+        } = self;
+        PublicPart { subject, statement_of_case, measures, incidents, involvement, events, language, translations }
     }
 }
 
 impl PublicPart {
     /// The largest public part, as JSON. It must fit beside a list command.
     pub const MAX_BYTES: usize = 256 * 1024;
+
+    /// A text with nothing but its subject and its statement.
+    pub fn new(subject: Subject, statement_of_case: String) -> Self {
+        let (measures, incidents, involvement, events, language, translations) = Default::default();
+        Self { subject, statement_of_case, measures, incidents, involvement, events, language, translations }
+    }
 
     /// Reads and checks a JSON document.
     ///
@@ -243,7 +319,12 @@ impl PublicPart {
     /// A field or value of a later version needs that version if it is set. `document/known_fields.rs` lists them all. It is never
     /// 2 or 3: see [`DocumentVersion::needs_rules`].
     pub fn document_version(&self) -> DocumentVersion {
-        DocumentVersion::FIRST
+        let is_fourth = self.subject.links.iter().any(|link| !link.period().is_unknown())
+            || self.incidents.iter().any(IncidentMention::has_attribution)
+            || !self.events.is_empty()
+            || self.language.is_some()
+            || !self.translations.is_empty();
+        if is_fourth { DocumentVersion::FOURTH } else { DocumentVersion::FIRST }
     }
 
     /// Checks whether it can be tabled. It must say what the subject has to do with chemical weapons, by an incident or by its
@@ -262,9 +343,9 @@ impl PublicPart {
                 )),
             );
         }
-        if self.statement_of_case.contains(Proposal::TO_BE_COMPLETED) {
+        for (field, _) in self.reasons().filter(|(_, text)| text.contains(Proposal::TO_BE_COMPLETED)) {
             violations.push(
-                "statement_of_case",
+                field,
                 FieldProblem::Unfinished.explained(format!(
                     "still says `{}`: write what it asks for, and take it out",
                     Proposal::TO_BE_COMPLETED
@@ -283,6 +364,23 @@ impl PublicPart {
         violations.into_result()
     }
 
+    /// The statement of case, its translations, and the texts of attacks and events, each with its field.
+    pub(crate) fn reasons(&self) -> impl Iterator<Item = (String, &String)> {
+        let mut all = vec![("statement_of_case".to_owned(), Some(&self.statement_of_case))];
+        for (i, it) in self.translations.iter().enumerate() {
+            all.push((format!("translations[{i}].statement_of_case"), Some(&it.statement_of_case)));
+        }
+        for (i, it) in self.incidents.iter().enumerate() {
+            all.push((format!("incidents[{i}].finding"), it.finding.as_ref()));
+            all.push((format!("incidents[{i}].attributed_by"), it.attributed_by.as_ref()));
+        }
+        for (i, it) in self.events.iter().enumerate() {
+            all.push((format!("events[{i}].authority"), it.authority.as_ref()));
+            all.push((format!("events[{i}].reference"), it.reference.as_ref()));
+        }
+        all.into_iter().filter_map(|(field, text)| Some((field, text?)))
+    }
+
     fn check_into(&self, violations: &mut Violations) {
         self.subject.check("subject", violations);
         check_prose(violations, "statement_of_case", &self.statement_of_case, Proposal::PROSE_MAX_CHARS);
@@ -294,6 +392,8 @@ impl PublicPart {
         }
         check_count(violations, "incidents", self.incidents.len());
         check_incidents(violations, &self.incidents);
+        event::check(violations, &self.events);
+        translation::check(violations, self);
     }
 }
 
@@ -303,6 +403,10 @@ pub(crate) fn check_incidents(violations: &mut Violations, incidents: &[Incident
         check_text(violations, &format!("{at}.place"), &incident.place, Subject::TEXT_MAX_CHARS);
         if let Some(agent) = &incident.agent {
             check_text(violations, &format!("{at}.agent"), agent, Subject::TEXT_MAX_CHARS);
+        }
+        check_count(violations, &format!("{at}.roles"), incident.roles.len());
+        if let Some(body) = &incident.attributed_by {
+            check_text(violations, &format!("{at}.attributed_by"), body, Subject::TEXT_MAX_CHARS);
         }
         if let Some(finding) = &incident.finding {
             check_prose(violations, &format!("{at}.finding"), finding, Proposal::PROSE_MAX_CHARS);
@@ -337,5 +441,7 @@ pub(crate) fn check_count(violations: &mut Violations, field: &str, count: usize
     }
 }
 
+#[cfg(test)]
+mod attribution_tests;
 #[cfg(test)]
 mod tests;

@@ -23,7 +23,7 @@ pub use self::source_record::{InvalidSourceRecord, SourceRecord};
 pub(crate) use self::text::{check_prose, check_text};
 use self::text::{optional, short};
 pub use self::typed_country::state_name;
-use crate::edtf::DateRange;
+use crate::edtf::{DateRange, PartialDate};
 use crate::violation::{FieldProblem, Violations};
 
 /// The kind of subject. In FollowTheMoney, this is the schema.
@@ -239,6 +239,12 @@ pub struct Link {
     /// The other subject's record in an official list, if it is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub record: Option<SourceRecord>,
+    /// When the relation began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<PartialDate>,
+    /// When it ended. Without this, it is not known whether it has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub until: Option<PartialDate>,
 }
 
 /// Details that only ships and aircraft have.
@@ -374,6 +380,13 @@ impl Subject {
         lists.check("links", &self.links, |link, at, v| {
             short(&link.name, &format!("{at}.name"), v);
             optional(link.record.as_ref().map(|r| &r.id), &format!("{at}.record.id"), v);
+            if let Some((from, until)) = link.from.zip(link.until).filter(|(from, until)| until.is_earlier(*from)) {
+                let problem = FieldProblem::DateBefore { date: until.to_string(), earliest: from.to_string() };
+                v.push(
+                    format!("{at}.until"),
+                    problem.explained(format!("{until} is before the link began, in {from}")),
+                );
+            }
         });
         lists.check("source_records", &self.source_records, |record, at, v| short(&record.id, &format!("{at}.id"), v));
         lists.check("notes", &self.notes, |note, at, v| check_prose(v, at, note, Self::NOTE_MAX_CHARS));

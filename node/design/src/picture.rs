@@ -32,18 +32,18 @@ pub struct Picture<'a> {
     /// Whether it is read from the right.
     pub is_mirrored: bool,
     /// In the order of the list.
-    pub branches: Vec<Branch<'a>>,
+    pub branches: Vec<Branch>,
 }
 
 /// The ties of one relation.
 #[derive(Debug)]
-pub struct Branch<'a> {
+pub struct Branch {
     /// In words.
     pub relation: String,
     /// The address of their list.
     pub all: String,
     /// Each name, and its page if it has one.
-    pub ends: Vec<(&'a str, Option<String>)>,
+    pub ends: Vec<(String, Option<String>)>,
 }
 
 impl Picture<'_> {
@@ -80,16 +80,16 @@ impl Picture<'_> {
 
     /// Each relation with its boxes, the smallest first. The largest groups become counts until the rest has room.
     fn rows(&self) -> Vec<(&str, Vec<Row<'_>>)> {
-        let mut shown: Vec<&Branch<'_>> = self.branches.iter().filter(|it| !it.ends.is_empty()).collect();
+        let mut shown: Vec<&Branch> = self.branches.iter().filter(|it| !it.ends.is_empty()).collect();
         shown.sort_by_key(|branch| branch.ends.len());
         let rest = shown.split_off(shown.len().min(BRANCHES_MAX));
         let mut rows = shown.iter().map(|it| it.ends.len()).sum::<usize>() + rest.len().min(1);
         let count = |count: usize, to| vec![("count", format!("{count} {}", self.in_all), to)];
         let mut all = Vec::new();
         for Branch { relation, all: to, ends } in shown.into_iter().rev() {
-            let named = ends.iter().map(|(name, to)| {
-                (if to.is_some() { "end" } else { "end unlisted" }, (*name).to_owned(), to.as_deref())
-            });
+            let named = ends
+                .iter()
+                .map(|(name, to)| (if to.is_some() { "end" } else { "end unlisted" }, name.clone(), to.as_deref()));
             let is_group = rows > ROWS_MAX || ends.len() > NAMED_MAX;
             let boxes = if is_group { count(ends.len(), Some(to.as_str())) } else { named.collect() };
             rows -= ends.len() - boxes.len();
@@ -155,7 +155,7 @@ mod tests {
         let branch = |size: &usize| Branch {
             relation: name.into(),
             all: "all".into(),
-            ends: vec![(name, Some("one".into())); *size],
+            ends: vec![(name.into(), Some("one".into())); *size],
         };
         let branches = sizes.iter().map(branch).collect();
         Picture { label: name, centre: name, others: "Others", in_all: "in all", is_mirrored: false, branches }.to_svg()

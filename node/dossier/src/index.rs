@@ -74,10 +74,10 @@ impl<'a> Index<'a> {
     }
 
     fn tie_rows(&self) -> Vec<[String; 3]> {
-        let cells = |Tie { relation, end }: &Tie| {
+        let cells = |Tie { relation, end, period }: &Tie| {
             let [english, ..] = relation.words();
             let entry = end.entry.as_ref().map(|entry| format!("{entry}, {}", end.status.as_str()));
-            [english, end.name.clone(), entry.unwrap_or_else(|| "Named only".to_owned())]
+            [english + &period.suffix(), end.name.clone(), entry.unwrap_or_else(|| "Named only".to_owned())]
         };
         self.ties.iter().map(cells).collect()
     }

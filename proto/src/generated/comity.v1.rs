@@ -227,6 +227,7 @@ pub struct Caution {
     /// DELISTED_BEFORE (entry, ground), REMOVES (entry, removed), AMENDED_SINCE (entry, added, removed), NAMES_SUBJECT,
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
+    /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
@@ -1065,7 +1066,7 @@ pub struct Record {
     #[prost(bytes = "vec", tag = "22")]
     pub marking: ::prost::alloc::vec::Vec<u8>,
     /// For a draft of an amendment whose entry was amended since: AMENDED_SINCE. Only from GetRecord.
-    /// For an own proposal, also when it is stored: OTHER_SPELLING.
+    /// For an own proposal, also when it is stored: OTHER_SPELLING, NEEDS_RULES or OUTDATED_TRANSLATION.
     #[prost(message, repeated, tag = "24")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
     /// Own proposals: whether a filter has left it out for its marking, which is not lower since.
@@ -1359,6 +1360,9 @@ pub struct DraftWritten {
     /// The existing draft was erased, so it cannot be read. Its key creates no other one.
     #[prost(bool, tag = "6")]
     pub is_erased: bool,
+    /// If it was stored: NEEDS_RULES or OUTDATED_TRANSLATION.
+    #[prost(message, repeated, tag = "7")]
+    pub cautions: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ShareRecordsRequest {
@@ -5866,6 +5870,11 @@ pub struct Tie {
     /// listed, delisted, annulled or name_only.
     #[prost(string, tag = "5")]
     pub status: ::prost::alloc::string::String,
+    /// When the relation began and ended, such as 2013, 2015-06 or 2015~. Empty if that is unknown.
+    #[prost(string, tag = "6")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub until: ::prost::alloc::string::String,
 }
 /// A member's own national sanction on an entry.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -36,7 +36,7 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
 
     // Nobody is told before another person has approved and the policy lets it through.
     setup.agreed("DE").await;
-    let reads_requests = |status: &Value| status["peers"][0]["document_version"] == 3;
+    let reads_requests = |status: &Value| status["peers"][0]["document_version"] == 4;
     setup
         .runner
         .until("the partner's version", &setup.context("DE", Role::Admin), &["node", "status"], reads_requests)
@@ -94,7 +94,7 @@ async fn what_is_held_back_after_a_downgrade_is_written_again_only_once_it_is_wi
     let is_listed = |_: &Value| true;
     setup.runner.until("DE's entry", &operator, &["list", "show", &of_de], is_listed).await;
     let reads_requests = |status: &Value| {
-        status["peers"].as_array().unwrap().iter().any(|peer| peer["member"] == "DE" && peer["document_version"] == 3)
+        status["peers"].as_array().unwrap().iter().any(|peer| peer["member"] == "DE" && peer["document_version"] == 4)
     };
     setup.runner.until("DE's version", &setup.context("FR", Role::Admin), &["node", "status"], reads_requests).await;
     allow_by_policy(&setup, "FR", "DE").await;

@@ -51,7 +51,7 @@ pub(super) fn add(body: &Element, tables: &Tables, subject: &mut Subject, unread
         let name = tables.name(id).unwrap_or(id).to_owned();
         let relation = kind.parse().or_else(|_| "related_to".parse());
         if let Ok(relation) = relation {
-            push_within(&mut subject.links, || Link { relation, name, record });
+            push_within(&mut subject.links, || Link::new(relation, name, record));
         }
     }
 }

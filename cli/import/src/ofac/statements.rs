@@ -291,7 +291,7 @@ impl Profile {
         // Keep the last full stop of `HOLDING S.A.`: another one in the last word shows that it is an abbreviation.
         let abbreviated = name.rsplit(' ').next().is_some_and(|word| word.contains('.'));
         let stands = dotted.clone().filter(|_| abbreviated).unwrap_or_else(|| name.to_owned());
-        push_once(&mut self.links, Linked { link: Link { relation, name: stands, record: None }, dotted });
+        push_once(&mut self.links, Linked { link: Link::new(relation, stands, None), dotted });
         Outcome::Mapped
     }
 

@@ -28,16 +28,13 @@ pub(super) fn proposal(cells: &mut Cells<'_>, kind: Option<SubjectKind>, marking
         format!("{} what the subject has to do with chemical weapons, and what shows it.", Proposal::TO_BE_COMPLETED)
     };
     let source = |description| Source { description, reliability: None, credibility: None, locator: None };
+    let part = PublicPart::new(subject, prose(Field::StatementOfCase).unwrap_or_else(to_complete));
     let proposal = Proposal {
-        title: subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect(),
-        marking: marking.clone(),
-        subject,
-        statement_of_case: prose(Field::StatementOfCase).unwrap_or_else(to_complete),
         assessment: prose(Field::Assessment),
         sources: cells.prose(Field::Sources).into_iter().map(source).collect(),
         measures: cells.measures(),
-        incidents: Vec::new(),
         involvement: cells.involvement().into_iter().collect(),
+        ..Proposal::of_text(part, marking.clone())
     };
     names.first().and(kind)?;
     let checked = Proposal::from_json(&canonical::to_vec(&proposal))

@@ -266,7 +266,6 @@ fn ship(element: &Element, subject: &mut Subject) {
 }
 
 fn link(subject: &mut Subject, relation: &str, names: Vec<String>) {
-    let links =
-        names.into_iter().filter_map(|name| Some(Link { relation: relation.parse().ok()?, name, record: None }));
+    let links = names.into_iter().filter_map(|name| Some(Link::new(relation.parse().ok()?, name, None)));
     subject.links.extend(links);
 }

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_core::list::EntryId;
-use comity_core::network::{End, EndStatus, Network, Tie};
+use comity_core::network::{EndStatus, Network, Tie};
 use comity_design::{Branch, Picture};
 
 use super::facts::{Fact, Facts, Value};
@@ -31,10 +31,10 @@ impl<'a> Ties<'a> {
                 (language.relation(relation), (ties.len() > SHOWN_MAX).then(|| path(id, before / ON_A_PAGE)));
             let all =
                 page.as_ref().map(|page| Value::own(format!("{} ({})", words.all_links, ties.len())).leading_to(page));
-            facts.add(relation.clone(), ties.iter().take(SHOWN_MAX).map(|tie| value(&tie.end, language)).chain(all));
-            let ends = ties.iter().map(|tie| &tie.end).filter(|end| !end.is_former());
-            let ends =
-                ends.map(|end| (end.name.as_str(), end.entry.as_ref().map(|id| format!("{up}{}", entry_path(id)))));
+            facts.add(relation.clone(), ties.iter().take(SHOWN_MAX).map(|tie| value(tie, language)).chain(all));
+            let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| format!("{up}{}", entry_path(id)));
+            let ends = ties.iter().filter(|tie| !tie.end.is_former());
+            let ends = ends.map(|tie| (tie.caption(language as usize), page_of(tie)));
             let all = page.map_or_else(|| "#all-ties".to_owned(), |page| format!("{up}{page}"));
             branches.push(Branch { relation, all, ends: ends.collect() });
             before += ties.len();
@@ -75,7 +75,7 @@ impl<'a> TiesPage<'a> {
         let shown = Vec::from_iter(all.skip(page * ON_A_PAGE).take(ON_A_PAGE));
         for ties in shown.chunk_by(|a, b| a.relation == b.relation) {
             let Some(Tie { relation, .. }) = ties.first() else { continue };
-            facts.add(frame.language.relation(relation), ties.iter().map(|tie| value(&tie.end, frame.language)));
+            facts.add(frame.language.relation(relation), ties.iter().map(|tie| value(tie, frame.language)));
         }
         let entry = Link::new(network.end(id).map(|end| end.name).unwrap_or_default(), entry_path(id));
         let frame = Frame { title: format!("{} {} – {}", frame.title, page + 1, entry.title), ..frame };
@@ -83,12 +83,16 @@ impl<'a> TiesPage<'a> {
     }
 }
 
-fn value(end: &End, language: Language) -> Value<'_> {
-    let (name, words) = (Value::record(end.name.as_str()), language.words());
-    let Some(id) = &end.entry else { return name.noted(words.name_only) };
-    name.leading_to(entry_path(id)).noted(match end.status {
+fn value(tie: &Tie, language: Language) -> Value<'_> {
+    let (name, words) = (Value::record(tie.end.name.as_str()), language.words());
+    let period = tie.period.words(|date| language.date(date)).into_iter().nth(language as usize);
+    let note = |status: String| {
+        language.listed(&Vec::from_iter(period.into_iter().filter(|it| !it.is_empty()).chain([status])))
+    };
+    let Some(id) = &tie.end.entry else { return name.noted(note(words.name_only.to_owned())) };
+    name.leading_to(entry_path(id)).noted(note(match tie.end.status {
         EndStatus::Listed | EndStatus::NameOnly => id.to_string(),
         EndStatus::Delisted => words.left.to_owned(),
         EndStatus::Annulled => words.annulled.to_owned(),
-    })
+    }))
 }

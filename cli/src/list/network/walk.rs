@@ -77,14 +77,14 @@ impl<'a> Walk<'a> {
             format!("  {} [label={}, style={style}];", id(end, at), quoted(&links::end(end)))
         };
         let mut lines = vec!["digraph network {\n  rankdir=LR;\n  node [shape=box];".to_owned(), node(&self.start, 0)];
-        for (at, Step { from, tie: Tie { relation, end }, is_first, .. }) in self.links.iter().enumerate() {
+        for (at, Step { from, tie: Tie { relation, end, period }, is_first, .. }) in self.links.iter().enumerate() {
             lines.extend(is_first.then(|| node(end, at)));
             let (relation, direction) =
                 if relation.is_reversed { (relation.inverse(), ", dir=back") } else { (relation.clone(), "") };
             lines.push(format!(
                 "  \"{from}\" -> {} [label={}{direction}];",
                 id(end, at),
-                quoted(&links::relation(&relation))
+                quoted(&(links::relation(&relation) + &period.suffix()))
             ));
         }
         lines.join("\n") + "\n}"

@@ -46,13 +46,15 @@ fn entry_id(field: &str, text: &str, scope: &AccessScope) -> Result<EntryId, Sta
     Ok(id)
 }
 
-fn tie(Tie { relation, end }: &Tie) -> v1::Tie {
+fn tie(Tie { relation, end, period }: &Tie) -> v1::Tie {
     v1::Tie {
         relation: relation.code.clone(),
         is_reversed: relation.is_reversed,
         entry: end.entry.as_ref().map(ToString::to_string).unwrap_or_default(),
         name: end.name.clone(),
         status: end.status.as_str().to_owned(),
+        from: period.from.map(|date| date.to_string()).unwrap_or_default(),
+        until: period.until.map(|date| date.to_string()).unwrap_or_default(),
     }
 }
 

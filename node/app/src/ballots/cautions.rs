@@ -75,6 +75,13 @@ impl Ballots {
         for ((action, part), found) in commands.iter().zip(&mut found) {
             let is_named = part.zip(wording(action)).is_some_and(|(part, text)| Mention::is_named(&part.subject, text));
             found.extend(is_named.then_some(Attention::NamesSubject));
+            if let CommandAction::Table { proposal, .. } = action
+                && part.is_some_and(|part| !part.translations.is_empty())
+            {
+                let mut more = self.records.cautions_of_texts(&[*proposal]).await?.remove(proposal).unwrap_or_default();
+                more.retain(|caution| !found.contains(caution));
+                found.extend(more);
+            }
             let CommandAction::AttachMeasure { entry, measure, command_id } = action else { continue };
             let mut others = requested.get(entry).into_iter().flatten().filter(|(.., other)| other != command_id);
             let other = others.find(|(_, other, _)| is_same(measure, other));
@@ -142,8 +149,9 @@ impl Ballots {
             }
             let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
             let Some(text) = self.consensus.read(|list| Some(list.entry(entry)?.public_part)) else { continue };
-            let present = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
-            let removed = present.map(|present| present.lost_in(part)).unwrap_or_default();
+            let Ok(present) = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?) else { continue };
+            let removed = present.lost_in(part);
+            found.extend(part.outdated_translations(&[present]));
             found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
         }
         Ok(found)

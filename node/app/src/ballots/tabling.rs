@@ -139,7 +139,13 @@ impl Ballots {
             );
             return Err(AppError::Precondition { reason: Reason::RecordState, problem });
         }
-        proposal.public_part().check_case()?;
+        let part = proposal.public_part();
+        part.check_case()?;
+        if let Some(needed) = self.records.lacking_rules(&part) {
+            let what = "a text with dates of links, roles, attributions, events or languages";
+            let in_force = self.consensus.read(|list| list.rules_version());
+            return Err(Refusal::RulesTooOld { what, needed, in_force }.into());
+        }
         let motion = motion_of(row.id, amends);
         self.consensus.read(|list| list.enactable(&motion))?;
         self.ensure_way_is_free(&motion)

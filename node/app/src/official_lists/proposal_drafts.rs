@@ -96,6 +96,12 @@ impl OfficialLists {
 
 /// An amendment adds no name to the links: official lists still have the names of annulled entries, which the node no longer knows.
 fn keep_links(links: &mut Vec<Link>, adopted: &[Link], network: &Network) {
+    // An official list has no dates, and its link would make an ended one look current.
+    let dated = Vec::from_iter(adopted.iter().filter(|it| !it.period().is_unknown()).map(|it| network.tie_of(it)));
+    links.retain(|link| {
+        let tie = network.tie_of(link);
+        adopted.contains(link) || !dated.iter().any(|it| (&it.relation, &it.end) == (&tie.relation, &tie.end))
+    });
     links.retain(|link| match network.end_of(link).status {
         EndStatus::Listed | EndStatus::Delisted => true,
         EndStatus::NameOnly => adopted.contains(link),

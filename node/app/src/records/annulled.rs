@@ -8,7 +8,7 @@ use comity_core::approval::Attention;
 use comity_core::document::{GrantDecision, LinkTarget};
 use comity_core::list::Delisting;
 use comity_core::reason::Reason;
-use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -21,15 +21,20 @@ impl Note for SharedAgain {
 }
 
 impl Records {
-    /// The annulled entries that the records of a share are about, as far as the reader may know.
+    /// The annulled entries that the records of a share are about, as far as the reader may know, and the
+    /// translations that may still say what was taken out of a statement.
     pub(crate) async fn cautions_of_share(
         &self,
         reader: &SpiffeId,
         action: &RecordAction,
     ) -> Result<Vec<Attention>, AppError> {
-        let found = self.annulled_among(Some(reader), &shared_by(action).0).await?;
+        let mut records = shared_by(action).0;
+        let found = self.annulled_among(Some(reader), &records).await?;
         let entries: BTreeMap<_, _> = found.into_iter().map(|(_, it)| (it.entry, it.ground)).collect();
-        Ok(entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground }).collect())
+        let annulled = entries.into_iter().map(|(entry, ground)| Attention::DelistedBefore { entry, ground });
+        records.retain(|id| id.kind() == RecordKind::Proposal);
+        let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
+        Ok(annulled.chain(of_texts.filter(|it| matches!(it, Attention::OutdatedTranslation { .. }))).collect())
     }
 
     /// Ends the limit of an annulment for what an approved action shares. This comes before the share is queued.

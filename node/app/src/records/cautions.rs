@@ -1,12 +1,16 @@
 //! What the authors of a record are warned of when they save or open it.
 
+use std::collections::BTreeMap;
+
+use comity_core::RecordId;
 use comity_core::approval::Attention;
 use comity_core::document::Document;
+use comity_core::proposal::PublicPart;
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
-use crate::error::AppError;
-use crate::records::Records;
+use crate::error::{AppError, InternalError};
+use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Records {
     /// The cautions from comparing an own record with the list. A node without the list has none.
@@ -16,6 +20,7 @@ impl Records {
     #[boxed]
     pub async fn cautions(&self, row: &StoredRecord) -> Result<Vec<Attention>, AppError> {
         let mut found = self.unknown_entries(&row.document);
+        found.extend(self.cautions_of_text(row).await?);
         if let Document::Proposal(proposal) = &row.document
             && !proposal.incidents.is_empty()
             && self.agreed_list.ensure_holds_list().is_ok()
@@ -24,5 +29,46 @@ impl Records {
             found.extend(self.agreed_list.attacks().await?.other_spellings(&proposal.incidents, amends.as_ref()));
         }
         Ok(found)
+    }
+
+    /// For each of these own records, whether its text needs newer rules or has outdated translations.
+    ///
+    /// # Errors
+    /// A store cannot be read.
+    #[boxed]
+    pub async fn cautions_of_texts(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<Attention>>, AppError> {
+        let mut found = BTreeMap::new();
+        for step in ids.chunks(ROWS_PER_PAGE) {
+            for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
+                found.insert(row.id, self.cautions_of_text(&row).await?);
+            }
+        }
+        Ok(found)
+    }
+
+    async fn cautions_of_text(&self, row: &StoredRecord) -> Result<Vec<Attention>, AppError> {
+        let Document::Proposal(proposal) = &row.document else { return Ok(Vec::new()) };
+        let (part, records, mut earlier) = (proposal.public_part(), self.store.records(), Vec::new());
+        if !part.translations.is_empty() {
+            for it in records.versions(row.id).await.map_err(InternalError::Store)?.iter().rev() {
+                let document = records.version(row.id, it.version).await.map_err(InternalError::Store)?;
+                if let Some(Document::Proposal(before)) = document {
+                    earlier.push(before.public_part());
+                }
+            }
+            let entry = self.amended(row.id).await?;
+            if let Some(text) = self.consensus.read(|list| Some(list.entry(entry.as_ref()?)?.public_part)) {
+                earlier.extend(PublicPart::from_json(&self.agreed_list.public_bytes(text).await?));
+            }
+        }
+        let mut found = part.outdated_translations(&earlier);
+        found.extend(self.lacking_rules(&part).map(|needed| Attention::NeedsRules { needed }));
+        Ok(found)
+    }
+
+    /// The version of the rules that a text needs, unless that is in force or this node has no list.
+    pub(crate) fn lacking_rules(&self, part: &PublicPart) -> Option<u32> {
+        let needed = part.document_version().declared()?.needs_rules();
+        (!self.consensus.observes() && needed > self.consensus.read(|list| list.rules_version())).then_some(needed)
     }
 }

@@ -32,13 +32,12 @@ impl ListedAttack {
     }
 
     fn read(wire: v1::Attack) -> Result<Self, CallError> {
-        let mention = IncidentMention {
-            date: parse("date", &wire.date)?,
-            place: wire.place,
-            country: parse_optional("country", &wire.country)?,
-            agent: parse_optional("agent", &wire.agent)?,
-            finding: None,
-        };
+        let mention = IncidentMention::new(
+            parse("date", &wire.date)?,
+            wire.place,
+            parse_optional("country", &wire.country)?,
+            parse_optional("agent", &wire.agent)?,
+        );
         Ok(Self { key: wire.key, mention, entries: parse_all("entries", &wire.entries)? })
     }
 }

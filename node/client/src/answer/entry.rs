@@ -2,7 +2,7 @@
 
 use comity_core::approval::Attention;
 use comity_core::list::{BallotId, EntryId, Ground};
-use comity_core::network::{End, EndStatus, Relation, Tie};
+use comity_core::network::{End, EndStatus, Period, Relation, Tie};
 use comity_core::proposal::PublicPart;
 use comity_core::subject::SubjectKind;
 use comity_core::{MemberId, RecordId, Violations, canonical};
@@ -232,7 +232,9 @@ impl Entry {
 fn tie(tie: v1::Tie) -> Result<Tie, CallError> {
     let status = serde_json::from_value(Value::String(tie.status)).unwrap_or(EndStatus::NameOnly);
     let end = End { status, name: tie.name, entry: parse_optional("ties.entry", &tie.entry)? };
-    Ok(Tie { relation: Relation { code: tie.relation, is_reversed: tie.is_reversed }, end })
+    let (from, until) = (parse_optional("ties.from", &tie.from)?, parse_optional("ties.until", &tie.until)?);
+    let relation = Relation { code: tie.relation, is_reversed: tie.is_reversed };
+    Ok(Tie { relation, end, period: Period { from, until } })
 }
 
 async fn all_of(node: &Node, request: v1::ListEntriesRequest) -> Result<Vec<Entry>, CallError> {

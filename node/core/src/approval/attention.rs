@@ -119,6 +119,13 @@ crate::code::codes! {
             attacks(.known)
         )]
         OtherSpelling = "OTHER_SPELLING" { written: Box<IncidentMention>, known: Vec<IncidentMention> },
+        #[error("the statement of case has changed, but its translation into `{language}` has not: revise or remove it")]
+        OutdatedTranslation = "OUTDATED_TRANSLATION" { language: String },
+        #[error(
+            "it has dates of links, roles, attributions, events or languages, so it cannot be tabled until the members \
+             have raised the rules to version {needed}. Partners with older nodes do not get it"
+        )]
+        NeedsRules = "NEEDS_RULES" { needed: u32 },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

@@ -35,13 +35,7 @@ mod tests {
     #[test]
     fn an_attack_has_one_address_however_its_place_is_written() {
         let name = |place: &str, date: &str| {
-            key(&IncidentMention {
-                date: date.parse().unwrap(),
-                place: place.into(),
-                country: "SY".parse().ok(),
-                agent: None,
-                finding: None,
-            })
+            key(&IncidentMention::new(date.parse().unwrap(), place.into(), "SY".parse().ok(), None))
         };
         assert_eq!(name("Khan Shaykhun", "2017-04-04"), "2017-04-04-sy-khan-shaykhun");
         assert_eq!(name("KHAN  SHAYKHUN.", "2017-04-04"), name("Khan Shaykhun", "2017-04-04"));

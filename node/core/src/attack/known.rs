@@ -18,7 +18,7 @@ pub struct KnownAttacks(BTreeMap<String, Attack>);
 /// An attack, and who is listed for it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attack {
-    /// The attack as its first entry writes it, without that entry's finding.
+    /// The attack as its first entry writes it, without that entry's finding, roles and attribution.
     pub mention: IncidentMention,
     /// The listed entries that name it.
     pub entries: BTreeSet<EntryId>,
@@ -28,10 +28,10 @@ impl KnownAttacks {
     /// Adds the attacks of a listed entry, or with `None` those of a text that is about to be tabled.
     pub fn add(&mut self, entry: Option<&EntryId>, mentions: &[IncidentMention]) {
         for mention in mentions {
-            let attack = self.0.entry(key(mention)).or_insert_with(|| Attack {
-                mention: IncidentMention { finding: None, ..mention.clone() },
-                entries: BTreeSet::new(),
-            });
+            let attack = self
+                .0
+                .entry(key(mention))
+                .or_insert_with(|| Attack { mention: mention.bare(), entries: BTreeSet::new() });
             attack.entries.extend(entry.cloned());
         }
     }
@@ -52,7 +52,7 @@ impl KnownAttacks {
             let similar = self.iter().filter(|(key, it)| may_be_one(mention, &it.mention) && !own.contains_key(*key));
             let similar = similar.filter(|(_, attack)| attack.entries.is_empty() || stays(attack));
             let known = Vec::from_iter(similar.take(NAMED_MAX).map(|(_, attack)| attack.mention.clone()));
-            let written = IncidentMention { finding: None, ..(*mention).clone() };
+            let written = mention.bare();
             (!known.is_empty()).then(|| Attention::OtherSpelling { written: Box::new(written), known })
         };
         new.filter_map(warning).collect()
@@ -81,7 +81,7 @@ mod tests {
         let mention = |text: &str| {
             let parts = Vec::from_iter(text.split('|'));
             let (date, country) = (parts[0].parse().unwrap(), parts[2].parse().ok());
-            IncidentMention { date, place: parts[1].into(), country, agent: None, finding: None }
+            IncidentMention::new(date, parts[1].into(), country, None)
         };
         text.split(';').map(mention).collect()
     }

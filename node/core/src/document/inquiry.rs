@@ -87,6 +87,11 @@ impl Content for Inquiry {
         }
         check_count(violations, "incidents", self.incidents.len());
         check_incidents(violations, &self.incidents);
+        // INVARIANT: a request has version 3, and a node that reads no later one would refuse its whole page.
+        for (i, _) in self.incidents.iter().enumerate().filter(|(_, it)| it.has_attribution()) {
+            let description = "only a proposal has `roles` and `attributed_by`: write that in `wanted`";
+            violations.push(format!("incidents[{i}]"), FieldProblem::NotAllowed.explained(description));
+        }
         check_prose(violations, "wanted", &self.wanted, Proposal::PROSE_MAX_CHARS);
     }
 }

@@ -10,7 +10,8 @@ use super::{
 use crate::delisting::{DelistingRefusal, DelistingRequest};
 use crate::marking::{Caveat, Handling, Marking, Tier};
 use crate::proposal::{
-    IncidentMention, Involvement, MeasureSought, Proposal, ProposalRead, PublicPart, Reliability, Source,
+    IncidentMention, Involvement, MeasureSought, Proposal, ProposalRead, PublicPart, Reliability, Source, SubjectEvent,
+    Translation,
 };
 use crate::subject::{
     Address, Contact, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, SourceRecord, Subject,
@@ -44,7 +45,7 @@ macro_rules! values {
 // In public texts, and in proposals.
 fields! {
     PUBLIC_FIELDS:
-    PublicPart { subject, statement_of_case, measures, incidents, involvement }
+    PublicPart { subject, statement_of_case, measures, incidents, involvement, events, language, translations }
     Subject {
         kind, names, birth_dates, birth_places, nationalities, gender, positions, identifiers, addresses, contacts,
         programmes, links, craft, source_records, notes
@@ -54,11 +55,13 @@ fields! {
     Address { street, city, region, postal_code, country, remark }
     Contact { kind, value }
     Programme { authority, code }
-    Link { relation, name, record }
+    Link { relation, name, record, from, until }
     Craft { call_sign, craft_type, tonnage, gross_tonnage, flag, owner }
     SourceRecord { list, id }
     MeasureSought { kind, note }
-    IncidentMention { date, place, country, agent, finding }
+    IncidentMention { date, place, country, agent, finding, roles, attributed_by }
+    SubjectEvent { kind, date, authority, reference }
+    Translation { language, statement_of_case }
 }
 values! {
     PUBLIC_VALUES:
@@ -71,8 +74,14 @@ values! {
 // Only in records.
 fields! {
     Marking { tier, caveats, releasable_to, compartments, handling, national }
-    Proposal { title, marking, subject, statement_of_case, measures, incidents, involvement, assessment, sources }
-    ProposalRead { title, subject, statement_of_case, measures, incidents, involvement, assessment }
+    Proposal {
+        title, marking, subject, statement_of_case, measures, incidents, involvement, events, language, translations,
+        assessment, sources
+    }
+    ProposalRead {
+        title, subject, statement_of_case, measures, incidents, involvement, events, language, translations,
+        assessment
+    }
     Source { description, reliability, credibility, locator }
     Opinion { marking, about, stance, text }
     Incident { title, marking, date, place, country, agent, description, attributions, sources }
@@ -110,7 +119,7 @@ mod tests {
 
     use super::*;
 
-    /// Public texts that together have every field and value.
+    /// Public texts that together have every field and value of the first version.
     fn texts() -> [PublicPart; 5] {
         let record = json!({ "list": "us-ofac-sdn", "id": "1" });
         let names = [("primary", "strong"), ("alias", "weak"), ("former", "strong"), ("current", "strong")].map(
@@ -136,6 +145,27 @@ mod tests {
         })
     }
 
+    /// Each field of the fourth version, with the object that has it.
+    fn fourth() -> [(&'static str, &'static str, Value); 7] {
+        [
+            ("/subject/links/0", "from", json!("2013")),
+            ("/subject/links/0", "until", json!("2015")),
+            ("/incidents/0", "roles", json!(["ordered"])),
+            ("/incidents/0", "attributed_by", json!("A")),
+            ("", "events", json!([{ "kind": "warrant", "date": "2023", "authority": "A", "reference": "A" }])),
+            ("", "language", json!("en")),
+            ("", "translations", json!([{ "language": "fr", "statement_of_case": "A" }])),
+        ]
+    }
+
+    fn with(fields: &[(&str, &str, Value)]) -> PublicPart {
+        let mut text = json!(texts()[0]);
+        for (within, name, value) in fields {
+            text.pointer_mut(within).unwrap()[*name] = value.clone();
+        }
+        serde_json::from_value(text).unwrap()
+    }
+
     /// The value and everything in it.
     fn parts(value: &Value) -> Vec<&Value> {
         let inner = value.as_object().into_iter().flat_map(|fields| fields.values());
@@ -143,8 +173,8 @@ mod tests {
     }
 
     #[test]
-    fn no_public_text_has_version_two_or_three() {
-        let written = serde_json::to_value(texts()).unwrap();
+    fn a_public_text_has_version_four_exactly_if_it_has_a_field_of_that_version() {
+        let written = json!([texts(), with(&fourth())]);
         let parts = parts(&written);
         for (name, fields) in PUBLIC_FIELDS {
             let is_whole = |part: &&Value| fields.iter().all(|field| !part[field].is_null());
@@ -154,9 +184,11 @@ mod tests {
             let is_it = |text: &str| text.replace('_', "").eq_ignore_ascii_case(value);
             assert!(parts.iter().filter_map(|part| part.as_str()).any(is_it), "use {value} in `texts`");
         }
-        for text in texts() {
-            let version = text.document_version().get();
-            assert!(version == 1 || version >= 4, "0.3.0 would stall on a text of version {version}: use version 4");
+        assert_eq!(texts().map(|text| text.document_version().get()), [1; 5]);
+        for (within, name, value) in fourth() {
+            let empty = if value.is_array() { json!([]) } else { Value::Null };
+            assert!(json!(with(&[(within, name, empty)])).pointer(&format!("{within}/{name}")).is_none(), "{name}");
+            assert_eq!(with(&[(within, name, value)]).document_version().get(), 4, "{name}");
         }
     }
 }

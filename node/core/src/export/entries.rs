@@ -84,7 +84,8 @@ impl PublicList {
         self.list_time
     }
 
-    pub(super) fn rules_version(&self) -> u32 {
+    /// The version of the rules that is in force.
+    pub fn rules_version(&self) -> u32 {
         self.rules_version
     }
 

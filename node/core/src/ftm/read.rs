@@ -291,7 +291,7 @@ impl Reader<'_> {
                         Some(subject) => {
                             let record = subject.referents.iter().find_map(|referent| record(referent));
                             let name = subject.first("name").unwrap_or(&subject.caption).to_owned();
-                            self.found.subject.links.push(Link { relation: relation.clone(), name, record });
+                            self.found.subject.links.push(Link::new(relation.clone(), name, record));
                         }
                         None => self.unread(other, end, end_id),
                     }
@@ -368,6 +368,8 @@ impl Reader<'_> {
             country: fields.take_as("country", country),
             agent: fields.take_only("keywords"),
             finding: fields.take_only("description"),
+            roles: Default::default(),
+            attributed_by: None,
         };
         // The key of a published attack says nothing new, so it needs no note.
         fields.take_as("recordId", |id| (id == crate::attack::key(&mention)).then_some(()));

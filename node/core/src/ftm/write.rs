@@ -5,6 +5,7 @@ use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::{identifier, link};
 use crate::list::Measure;
 use crate::member::MemberId;
+use crate::network::Period;
 use crate::proposal::{IncidentMention, PublicPart};
 use crate::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
@@ -322,7 +323,7 @@ impl Writer {
         tie.add("subject", self.main.id.clone());
         tie.add("object", other.id.clone());
         tie.add("role", link.relation.as_str());
-        self.others.extend([tie, other]);
+        self.others.extend([dated(tie, link.period()), other]);
     }
 
     fn craft(&mut self, subject: &Subject) {
@@ -346,6 +347,13 @@ impl Writer {
 
 fn person(property: &'static str, kind: SubjectKind) -> Option<&'static str> {
     (kind == SubjectKind::Person).then_some(property)
+}
+
+/// An edge with the dates of its link.
+pub fn dated(mut edge: Entity, period: Period) -> Entity {
+    period.from.into_iter().for_each(|date| edge.add("startDate", prefix(date)));
+    period.until.into_iter().for_each(|date| edge.add("endDate", prefix(date)));
+    edge
 }
 
 /// A date in the form of FtM: as precise as it is known, without "about".

@@ -21,17 +21,7 @@ pub fn draft(designations: &[Designation], marking: Marking) -> Option<Proposal>
     unite(&mut subject, designations, &|_| true);
     choose_primary_name(&mut subject, designations)?;
     let title = subject.primary_name().trim().chars().take(Proposal::TITLE_MAX_CHARS).collect();
-    Some(Proposal {
-        title,
-        marking,
-        subject,
-        statement_of_case: drafted(designations),
-        measures: Vec::new(),
-        incidents: Vec::new(),
-        involvement: BTreeSet::new(),
-        assessment: None,
-        sources: Vec::new(),
-    })
+    Some(Proposal { title, ..Proposal::of_text(PublicPart::new(subject, drafted(designations)), marking) })
 }
 
 /// Adds to an entry's text everything that official lists say and that it lacks, except for what people have dismissed.

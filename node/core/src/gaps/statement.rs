@@ -144,7 +144,7 @@ mod tests {
         all[1].legal_basis = vec!["Listed on: 17 Aug. 2017".into(), "Regulation 36/2012".into()];
         all[3].subject.notes = vec!["passport 12: expired".into(), "Builds barrel bombs.".into()];
         all[4].subject.positions = vec!["Director".into()];
-        all[4].subject.links = vec![Link { relation: "linked_to".parse().unwrap(), name: "SSRC".into(), record: None }];
+        all[4].subject.links = vec![Link::new("linked_to".parse().unwrap(), "SSRC".into(), None)];
         let paragraphs = [
             "Common grounds: We agree.",
             "Australia (no. 1), Switzerland (no. 2): “Makes sarin.”",

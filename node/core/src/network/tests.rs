@@ -12,6 +12,8 @@ fn link(text: &str) -> Link {
         relation: parts[0].parse().unwrap(),
         name: parts[1].into(),
         record: parts.get(2).map(|it| it.parse().unwrap()),
+        from: None,
+        until: None,
     }
 }
 
@@ -45,7 +47,9 @@ fn network() -> Network {
 #[test]
 fn a_tie_is_at_both_ends_once_with_the_present_name() {
     let network = network();
-    let line = |Tie { relation, end }: &Tie| format!("{} {} {:?}", relation.words()[0], end.name, end.status);
+    let line = |Tie { relation, end, period }: &Tie| {
+        format!("{} {} {:?}{}", relation.words()[0], end.name, end.status, period.suffix())
+    };
     let ties = |number| Vec::from_iter(network.ties(&id(number)).iter().map(line));
     assert_eq!(ties(1), ["feeds Center Listed", "Front for Center Listed", "Owns Nobody NameOnly"]);
     assert_eq!(

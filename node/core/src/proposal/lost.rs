@@ -15,8 +15,8 @@ impl PublicPart {
     pub fn lost_in(&self, new: &Self) -> Vec<String> {
         let mut lost = Vec::new();
         collect(&tree(self), &tree(new), &mut lost);
-        let paragraphs = self.statement_of_case.split("\n\n").map(str::trim);
-        lost.extend(paragraphs.filter(|old| !new.statement_of_case.contains(old)).map(quoted));
+        let paragraphs = self.statements().flat_map(|text| text.split("\n\n")).map(str::trim);
+        lost.extend(paragraphs.filter(|old| !new.statements().any(|new| new.contains(old))).map(quoted));
         if lost.len() > PARTS_MAX {
             lost.truncate(PARTS_MAX);
             lost.push("…".to_owned());
@@ -25,9 +25,10 @@ impl PublicPart {
     }
 }
 
-/// Everything but the statement of case.
+/// Everything but the statement of case and its translations.
 fn tree(part: &PublicPart) -> Value {
-    serde_json::to_value(PublicPart { statement_of_case: String::new(), ..part.clone() }).unwrap_or_default()
+    serde_json::to_value(PublicPart { statement_of_case: String::new(), translations: Vec::new(), ..part.clone() })
+        .unwrap_or_default()
 }
 
 fn collect(old: &Value, new: &Value, lost: &mut Vec<String>) {

@@ -40,11 +40,10 @@ impl Mention {
     /// The names of a text's links, and each paragraph of its prose.
     pub fn passages(part: &PublicPart) -> impl Iterator<Item = &str> {
         let Subject { links, notes, positions, addresses, craft, .. } = &part.subject;
-        let optional = (part.incidents.iter().map(|it| &it.finding))
-            .chain(part.measures.iter().map(|it| &it.note))
+        let optional = (part.measures.iter().map(|it| &it.note))
             .chain(addresses.iter().flat_map(|it| [&it.street, &it.remark]))
             .chain(craft.iter().map(|it| &it.owner));
-        let prose = optional.flatten().chain(notes).chain(positions).chain([&part.statement_of_case]);
+        let prose = optional.flatten().chain(notes).chain(positions).chain(part.reasons().map(|(_, text)| text));
         // A paragraph can be wrapped in the middle of a name.
         prose.flat_map(|text| text.split("\n\n")).chain(links.iter().map(|link| link.name.as_str()))
     }

@@ -2,6 +2,7 @@
 
 mod acknowledge;
 mod approvers;
+mod attribution;
 mod briefs;
 pub mod browser;
 mod cases;

@@ -34,8 +34,8 @@ async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_
         let host = setup.host_of("FR");
         setup.federation.set_program(host, todays());
         restart(&mut setup, "FR").await;
-        version_is_known(&setup, "CA", "FR", 3).await;
-        version_is_known(&setup, "FR", "CA", 3).await;
+        version_is_known(&setup, "CA", "FR", 4).await;
+        version_is_known(&setup, "FR", "CA", 4).await;
         let as_request = register(&setup, &entry).await;
         // The first request is not sent again in the new form.
         received_at_fr(&setup, "opinion", &[&as_opinion, &held_back, &as_request]).await;
@@ -106,6 +106,30 @@ async fn requests_for_assistance_and_replies_pass_both_ways_with_a_node_that_rea
             |listed: &Value| listed["inquiries"].as_array().unwrap().iter().any(|it| it["asked"][asked] == "declined");
         setup.runner.until("the reply", &setup.context(asker, Operator), &["inquiry", "list"], is_declined).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
+async fn a_proposal_with_an_event_waits_for_the_upgrade_of_a_node_that_reads_version_three() {
+    let release = Release::named("22a40dc0");
+    let old = Programs::unpack(&release);
+    let mut setup = old.federation(release.rules_version()).await;
+    let earlier = exchange(&setup, "CA", "FR").await;
+    let mut document = setup.ok("CA", Operator, &["proposal", "show", &earlier]).await["document"].take();
+    document["events"] = json!([{ "kind": "warrant", "date": "2023-11-14" }]);
+    let file = setup.file("case.json", &document.to_string());
+    let drafted = setup.ok("CA", Operator, &["proposal", "draft", "-f", &file]).await;
+    assert!(drafted["cautions"].to_string().contains("cannot be tabled until"), "{drafted}");
+    let (id, later) = (drafted["id"].as_str().unwrap().to_owned(), setup.draft("CA", &["FR"]).await);
+    setup.approved("CA", Operator, &["proposal", "share", &id, &later, "--with", "FR"]).await;
+    received_at_fr(&setup, "proposal", &[&earlier, &later]).await;
+    setup.refused(Exit::Conflict, "CA", Operator, &["proposal", "table", &id], &["version 4 of the rules"]).await;
+
+    let host = setup.host_of("FR");
+    setup.federation.set_program(host, todays());
+    restart(&mut setup, "FR").await;
+    received_at_fr(&setup, "proposal", &[&earlier, &later, &id]).await;
+    assert!(setup.read("FR", Operator, &["proposal", "show", &id]).await.contains("2023-11-14: warrant"));
 }
 
 /// Shares a request in the new form with FR. The preview says why FR does not get it.

@@ -90,7 +90,14 @@ pub(super) async fn save(
     let drafts = drafts.into_iter().enumerate().map(write).collect::<Result<Vec<_>, _>>()?;
     let save = move |node: Arc<Node>, author| async move {
         let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
-        Ok(v1::SaveDraftsResponse { drafts: drafts.into_iter().map(written).collect(), is_stored })
+        let stored = |it: &DraftWritten| if let DraftWritten::Stored { id, .. } = it { Some(*id) } else { None };
+        let ids = Vec::from_iter(drafts.iter().filter_map(stored));
+        let mut cautions = node.records.cautions_of_texts(&ids).await.map_err(status::of)?;
+        let drafts = drafts.into_iter().map(|draft| {
+            let cautions = convert::cautions(stored(&draft).and_then(|id| cautions.remove(&id)).unwrap_or_default());
+            v1::DraftWritten { cautions, ..written(draft) }
+        });
+        Ok(v1::SaveDraftsResponse { drafts: drafts.collect(), is_stored })
     };
     let answer = call.answer_once(save).await;
     // Each draft is recorded once, with its new version if it was stored.

@@ -58,7 +58,8 @@ pub enum DraftWrite {
 pub enum DraftWritten {
     /// It could be stored, but was not.
     Valid,
-    Stored(RecordId),
+    /// With the warnings about its text, in English.
+    Stored(RecordId, Vec<String>),
     /// This draft was created for the key before.
     Existing(RecordId),
     /// This draft was created for the key, and was erased.
@@ -211,7 +212,10 @@ async fn call(node: &Node, drafts: Vec<v1::DraftWrite>, check_only: bool) -> Res
         Some(code) => Ok(DraftWritten::Refused { reason: code.code.parse().ok(), message: draft.message }),
         None if draft.is_erased => parse("drafts.id", &draft.id).map(DraftWritten::Erased),
         None if draft.is_existing => parse("drafts.id", &draft.id).map(DraftWritten::Existing),
-        None if answer.is_stored => parse("drafts.id", &draft.id).map(DraftWritten::Stored),
+        None if answer.is_stored => {
+            let warnings = draft.cautions.into_iter().map(|it| it.message).collect();
+            Ok(DraftWritten::Stored(parse("drafts.id", &draft.id)?, warnings))
+        }
         None => Ok(DraftWritten::Valid),
     };
     answer.drafts.into_iter().map(read).collect()

@@ -60,6 +60,14 @@ texts! { struct Words {
     unknown_entry: "Links to a number that no entry has", "Renvoie à un numéro qu’aucune inscription ne porte";
     linked_before: "An exhibit had this number before the entry did, and may be about somebody else",
         "Une pièce portait ce numéro avant l’inscription, et peut concerner une autre personne";
+    outdated: "The statement of case has changed, but a translation has not",
+        "L’exposé des motifs a changé, mais pas l’une de ses traductions";
+    needs_rules: "This text cannot be tabled yet", "Ce texte ne peut pas encore être déposé";
+    raise: "It has dates of links, roles, attributions, events or languages. The states must first adopt version {} \
+        of the rules. Partners with older nodes do not receive it.",
+        "Il comporte des dates de liens, des rôles, des attributions, des événements ou des langues. Les États \
+        doivent d’abord adopter la version {} des règles. Les partenaires dont le nœud est plus ancien ne le \
+        reçoivent pas.";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -147,6 +155,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::ConditionRemoved { .. } | Attention::ConditionHidden { .. }) => words.condition_removed,
         Some(Attention::ReplacesTerms { .. }) => words.replaces_terms,
         Some(Attention::OtherSpelling { .. }) => words.other_spelling,
+        Some(Attention::OutdatedTranslation { .. }) => words.outdated,
+        Some(Attention::NeedsRules { .. }) => words.needs_rules,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -197,6 +207,8 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             let known = Vec::from_iter(known.iter().map(|it| incident_cell(language, it).text)).join(" – ");
             fill(Words::of(language).spellings, &[&incident_cell(language, written).text, &known]).into()
         }
+        Some(Attention::OutdatedTranslation { language: code }) => language.term("language", code).into(),
+        Some(Attention::NeedsRules { needed }) => fill(Words::of(language).raise, &[&needed.to_string()]).into(),
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))

@@ -1,7 +1,7 @@
 //! Fields with one item on each line, such as names and dates. An unchanged line keeps the details that it does not
 //! show.
 
-use comity_core::edtf::DateRange;
+use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::EntryId;
 use comity_core::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
 use unicode_script::{Script, UnicodeScript as _};
@@ -73,6 +73,16 @@ impl Line for EntryId {
 
     fn read(language: Language, line: &str) -> Result<Self, String> {
         line.to_uppercase().parse().map_err(|_| Words::of(language).entry.to_owned())
+    }
+}
+
+impl Line for PartialDate {
+    fn write(&self, language: Language) -> String {
+        language.date(*self)
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        Ok(language.read_date(line)?)
     }
 }
 

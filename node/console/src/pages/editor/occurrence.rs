@@ -23,13 +23,7 @@ texts! { pub(crate) struct Words {
 
 /// An incident without its description, attributions and sources.
 pub(crate) fn of(incident: &Incident) -> IncidentMention {
-    IncidentMention {
-        date: incident.date,
-        place: incident.place.clone(),
-        country: incident.country,
-        agent: incident.agent.clone(),
-        finding: None,
-    }
+    IncidentMention::new(incident.date, incident.place.clone(), incident.country, incident.agent.clone())
 }
 
 /// The names of the fields begin with `prefix`.
@@ -62,11 +56,6 @@ pub(crate) fn read(reader: &mut Reader, prefix: &str) -> Option<IncidentMention>
     let date = reader.value(&name("date"));
     let place = reader.required(&name("place"), words.no_place);
     let country = reader.value(&name("country"));
-    Some(IncidentMention {
-        date: date?,
-        place,
-        country,
-        agent: reader.optional(&name("agent")),
-        finding: reader.optional(&name("finding")),
-    })
+    let attack = IncidentMention::new(date?, place, country, reader.optional(&name("agent")));
+    Some(IncidentMention { finding: reader.optional(&name("finding")), ..attack })
 }

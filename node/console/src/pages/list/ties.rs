@@ -4,7 +4,7 @@ use comity_client::answer::Entry;
 use comity_core::network::{Network, Tie};
 use comity_design::{Branch, Picture};
 
-use crate::links::end_cell;
+use crate::links::{dated, end_cell};
 use crate::parts::{Listing, Table};
 use crate::texts::texts;
 use crate::visit::Visit;
@@ -32,15 +32,15 @@ impl Ties {
         entry.ties.first()?;
         let (language, words) = (visit.language, Words::of(visit.language));
         let branches = Network::by_relation(&entry.ties).map(|(relation, ties)| {
-            let ends = ties.iter().map(|tie| &tie.end).filter(|end| !end.is_former());
-            let ends =
-                ends.map(|end| (end.name.as_str(), end.entry.as_ref().map(|id| format!("/list/{id}")))).collect();
+            let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| format!("/list/{id}"));
+            let ends = ties.iter().filter(|tie| !tie.end.is_former());
+            let ends = ends.map(|tie| (tie.caption(language as usize), page_of(tie))).collect();
             Branch { relation: language.relation(relation), all: "#all-ties".to_owned(), ends }
         });
         let Words { picture: label, others, in_all, .. } = words;
         let picture =
             Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches: branches.collect() };
-        let row = |tie: &Tie| vec![language.relation(&tie.relation).into(), end_cell(language, &tie.end)];
+        let row = |tie: &Tie| vec![dated(language, &tie.relation, tie.period).into(), end_cell(language, &tie.end)];
         let rows = Network::by_relation(&entry.ties).flat_map(|(_, ties)| ties).map(row);
         let table = Table::new(language, words.caption, &[words.relation, words.name], rows.collect());
         Some(Box::new(Self { words, picture: picture.to_svg(), listing: visit.named_listing("ties", table) }))

@@ -5,7 +5,7 @@ use comity_core::Role;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::EntryId;
 use comity_core::marking::{Marking, Tier};
-use comity_core::proposal::Proposal;
+use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::subject::{Subject, SubjectKind};
 
 use super::form::{incidents, links, names, statement};
@@ -75,17 +75,8 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
             original: None,
         });
     }
-    let proposal = Proposal {
-        title: String::new(),
-        marking,
-        subject: Subject::new(SubjectKind::Person),
-        statement_of_case: statement::unwritten(visit.language),
-        measures: Vec::new(),
-        incidents: Vec::new(),
-        involvement: Default::default(),
-        assessment: None,
-        sources: Vec::new(),
-    };
+    let empty = PublicPart::new(Subject::new(SubjectKind::Person), statement::unwritten(visit.language));
+    let proposal = Proposal::of_text(empty, marking);
     let Some(entry) = amended_entry(visit)? else {
         return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned(), original: None });
     };

@@ -3,10 +3,12 @@
 mod addresses;
 mod details;
 mod documents;
+mod events;
 pub(super) mod incidents;
 pub(super) mod links;
 pub(super) mod names;
 pub(super) mod statement;
+mod translations;
 
 use comity_core::document::Document;
 use comity_core::proposal::Proposal;
@@ -76,6 +78,14 @@ impl Draft for Proposal {
             state: |proposal| State::optional(proposal.incidents.is_empty()),
             groups: incidents::groups,
             read: incidents::read,
+        },
+        Step {
+            name: "events",
+            title: |language| crate::case::Words::of(language).events,
+            readers: public,
+            state: |proposal| State::optional(proposal.events.is_empty()),
+            groups: events::groups,
+            read: events::read,
         },
         Step {
             name: "assessment",

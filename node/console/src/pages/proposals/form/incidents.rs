@@ -2,10 +2,12 @@
 
 use comity_client::answer::{ListedAttack, Record, RecordFilter};
 use comity_core::document::Document;
-use comity_core::proposal::Proposal;
+use comity_core::proposal::{IncidentMention, Proposal};
+use comity_core::subject::Slug;
 use comity_core::{RecordKind, attack};
 
 use crate::case::incident_cell;
+use crate::language::capitalised;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
@@ -26,9 +28,15 @@ texts! { struct Words {
     none: "None", "Aucun";
     gone: "This incident is no longer available. Select another, or enter its details below.", "Cet incident n’est plus disponible. Sélectionnez-en un autre ou saisissez ses informations ci-dessous.";
     higher: "This incident has a higher marking than the proposal: {}. Raise the proposal’s marking first, or enter only what may be published.", "Le marquage de cet incident est supérieur à celui de la proposition : {}. Relevez d’abord le marquage de la proposition, ou ne saisissez que ce qui peut être publié.";
+    roles: "What was the subject’s role? (optional)", "Quel a été le rôle de la personne ou de l’entité ? (facultatif)";
+    attributed_by: "Who attributed the attack? (optional)", "Qui a attribué l’attaque ? (facultatif)";
+    attributed_hint: "For example, the OPCW’s Investigation and Identification Team.",
+        "Par exemple : l’Équipe d’enquête et d’identification de l’OIAC.";
 } }
 
 pub(crate) const PAGE: &str = "incidents";
+const USUAL_ROLES: [&str; 7] =
+    ["ordered", "planned", "carried_out", "produced", "supplied", "transported", "concealed"];
 const LISTED: &str = "listed";
 const RECORDED: &str = "recorded";
 /// How many of the newest incidents are searched for the ministry's own.
@@ -50,7 +58,14 @@ pub(crate) async fn listed(visit: &Visit) -> Vec<ListedAttack> {
 pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
     let mut groups = context.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
-        occurrence::cited(language, at, mention)
+        let chosen = mention.iter().flat_map(|it| &it.roles).map(Slug::as_str);
+        let roles = USUAL_ROLES.into_iter().chain(chosen.clone().filter(|role| !USUAL_ROLES.contains(role)));
+        let roles = roles.map(|role| Choice::new(role, capitalised(&language.term("attack_role", role)))).collect();
+        let body = mention.and_then(|it| it.attributed_by.as_deref()).unwrap_or_default();
+        let mut inputs = occurrence::cited(language, at, mention);
+        inputs.push(Input::line(&format!("{at}.attributed_by"), words.attributed_by, body).hint(words.attributed_hint));
+        inputs.push(Input::many(&format!("{at}.roles"), words.roles, roles, chosen));
+        inputs
     });
     let recorded = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
     let listed = context.attacks.iter().map(|it| Choice::new(&it.key, incident_cell(language, &it.mention).text));
@@ -67,7 +82,11 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
 }
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
-    proposal.incidents = reader.items("incidents", |reader, at| occurrence::read(reader, &format!("{at}.")));
+    proposal.incidents = reader.items("incidents", |reader, at| {
+        let roles = reader.typed.all(&format!("{at}.roles")).filter_map(|code| code.parse().ok()).collect();
+        let attributed_by = reader.optional(&format!("{at}.attributed_by"));
+        Some(IncidentMention { roles, attributed_by, ..occurrence::read(reader, &format!("{at}."))? })
+    });
 }
 
 /// The link to the proposal's marking, if the selected incident could not be cited.

@@ -1,7 +1,7 @@
 //! The rows for a subject's links. The other end of a new one is found by its name.
 
 use comity_client::answer::Entry;
-use comity_core::network::End;
+use comity_core::network::{End, Period};
 use comity_core::subject::{Link, SourceRecord};
 
 use crate::entry_search::{self, CHOICES_MAX, entry_number};
@@ -36,6 +36,10 @@ texts! { struct Words {
         "Aucune inscription ne porte ce numéro, ou elle a été annulée. Recherchez plutôt le nom.";
     not_here: "To link to an entry, remove this link and add a new one.",
         "Pour créer un lien vers une inscription, supprimez ce lien et ajoutez-en un nouveau.";
+    from: "Since when (optional)", "Date de début (facultatif)";
+    until: "Until when (optional)", "Date de fin (facultatif)";
+    date_hint: "For example, June 2015 or 2015. Leave it empty if it is not known.",
+        "Par exemple : juin 2015 ou 2015. Laissez ce champ vide si la date est inconnue.";
 } }
 
 /// The name of the step that has the links.
@@ -81,7 +85,12 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
             Some(end) => Input::one(&field, words.name, vec![choice(language, name.to_owned(), end, &[])], name),
             None => Input::line(&field, words.name, name),
         };
-        vec![Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation), name]
+        let Period { from, until } = link.map(Link::period).unwrap_or_default();
+        let [from, until] = [("from", words.from, from), ("until", words.until, until)].map(|(field, label, date)| {
+            Input::line(&format!("{at}.{field}"), label, date.map(|date| language.date(date)).unwrap_or_default())
+        });
+        let relation = Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation);
+        vec![relation, from.hint(words.date_hint), until, name]
     });
     if let Some(new) = groups.last_mut().filter(|_| context.visit.node().row().voting) {
         let hint = match context.found.len() {
@@ -139,6 +148,7 @@ pub(super) fn read(reader: &mut Reader, stored: &[Link]) -> Vec<Link> {
             }
             None => name.parse().ok().map(|entry| SourceRecord::of_entry(&entry)),
         };
-        Some(Link { relation: relation?, name, record })
+        let [from, until] = ["from", "until"].map(|field| reader.value(&format!("{at}.{field}")));
+        Some(Link { relation: relation?, name, record, from, until })
     })
 }

@@ -3,6 +3,7 @@
 use comity_core::gaps::with_statement;
 use comity_core::proposal::{Involvement, MeasureSought, Proposal};
 
+use super::translations;
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
@@ -55,7 +56,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     } else {
         words.statement_hint
     };
-    vec![Group::plain(vec![
+    let case = Group::plain(vec![
         Input::many(
             "involvement",
             words.involvement,
@@ -65,10 +66,12 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
         .hint(words.involvement_hint),
         Input::text("statement_of_case", words.statement, 12, text).hint(hint),
         Input::many("measures", words.measures, measures, sought),
-    ])]
+    ]);
+    [case].into_iter().chain(translations::groups(context, proposal)).collect()
 }
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+    translations::read(reader, proposal);
     proposal.involvement = reader.typed.all("involvement").filter_map(|code| code.parse().ok()).collect();
     // An unchanged, incomplete text stays marked as incomplete.
     if reader.typed.get("statement_of_case") != written(&proposal.statement_of_case) {

@@ -1,0 +1,43 @@
+//! The time during which a link held.
+
+use serde::Serialize;
+
+use crate::edtf::PartialDate;
+
+/// A date that is missing is unknown.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Period {
+    /// The first day, month or year.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<PartialDate>,
+    /// The last one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<PartialDate>,
+}
+
+impl Period {
+    /// Whether it has no date.
+    pub const fn is_unknown(&self) -> bool {
+        self.from.is_none() && self.until.is_none()
+    }
+
+    /// In English, French and Arabic, with each date as `date` writes it. Empty if it is unknown.
+    pub fn words(self, date: impl Fn(PartialDate) -> String) -> [String; 3] {
+        match (self.from.map(&date), self.until.map(&date)) {
+            (Some(from), Some(until)) if from == until => [(); 3].map(|()| from.clone()),
+            (Some(from), Some(until)) => [(); 3].map(|()| format!("{from} – {until}")),
+            (Some(from), None) => ["from", "début\u{A0}:", "من"].map(|word| format!("{word} {from}")),
+            (None, Some(until)) => ["until", "fin\u{A0}:", "حتى"].map(|word| format!("{word} {until}")),
+            (None, None) => Default::default(),
+        }
+    }
+
+    /// What follows a link in English: `, from 2013 until 2015-06`. Empty if it is unknown.
+    ///
+    /// INVARIANT: published files have this text, so another wording needs a new edition.
+    pub fn suffix(self) -> String {
+        let part = |word, date: Option<PartialDate>| date.map(|date| format!(" {word} {}", date.in_words()));
+        let comma = (!self.is_unknown()).then(|| ",".to_owned());
+        [comma, part("from", self.from), part("until", self.until)].into_iter().flatten().collect()
+    }
+}

@@ -1,0 +1,50 @@
+//! Dated facts about a subject, such as a warrant or an acquittal.
+
+use serde::{Deserialize, Serialize};
+
+use crate::Timestamp;
+use crate::edtf::PartialDate;
+use crate::proposal::{Proposal, check_count};
+use crate::subject::{Slug, Subject, check_text};
+use crate::violation::{FieldProblem, Violations};
+
+/// The time zone in which a day begins first is so far ahead of UTC.
+const AHEAD_MICROS: i64 = 14 * 3_600 * 1_000_000;
+
+/// Something that has happened to the subject. It is no measure, and does not say that the subject is wanted today.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SubjectEvent {
+    /// `warrant`, `indictment`, `conviction`, `acquittal`, `warrant_quashed`, `death`, …
+    pub kind: Slug,
+    /// When it happened.
+    pub date: PartialDate,
+    /// The court or office that decided or recorded it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub authority: Option<String>,
+    /// The number of the case or the document.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reference: Option<String>,
+}
+
+impl SubjectEvent {
+    /// Checks that events have happened. The rules of the list have no clock, so this is done when a draft is saved.
+    pub fn check_past(events: &[Self], now: Timestamp, violations: &mut Violations) {
+        let latest = Timestamp::from_micros(now.as_micros().saturating_add(AHEAD_MICROS)).unwrap_or(now);
+        for (i, event) in events.iter().enumerate().filter(|(_, event)| event.date.is_after(latest)) {
+            let description = format!("{} is in the future: name only what has happened", event.date);
+            violations.push(format!("events[{i}].date"), FieldProblem::InFuture.explained(description));
+        }
+    }
+}
+
+pub(super) fn check(violations: &mut Violations, events: &[SubjectEvent]) {
+    check_count(violations, "events", events.len());
+    for (i, event) in events.iter().take(Proposal::MAX_ITEMS).enumerate() {
+        for (field, text) in [("authority", &event.authority), ("reference", &event.reference)] {
+            if let Some(text) = text {
+                check_text(violations, &format!("events[{i}].{field}"), text, Subject::TEXT_MAX_CHARS);
+            }
+        }
+    }
+}
