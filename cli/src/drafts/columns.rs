@@ -50,7 +50,12 @@ pub(super) const COLUMNS: &[Column] = &[
     column("name", 32, "", Shape::Text),
     column("involvement", 18, "", Shape::Words),
     column("statement_of_case", 90, "", Shape::Text),
-    column("incidents", 40, "", Shape::Items(&["date", "place", "country", "agent", "finding"])),
+    column(
+        "incidents",
+        40,
+        "",
+        Shape::Items(&["date", "place", "country", "agent", "finding", "roles", "attributed_by"]),
+    ),
     column("measures", 24, "", Shape::Items(&["kind", "note"])),
     column("title", 32, "", Shape::Text),
     column("kind", 14, "/subject", Shape::Word),
@@ -67,14 +72,21 @@ pub(super) const COLUMNS: &[Column] = &[
         "/subject",
         Shape::Items(&["street", "city", "region", "postal_code", "country", "remark"]),
     ),
-    column("links", 40, "/subject", Shape::Items(&["relation", "name", "record"])),
+    column("links", 40, "/subject", Shape::Items(&["relation", "name", "record", "from", "until"])),
 ];
 
+/// The parts that only a text of version 4 has.
+const LATER_PARTS: [&str; 4] = ["roles", "attributed_by", "from", "until"];
+
 impl Column {
-    /// The name and, for items, their parts.
-    pub(super) fn heading(&self) -> String {
+    /// The name and, for items, their parts. Programs know the headings without [`LATER_PARTS`], so only a file that
+    /// has a text of that version names these.
+    pub(super) fn heading(&self, has_later_parts: bool) -> String {
         match self.shape {
-            Shape::Items(parts) => format!("{} ({})", self.name, parts.join(" | ")),
+            Shape::Items(parts) => {
+                let named = parts.iter().copied().filter(|part| has_later_parts || !LATER_PARTS.contains(part));
+                format!("{} ({})", self.name, Vec::from_iter(named).join(" | "))
+            }
             _ => self.name.to_owned(),
         }
     }

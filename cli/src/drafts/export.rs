@@ -100,7 +100,8 @@ fn highest_marking(drafts: &[Draft]) -> String {
 /// `name` is that of the export.
 pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<Vec<u8>, Failure> {
     let mut columns = vec![(ID.to_owned(), 25), (format!("{MARKING_HEADING} {})", highest_marking(drafts)), 32)];
-    columns.extend(COLUMNS.iter().map(|column| (column.heading(), column.width)));
+    let has_later_parts = drafts.iter().any(|it| it.proposal.public_part().document_version().declared().is_some());
+    columns.extend(COLUMNS.iter().map(|column| (column.heading(has_later_parts), column.width)));
     columns.extend([(EXPORT.to_owned(), 20), (VERSION.to_owned(), 36), (DIGESTS.to_owned(), 140)]);
     let row = |draft: &Draft| {
         let fields = Fields::of(&draft.proposal);

@@ -129,6 +129,7 @@ fn line(item: &Value, shape: Shape) -> String {
             Some(record) if *name == "record" => {
                 SourceRecord::deserialize(record).ok().filter(|it| it.entry().is_none()).map(|it| it.to_string())
             }
+            Some(Value::Array(words)) => Some(Vec::from_iter(words.iter().filter_map(Value::as_str)).join("; ")),
             text => text.and_then(Value::as_str).map(str::to_owned),
         };
         text.unwrap_or_default().replace('|', "\\|").replace('\n', " ")
@@ -171,6 +172,7 @@ fn item(line: &str, shape: Shape) -> Result<Value, String> {
         let value = match *name {
             "country" => country(&text).unwrap_or(text).into(),
             "kind" | "quality" | "relation" => word(&text).into(),
+            "roles" => list(&text.replace(',', ";"), &|text| Some(word(text)), "a word")?,
             "record" => json!(typed::source_record(&text).map_err(|error| format!("`{text}`: {error}"))?),
             _ => text.into(),
         };

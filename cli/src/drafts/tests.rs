@@ -377,3 +377,20 @@ fn a_hidden_row_is_not_missing_and_its_edits_are_refused() {
     assert_eq!(file.ids(), [drafts[0].id, drafts[1].id]);
     assert_eq!(results(&file.compare(&drafts)), [RowResult::Refused, RowResult::Unchanged]);
 }
+
+#[test]
+fn an_edited_line_keeps_its_dates_and_roles_and_the_draft_its_events_and_translations() {
+    let mut json = json!(draft(1).proposal);
+    json["subject"]["links"] = json!([{ "relation": "commands", "name": "Unit 9", "until": "2015-06" }]);
+    json["incidents"] =
+        json!([{ "date": "2017", "place": "Unit 9", "roles": ["carried_out", "ordered"], "attributed_by": "A panel" }]);
+    json["events"] = json!([{ "kind": "warrant", "date": "2023" }]);
+    json["translations"] = json!([{ "language": "fr", "statement_of_case": "Il a signé." }]);
+    let drafts = [Draft { proposal: Proposal::from_json(json.to_string().as_bytes()).unwrap(), ..draft(1) }];
+    let mut sheet = Sheet::of(&drafts);
+    assert!(sheet.cell(0, "links").ends_with("until)") && Sheet::of(&[draft(1)]).cell(0, "links").ends_with("record)"));
+    for column in ["links", "incidents"] {
+        *sheet.cell(1, column) = sheet.cell(1, column).replace("Unit 9", "Unit 8");
+    }
+    assert_eq!(json!(written(&sheet.import(&drafts)[0])).to_string(), json.to_string().replace("Unit 9", "Unit 8"));
+}
