@@ -37,7 +37,7 @@ pub(crate) enum MemberCommand {
     /// kinds of ballot are list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule and
     /// raise_version.
     #[command(
-        after_long_help = "Examples:\n  comity member genesis pki/*/member.json --name 'Partnership' -O genesis.json\n  comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json"
+        after_long_help = "Examples:\n  comity member genesis pki/*/member.json --name 'Partnership' --rules-version 4 -O genesis.json\n  comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json"
     )]
     Genesis(genesis::GenesisOptions),
     /// List the current members and recipients of the federation
@@ -159,11 +159,14 @@ pub(crate) enum MemberCommand {
     ///
     /// The command first explains the consequences for others, and names the members whose nodes do not support the
     /// version yet.
-    #[command(after_long_help = "Examples:\n  comity member raise-version 3 --statement 'All nodes can follow it.'")]
+    #[command(after_long_help = "Examples:\n  comity member raise-version 4 --statement 'All nodes can follow it.'")]
     RaiseVersion {
         /// The next version
         #[arg(value_name = "VERSION")]
         next: u32,
+        /// Go on although the nodes of these recipients cannot follow that version
+        #[arg(long, value_name = "PARTY", value_delimiter = ',')]
+        leave_behind: Vec<MemberId>,
         /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
@@ -265,7 +268,9 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
         MemberCommand::ChangeRule { kind, rule, statement } => {
             table(session, Motion::ChangeRule { kind, rule }, statement).await
         }
-        MemberCommand::RaiseVersion { next, statement } => raise_version::run(session, next, statement).await,
+        MemberCommand::RaiseVersion { next, statement, leave_behind } => {
+            raise_version::run(session, next, statement, &leave_behind).await
+        }
         MemberCommand::ReplaceNode(options) => replace_node::run(&options, session),
         MemberCommand::Submit { file } => submit::run(session, &file).await,
         MemberCommand::Contact(options) => contact::run(session, options).await,

@@ -130,6 +130,7 @@ def check(folder, proven, read_json, need):
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
     need(proven.edition in (1, 5, 6, 7, 8), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition >= 8 or proven.rules_version < 4, "index.json: its edition is too old for the rules")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]
     need(in_order, "index.json: the deltas do not lead to the position that it names")
@@ -812,7 +813,9 @@ def sentence(proven, publication, called):
     if event in ("listed", "amended"):
         return f"{named['entry']} was {event}"
     if event == "delisted":
-        return f"{named['entry']} left the list: {about['ground'].replace('_', ' ')}"
+        first = next(p for _, p in proven.entries[about["entry"]]["history"] if p["event"] == "delisted")
+        what = "left the list" if first == publication else "was annulled"
+        return f"{named['entry']} {what}: {about['ground'].replace('_', ' ')}"
     if event == "merged":
         return f"{named['entry']} is one subject with {named['into']}"
     if event == "measure_attached":

@@ -26,7 +26,7 @@ import published_files
 KINDS = "list amend delist merge admit suspend expel replace_keys change_rule raise_version".split()
 ANNULLING = published_files.ANNULLING
 CHANGING_KEYS = ("decision_key", "node_key")
-RULES_VERSION = 3
+RULES_VERSION = 4
 
 
 class Unproven(Exception):
@@ -280,8 +280,9 @@ def check_decided(roster, agreed, federation, event, about, decided, publication
     need(table.is_signed_with(roster.decision_keys.get(proposer, [])), f"the tabling is not signed by {proposer}")
     [(motion, of)] = table.body["motion"].items()
     need(proposes(roster, motion, of, event, about), f"it was tabled to {motion}, which is not what is published")
+    need(table.body.get("text_version", 1) <= decided.get("rules_version", 1), "its rules did not know such a text")
     if is_agreed:
-        check_text(publication.get("text"), decided, motion)
+        check_text(publication.get("text"), decided, is_about_subject(event, about))
 
     for text, consent in zip(commands[1:], consents):
         vote = evidence(roster, federation, text, consent)
@@ -320,10 +321,15 @@ def proposes(roster, motion, of, event, about):
     return all(of[field] == about[field] for field in about)
 
 
-def check_text(text, decided, motion):
+def is_about_subject(event: str, about: dict) -> bool:
+    """Whether an annulment erases the text of this event."""
+    return event in ("listed", "amended", "merged") or event == "delisted" and about["ground"] not in ANNULLING
+
+
+def check_text(text, decided, may_be_missing):
     if text is None:
         # Whether it may be missing shows at the end: only what was annulled since has none.
-        need(motion in ("list", "amend", "merge"), "its statement is missing")
+        need(may_be_missing, "its statement is missing")
         return
     digest = sha256(b"comity-public-part/1\0", bytes.fromhex(text["salt"]), text["text"].encode())
     need(digest.hex() == decided["public_part"], "the text is not the one that was agreed")
@@ -358,7 +364,7 @@ def check_delisting(roster, agreed, event, about, decided, consents):
     entry = agreed.entries[about["entry"]]
     proposer, electorate, version = decided["proposer"], set(decided["electorate"]), decided.get("rules_version", 1)
     others = any(measure["member"] != proposer for measure in entry["measures"])
-    all_ended = others and all(measure["ended"] for measure in entry["measures"])
+    all_ended = entry["status"] == "listed" and others and all(measure["ended"] for measure in entry["measures"])
     need(entry["proposer"] == proposer or all_ended, "reverse silence is not for this proposer")
     if decided["procedure"] == "early_delisting":
         own_mistake = about["ground"] in ANNULLING and agreed.proposers(about["entry"]) == {proposer}
@@ -414,6 +420,9 @@ class List:
             ]
             need(in_force, f"no measure {about['measure']} is in force")
             in_force[0]["ended"] = about["ended"]
+        elif event == "delisted" and decided_by >= 4 and self.entries[about["entry"]]["status"] == "delisted":
+            need(about["ground"] in ANNULLING and not self.is_annulled(about["entry"]), "it is no longer listed")
+            self.entries[about["entry"]]["ground"] = about["ground"]
         elif "entry" in about:
             entry = self.listed(about["entry"])
             if event == "measure_attached":
@@ -429,7 +438,7 @@ class List:
                 entry["measures"] = []
         if "entry" in about:
             self.entries[about["entry"]]["history"].append((leaf, publication))
-            if event in ("listed", "amended", "merged") and publication["text"] is None:
+            if is_about_subject(event, about) and publication["text"] is None:
                 self.without_text.append(about["entry"])
 
     def listed(self, entry):
@@ -562,9 +571,9 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
     need(annulled, "its annulments annul no entry of the agreed list")
     for entry in annulled:
         row = agreed.entries[entry]
-        texts = [p["text"] for _, p in row["history"] if p["event"] in ("listed", "amended", "merged")]
+        texts = [p["text"] for _, p in row["history"] if is_about_subject(p["event"], p["about"])]
         need(all(text is None for text in texts), f"a text of {entry} is present, but it was annulled since")
-        if row["status"] == "listed":
+        if row["status"] != "merged":
             row["status"] = "withheld"
 
 

@@ -34,6 +34,11 @@ impl Edition {
     /// The oldest edition that is still published, without a site, for readers who have not upgraded.
     pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
+    /// Whether it can say all that a list under this version of the rules can.
+    pub(crate) fn fits_rules(self, version: u32) -> bool {
+        self >= Self::Eighth || version < 4
+    }
+
     /// Its number in `index.json`.
     pub const fn number(self) -> u32 {
         self as u32

@@ -45,7 +45,10 @@ fn title(proven: &Proven, publication: &Publication) -> Option<String> {
         PublishedEvent::Listed { entry } => format!("{} was listed", named(entry)),
         PublishedEvent::Amended { entry } => format!("{} was amended", named(entry)),
         PublishedEvent::Delisted { entry, ground } => {
-            format!("{} left the list: {}", named(entry), ground.as_str().replace('_', " "))
+            let mut events = proven.list().list.get(entry)?.history.iter().map(|(_, it)| &it.event);
+            let first = events.find(|event| matches!(event, PublishedEvent::Delisted { .. }));
+            let what = if first == Some(&publication.event) { "left the list" } else { "was annulled" };
+            format!("{} {what}: {}", named(entry), ground.as_str().replace('_', " "))
         }
         PublishedEvent::Merged { entry, into } => format!("{} is one subject with {}", named(entry), named(into)),
         PublishedEvent::MeasureAttached { entry, measure } => {

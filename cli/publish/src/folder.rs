@@ -103,6 +103,9 @@ pub(crate) fn replace(
     how: How,
     ready: &mut Prepared,
 ) -> Result<(Published, Replaced), PublishError> {
+    if !proven.edition().fits_rules(proven.list().list.rules_version()) {
+        return Err(PublishError::EditionTooOld(proven.edition().number()));
+    }
     // The folder itself is exchanged, not a link to it.
     let dir = if dir.exists() {
         fs::canonicalize(dir).map_err(at(dir))?

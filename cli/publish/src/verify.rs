@@ -28,6 +28,9 @@ const PROOF_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 /// Why a folder fails verification.
 #[derive(Debug, thiserror::Error)]
 pub enum UnprovenFolder {
+    /// Its edition would hide what the members have agreed, such as the end of a link.
+    #[error("index.json: edition {0} is never written under version 4 of the rules")]
+    EditionTooOld(u32),
     /// A file cannot be read.
     #[error("{file}: {source}")]
     Io {
@@ -108,6 +111,9 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Verif
     let found = read_in(dir, INDEX, INDEX_MAX_BYTES)?;
     let edition = edition_of(&found)?;
     let index: Index = canonical::from_slice(&found)?;
+    if !edition.fits_rules(proven.list().list.rules_version()) {
+        return Err(UnprovenFolder::EditionTooOld(edition.number()));
+    }
     let proven = proven.with_edition(edition);
     let positions = index.positions().filter(|_| index.size == proven.list().size).ok_or(UnprovenFolder::Deltas)?;
 

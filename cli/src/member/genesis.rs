@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_core::counted;
 use comity_core::genesis::{Genesis, GenesisDocument, RosterMember};
-use comity_core::list::ListState;
 use comity_core::rule::{BallotKind, Rule, Rules};
 use comity_core::{MemberId, Timestamp};
 use serde::Serialize;
@@ -30,8 +29,8 @@ pub(crate) struct GenesisOptions {
     /// How ballots of one kind are decided; may be repeated
     #[arg(long, value_name = "KIND=RULE", value_parser = parse_rule_for)]
     rule_for: Vec<(BallotKind, Rule)>,
-    /// The first version of the rules; use 1 only if a member's program supports no later one
-    #[arg(long, default_value_t = ListState::SUPPORTED_RULES, value_name = "VERSION")]
+    /// The first version of the rules: 4 if every node, bank and verifier has comity 0.5.0 or later
+    #[arg(long, default_value_t = 3, value_name = "VERSION")]
     rules_version: u32,
     /// After how many days a delisting by the proposer is adopted unless all others vote to keep the entry
     #[arg(long, default_value_t = 60, value_name = "DAYS")]

@@ -21,6 +21,7 @@ mod motions;
 mod named;
 mod order;
 mod pace;
+mod raising;
 mod set_attention;
 mod set_corrections;
 mod set_entries;

@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::list::{BallotId, BallotState, EntryId, EntryStatus, ListState, Motion};
+use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::rule::BallotKind;
@@ -81,6 +81,7 @@ pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
         };
         // Of two events at one list time, the later one comes first.
         if let EntryStatus::Delisted { ground, at } = entry.status {
+            let at = Delisting::of(list, &entry.id).map_or(at, |last| last.at);
             add(if ground.annuls() { NewsKind::Annulled } else { NewsKind::Delisted }, None, at);
         }
         add(NewsKind::Listed, Some(entry.proposer), entry.listed_at);

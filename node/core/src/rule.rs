@@ -17,7 +17,7 @@ pub use self::silence::Silence;
 use crate::violation::{FieldProblem, Violations};
 
 /// The newest version of the rules that this software supports.
-pub(crate) const SUPPORTED_VERSION: u32 = 3;
+pub(crate) const SUPPORTED_VERSION: u32 = 4;
 
 /// How a ballot is decided.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -28,6 +28,7 @@ use crate::list::{
 };
 use crate::marking::Tier;
 use crate::member::MemberId;
+use crate::proposal::PublicPart;
 use crate::record::{RecordId, RecordKind};
 use crate::rule::{Rule, Rules};
 use crate::timestamp::Timestamp;
@@ -106,7 +107,7 @@ impl Federation {
             motion,
             public_part: text.digest(),
             commitments: vec![Hex32(crate::sha256(b"the rest"))],
-            text_version: None,
+            text_version: PublicPart::from_json(&text.bytes).ok().and_then(|it| it.document_version().declared()),
         })
     }
 

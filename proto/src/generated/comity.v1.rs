@@ -228,6 +228,7 @@ pub struct Caution {
     /// OTHER_BALLOT_OPEN (ballot, proposer, motion), MEASURE_ATTACHED (measure) or MEASURE_REQUESTED (approval).
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
+    /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
@@ -4709,6 +4710,9 @@ pub struct TableMotionRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// A raise of the rules to version 4 is refused unless this names each active recipient whose node is too old.
+    #[prost(string, repeated, tag = "4")]
+    pub leave_behind: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AcknowledgeBallotRequest {

@@ -35,6 +35,7 @@ pub(crate) struct Entry {
     /// The digests of the listing's text and of every amendment.
     texts: Vec<Hex32>,
     gone: bool,
+    annulled: bool,
     into: Option<EntryId>,
     /// The member, the id, and whether the measure has ended.
     measures: Vec<(MemberId, String, bool)>,
@@ -73,9 +74,10 @@ pub(crate) struct Model {
 }
 
 /// What a motion is about. Only one ballot about the same subject can be open.
-fn subject(motion: &Motion) -> String {
+fn subject(motion: &Motion, version: u32) -> String {
     match (motion, motion.entry(), motion.target()) {
         (Motion::ReplaceKeys { target, .. }, ..) => format!("keys of {target}"),
+        (_, Some(entry), _) if version >= 4 && motion.annuls() => format!("annulment of {entry}"),
         (_, Some(entry), _) => format!("entry {entry}"),
         (_, _, Some(target)) => format!("member {target}"),
         (Motion::List { proposal }, ..) => format!("proposal {proposal}"),
@@ -142,7 +144,7 @@ impl Model {
         self.entry(entry).is_some_and(|entry| {
             let had = entry.measures.iter().any(|(whose, _, _)| *whose != by);
             let ended = had && entry.measures.iter().all(|(_, _, ended)| *ended);
-            entry.proposer == by || ended
+            entry.proposer == by || ended && !entry.gone
         })
     }
 
@@ -391,7 +393,7 @@ impl Model {
         let ballot = self.ballot_mut(id).clone();
         let still_reverse = !matches!(ballot.decided_by, DecidedBy::Reverse { .. })
             || self.is_for_reverse(&ballot.motion, ballot.proposer);
-        if !self.can_be_done(&ballot.motion) || !still_reverse {
+        if !self.can_be_done(&ballot.motion, ballot.version) || !still_reverse {
             return self.finish(id, End::Moot);
         }
         self.finish(id, End::Adopted);
@@ -405,6 +407,11 @@ impl Model {
                 if ground.annuls() {
                     let (texts, leaf) = (self.texts_of(entry), self.leaf);
                     self.erased.extend(texts.into_iter().map(|text| (text, leaf)));
+                    self.entry_mut(entry).annulled = true;
+                    let others = self.ballots.iter().filter(|it| it.is_open() && it.motion.entry() == Some(entry));
+                    Vec::from_iter(others.map(|it| it.id)).into_iter().for_each(|other| self.finish(other, End::Moot));
+                } else {
+                    self.entry_mut(entry).texts.push(ballot.text);
                 }
             }
             Motion::Merge { entry, into } => {
@@ -457,6 +464,7 @@ impl Model {
             proposer: ballot.proposer,
             texts: vec![ballot.text],
             gone: false,
+            annulled: false,
             into: None,
             measures: Vec::new(),
         });

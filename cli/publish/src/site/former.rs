@@ -37,7 +37,7 @@ pub(crate) struct FormerPage<'a> {
 impl<'a> FormerPage<'a> {
     pub(crate) fn new(site: &Site<'a>, frame: Frame<'a>, entry: &'a PublicEntry) -> Self {
         let (language, words) = (frame.language, frame.words);
-        let left = entry.history.iter().rev().find(|(_, publication)| match &publication.event {
+        let left = entry.history.iter().find(|(_, publication)| match &publication.event {
             PublishedEvent::Delisted { .. } => true,
             PublishedEvent::Merged { entry: gone, .. } => *gone == entry.id,
             _ => false,

@@ -9,6 +9,7 @@ mod entry_page;
 mod folder;
 mod followthemoney;
 mod forged;
+mod fourth_rules;
 mod full_disk;
 mod hostile;
 mod independent;

@@ -164,6 +164,9 @@ fn refused(dir: &Path, error: &PublishError) -> NotPublished {
         PublishError::Edited(_) | PublishError::Pages { .. } => {
             (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
         }
+        PublishError::EditionTooOld(_) => {
+            (Exit::Usage, format!("repeat the command with --edition {}", Edition::NEWEST.number()))
+        }
         PublishError::SiteInOlderEdition(_) => (Exit::Usage, for_older_readers()),
         PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
         _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),

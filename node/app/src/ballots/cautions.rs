@@ -29,6 +29,7 @@ impl Ballots {
             return Ok(Vec::new());
         }
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
+        found.extend(self.supported_by(action).iter().flat_map(|motion| self.cautions_of_raise(motion)));
         let part = if let CommandAction::Table { proposal, amends, .. } = action {
             if let Some(entry) = amends {
                 found.extend(self.outdated_base(*proposal, entry).await?);
@@ -52,7 +53,11 @@ impl Ballots {
     pub async fn cautions_of_ballot(&self, reader: &SpiffeId, view: &BallotView) -> Result<Vec<Attention>, AppError> {
         let part = PublicPart::from_json(&view.text).ok().filter(|_| view.ballot.is_open());
         let supported = part.as_ref().map(|part| (view.ballot.motion.clone(), part));
-        Ok(self.undone_by(reader, &[supported]).await?.concat())
+        let mut found = self.undone_by(reader, &[supported]).await?.concat();
+        if view.ballot.is_open() {
+            found.extend(self.cautions_of_raise(&view.ballot.motion));
+        }
+        Ok(found)
     }
 
     /// The cautions of each command, in the same order.

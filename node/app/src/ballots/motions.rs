@@ -26,7 +26,14 @@ impl Ballots {
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
         Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
-        self.consensus.read(|list| list.enactable(&motion))?;
+        self.consensus.read(|list| match list.enactable(&motion) {
+            Err(Refusal::EntryOffTheList { entry, status }) if motion.annuls() && list.is_only_delisted(&entry) => {
+                let status =
+                    format!("{status}, and can be annulled once the members have raised the rules to version 4");
+                Err(Refusal::EntryOffTheList { entry, status })
+            }
+            checked => checked,
+        })?;
         self.ensure_way_is_free(&motion)?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()

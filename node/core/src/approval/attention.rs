@@ -126,6 +126,14 @@ crate::code::codes! {
              have raised the rules to version {needed}. Partners with older nodes do not get it"
         )]
         NeedsRules = "NEEDS_RULES" { needed: u32 },
+        #[error(
+            "these recipients have not upgraded: {}. Until they do, they learn of no suspension or expulsion, and go on \
+             releasing to such members",
+            Vec::from_iter(.parties.iter().map(MemberId::as_str)).join(", ")
+        )]
+        RecipientsBehind = "RECIPIENTS_BEHIND" { parties: Vec<MemberId> },
+        #[error("banks and all others who verify or screen the list will need comity {program} or later")]
+        ReadersMustUpgrade = "READERS_MUST_UPGRADE" { program: String },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

@@ -6,7 +6,7 @@
 //! Signed commands alone do not show that a ballot was adopted: it may have been rejected, or signed with a stolen key and never submitted.
 //! So a majority of the nodes must have cosigned a log that has these publications.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::export::authority::Proof;
 use crate::export::entries::PublicList;
@@ -19,17 +19,17 @@ use crate::list::{
 };
 
 /// The leaves of the public log after the first `agreed` ones that annul entries among those, and the leaves that are needed to check them:
-/// the merges that lead to them, and changes of members, keys and rules. In order.
+/// the merges and delistings that lead to them, and changes of members, keys and rules. In order.
 pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
     let read = |leaf| Some((leaf, Publication::from_bytes(state.publication(leaf)?).ok()?));
     let later: Vec<(u64, Publication)> = (agreed..state.public_log().size()).filter_map(read).collect();
-    let mut annulled: BTreeMap<&EntryId, &Decided> = BTreeMap::new();
+    let (mut annulled, mut by_measures) = (BTreeSet::new(), BTreeSet::new());
     for (_, publication) in &later {
         if let (PublishedEvent::Delisted { entry, ground }, Authority::Ballot(decided)) =
             (&publication.event, &publication.by)
-            && ground.annuls()
         {
-            annulled.insert(entry, decided);
+            annulled.extend(ground.annuls().then_some(entry));
+            by_measures.extend(depends_on_measures(state, entry, decided).then_some(entry));
         }
     }
     if annulled.is_empty() {
@@ -37,18 +37,18 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
     }
     let agreed_entries = state.entries_after(None).filter(|entry| entry.public_leaf < agreed);
     let of_agreed_entries: BTreeSet<&EntryId> = agreed_entries.map(|entry| after_merges(state, &entry.id)).collect();
-    annulled.retain(|entry, _| of_agreed_entries.contains(entry));
+    annulled.retain(|entry| of_agreed_entries.contains(entry));
 
     // From the newest to the oldest, because a leaf is needed only for later ones.
     let (mut leaves, mut changed_keys) = (Vec::new(), BTreeSet::new());
     for (leaf, Publication { event, .. }) in later.iter().rev() {
-        let annulment = event.entry().and_then(|entry| annulled.get_key_value(after_merges(state, entry)));
+        let annulment = event.entry().and_then(|entry| annulled.get(after_merges(state, entry)));
         let is_needed = match event {
             PublishedEvent::Listed { .. } | PublishedEvent::Merged { .. } | PublishedEvent::Delisted { .. } => {
                 annulment.is_some()
             }
             PublishedEvent::MeasureAttached { .. } | PublishedEvent::MeasureEnded { .. } => {
-                annulment.is_some_and(|(entry, decided)| depends_on_measures(state, entry, decided))
+                annulment.is_some_and(|entry| by_measures.contains(entry))
             }
             PublishedEvent::Amended { .. } | PublishedEvent::Reviewed { .. } => false,
             // A change of keys repeats the member's address.

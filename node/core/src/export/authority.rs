@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::canonical::Hex32;
 use crate::dsse::PublicKey;
-use crate::export::entries::PublicList;
+use crate::export::entries::{PublicList, PublishedStatus};
 use crate::export::format::{ExportedPublication, ExportedText};
 use crate::export::public_roster::PublicRoster;
 use crate::list::{
@@ -31,7 +31,12 @@ impl Proof<'_> {
             Authority::Member(consent) => self.by_member(&publication.event, consent, &exported.evidence),
             Authority::Ballot(decided) => {
                 let motion = self.by_ballot(&publication.event, decided, &exported.evidence)?;
-                check_text(exported.text.as_ref(), decided, &motion)
+                match &exported.text {
+                    Some(text) => check_text(text, decided, &motion),
+                    // Whether it may be missing is checked at the end.
+                    None if publication.event.has_text_of_subject() => Ok(()),
+                    None => Err("its statement is missing".into()),
+                }
             }
         }
     }
@@ -207,6 +212,9 @@ impl Proof<'_> {
         if !self.roster.decision_keys(table.member).iter().any(signed) {
             return Err(format!("the tabling is not signed with a decision key of {}", table.member));
         }
+        if checked.command().needs_rules().0 > decided.rules_version {
+            return Err(format!("version {} of the rules did not know what was tabled", decided.rules_version));
+        }
         Ok(table.motion.clone())
     }
 
@@ -278,10 +286,10 @@ impl Proof<'_> {
 
     fn is_for_reverse_silence(&self, event: &PublishedEvent, decided: &Decided) -> bool {
         matches!(event, PublishedEvent::Delisted { .. })
-            && event
-                .entry()
-                .and_then(|id| self.list.get(id))
-                .is_some_and(|entry| entry.proposer == decided.proposer || entry.all_measures_ended(decided.proposer))
+            && event.entry().and_then(|id| self.list.get(id)).is_some_and(|entry| {
+                entry.proposer == decided.proposer
+                    || entry.status == PublishedStatus::Listed && entry.all_measures_ended(decided.proposer)
+            })
     }
 }
 
@@ -297,12 +305,7 @@ fn somebody_agreed(decided: &Decided, electorate: &BTreeSet<MemberId>, consents:
             && (alone || others.any(|member| !absent.contains(member)))
 }
 
-fn check_text(text: Option<&ExportedText>, decided: &Decided, motion: &Motion) -> Result<(), String> {
-    let Some(text) = text else {
-        // Whether the text may be missing is checked at the end: only the text of an annulled entry may.
-        let may_go = motion.has_subject() || matches!(motion, Motion::Merge { .. });
-        return if may_go { Ok(()) } else { Err("its statement is missing".into()) };
-    };
+fn check_text(text: &ExportedText, decided: &Decided, motion: &Motion) -> Result<(), String> {
     if public_part_digest(text.salt, text.text.as_bytes()) != decided.public_part {
         return Err("the text is not the one that was agreed".into());
     }

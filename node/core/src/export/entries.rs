@@ -17,8 +17,15 @@ pub enum PublishedStatus {
     Listed,
     Delisted(Ground),
     Merged(EntryId),
-    /// It is listed at the agreed position, and was annulled since. Too few nodes have cosigned that.
+    /// It is listed or delisted at the agreed position, and was annulled since. Too few nodes have cosigned that.
     Withheld,
+}
+
+impl PublishedStatus {
+    /// Whether it was delisted, and not annulled.
+    fn is_only_delisted(&self) -> bool {
+        matches!(self, Self::Delisted(ground) if !ground.annuls())
+    }
 }
 
 /// An entry according to the public log.
@@ -104,7 +111,7 @@ impl PublicList {
     }
 
     /// Applies the next publication. Time must not go back, the numbers of a year must have no gaps, a ballot is published only once, and
-    /// entries that are off the list do not change.
+    /// entries that are off the list do not change, except by an annulment.
     ///
     /// # Errors
     /// Why the publication does not follow from the earlier ones.
@@ -127,7 +134,12 @@ impl PublicList {
             PublishedEvent::Listed { entry } => self.listed(entry, publication, part.clone())?,
             PublishedEvent::Amended { entry } => self.on_the_list(entry)?.public_part = part.clone(),
             PublishedEvent::Delisted { entry, ground } => {
-                self.on_the_list(entry)?.status = PublishedStatus::Delisted(*ground);
+                let may_follow = matches!(&publication.by, Authority::Ballot(it) if it.rules_version >= 4);
+                let status = PublishedStatus::Delisted(*ground);
+                match self.entries.get_mut(entry).filter(|it| it.status.is_only_delisted()) {
+                    Some(former) if may_follow && ground.annuls() => former.status = status,
+                    _ => self.on_the_list(entry)?.status = status,
+                }
                 if ground.annuls() {
                     self.forget(entry);
                 }
@@ -176,10 +188,10 @@ impl PublicList {
         *last = id.number().saturating_sub(1).max(*last);
     }
 
-    /// Marks the listed entries that were annulled after this position.
+    /// Marks the entries that were annulled after this position.
     pub(super) fn withhold(&mut self, is_annulled: impl Fn(&EntryId) -> bool) {
         for entry in self.entries.values_mut() {
-            if entry.status == PublishedStatus::Listed && is_annulled(&entry.id) {
+            if (entry.status == PublishedStatus::Listed || entry.status.is_only_delisted()) && is_annulled(&entry.id) {
                 entry.status = PublishedStatus::Withheld;
             }
         }

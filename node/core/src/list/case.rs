@@ -8,6 +8,7 @@ use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Ground, Motion};
 use crate::list::entry::EntryStatus;
 use crate::list::entry_id::EntryId;
+use crate::list::publication::{Publication, PublishedEvent};
 use crate::list::state::ListState;
 use crate::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
@@ -90,7 +91,7 @@ pub fn origins(list: &ListState, entry: &EntryId) -> (BTreeSet<EntryId>, BTreeSe
     (entries, proposals)
 }
 
-/// The members' decision to take an entry off the list.
+/// The members' decision to take an entry off the list, or their later one to annul it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Delisting {
     pub entry: EntryId,
@@ -106,7 +107,11 @@ impl Delisting {
             match &entry.status {
                 EntryStatus::Listed => return None,
                 EntryStatus::Merged { into, .. } => entry = list.entry(into)?,
-                &EntryStatus::Delisted { ground, at } => return Some(Self { entry: entry.id.clone(), ground, at }),
+                &EntryStatus::Delisted { ground, at } => {
+                    let is_delisting = |it: &Publication| matches!(it.event, PublishedEvent::Delisted { .. });
+                    let annulment = ground.annuls().then(|| list.publications_of(entry).rfind(is_delisting)).flatten();
+                    return Some(Self { entry: entry.id.clone(), ground, at: annulment.map_or(at, |it| it.list_time) });
+                }
             }
         }
     }

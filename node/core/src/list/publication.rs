@@ -25,7 +25,7 @@ pub enum PublishedEvent {
     Listed { entry: EntryId },
     /// An entry got a new text.
     Amended { entry: EntryId },
-    /// An entry left the list.
+    /// An entry left the list, or was annulled after it had.
     Delisted { entry: EntryId, ground: Ground },
     /// An entry was merged into another, which has its measures from now on.
     Merged {
@@ -245,5 +245,6 @@ impl PublishedEvent {
     /// annulment stays.
     pub fn has_text_of_subject(&self) -> bool {
         matches!(self, Self::Listed { .. } | Self::Amended { .. } | Self::Merged { .. })
+            || matches!(self, Self::Delisted { ground, .. } if !ground.annuls())
     }
 }

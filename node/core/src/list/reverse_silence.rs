@@ -1,5 +1,5 @@
 //! Reverse silence: a delisting that is adopted unless the others vote against it. The entry's proposer can table it. Any member can, once
-//! all measures on the entry have ended.
+//! all measures on a listed entry have ended.
 //!
 //! Version 1 of the rules: the entry leaves the list at the end of the period, unless all other members of the electorate voted `no`.
 //!

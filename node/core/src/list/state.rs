@@ -75,6 +75,7 @@ pub struct Accepted {
 pub(crate) enum Matter {
     Proposal(RecordId),
     Entry(EntryId),
+    Annulment(EntryId),
     Member(MemberId),
     Keys(MemberId),
     Rule(BallotKind),
@@ -82,8 +83,15 @@ pub(crate) enum Matter {
 }
 
 impl Matter {
-    pub(crate) fn of(motion: &Motion) -> Self {
+    /// All that are about an entry.
+    pub(crate) fn on_entry(entry: &EntryId) -> [Self; 2] {
+        [Self::Entry(entry.clone()), Self::Annulment(entry.clone())]
+    }
+
+    /// `version` is that of the rules at the tabling.
+    pub(crate) fn of(motion: &Motion, version: u32) -> Self {
         match motion {
+            Motion::Delist { entry, ground } if ground.annuls() && version >= 4 => Self::Annulment(entry.clone()),
             Motion::List { proposal } => Self::Proposal(*proposal),
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } | Motion::Merge { entry, .. } => {
                 Self::Entry(entry.clone())
@@ -95,6 +103,13 @@ impl Matter {
             Motion::ChangeRule { kind, .. } => Self::Rule(*kind),
             Motion::RaiseVersion { .. } => Self::Version,
         }
+    }
+}
+
+impl Motion {
+    /// Whether an open ballot on it, tabled under one version of the rules, keeps another motion from being tabled.
+    pub fn is_in_way_of(&self, tabled_under: u32, new: &Self, in_force: u32) -> bool {
+        Matter::of(self, tabled_under) == Matter::of(new, in_force)
     }
 }
 
@@ -270,7 +285,12 @@ impl ListState {
 
     /// The open ballot that keeps a motion from being tabled, because it is about the same matter.
     pub fn ballot_in_the_way(&self, motion: &Motion) -> Option<&Ballot> {
-        self.ballots.get(self.matters.get(&Matter::of(motion))?)
+        self.ballots.get(self.matters.get(&Matter::of(motion, self.rules_version))?)
+    }
+
+    /// The open ballots that would change an entry.
+    pub(crate) fn open_on(&self, entry: &EntryId) -> Vec<BallotId> {
+        Matter::on_entry(entry).iter().filter_map(|matter| self.matters.get(matter)).copied().collect()
     }
 
     /// The next instant, in list time, at which time alone changes a ballot.
@@ -292,6 +312,12 @@ impl ListState {
         }
         let status = self.entries.get(at).map(|entry| &entry.status);
         matches!(status, Some(EntryStatus::Delisted { ground, .. }) if ground.annuls())
+    }
+
+    /// Whether an entry was delisted, and not annulled.
+    pub fn is_only_delisted(&self, id: &EntryId) -> bool {
+        let status = self.entries.get(id).map(|entry| &entry.status);
+        matches!(status, Some(EntryStatus::Delisted { ground, .. }) if !ground.annuls())
     }
 
     /// Entries in the order of their numbers, beginning after `after`, whatever their status.
@@ -332,6 +358,11 @@ impl ListState {
     /// The exact bytes of a leaf of the public log.
     pub fn publication(&self, leaf: u64) -> Option<&[u8]> {
         usize::try_from(leaf).ok().and_then(|n| self.publications.get(n)).map(|(_, bytes)| bytes.as_ref())
+    }
+
+    /// The publications about an entry, the oldest first.
+    pub(crate) fn publications_of(&self, entry: &Entry) -> impl DoubleEndedIterator<Item = Publication> {
+        entry.history.iter().filter_map(|leaf| Publication::from_bytes(self.publication(*leaf)?).ok())
     }
 
     /// The leaf of the command log that caused a publication.
@@ -423,7 +454,7 @@ impl ListState {
             if let Motion::Amend { proposal, .. } = ballot.motion {
                 self.open_amendments.insert((proposal, number), id);
             }
-            self.matters.insert(Matter::of(&ballot.motion), id);
+            self.matters.insert(Matter::of(&ballot.motion, ballot.rules_version), id);
         }
         self.digests.insert(ballot.public_part);
         self.tabled.push(id);

@@ -1,5 +1,6 @@
 //! What every node must refuse alike, and that what it accepts is what the members said.
 
+mod annulments;
 mod attempts;
 mod consequences;
 mod contact;

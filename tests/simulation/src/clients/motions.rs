@@ -49,6 +49,11 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
             Motion::ChangeRule { kind: *random.pick(&kinds[usize::from(keeps_list_rule)..])?, rule: rule(random) }
         }
         (40..62, ..) if changes_membership => return roster(world, machine, member, list),
+        // Any entry, so also a former one.
+        (62..72, ..) if list.rules_version() >= 4 && list.entry_count() > 0 => {
+            let entry = random.pick(&Vec::from_iter(list.entries_after(None)))?.id.clone();
+            Motion::Delist { entry, ground: Ground::CourtAnnulment }
+        }
         _ => Motion::List { proposal },
     })
 }

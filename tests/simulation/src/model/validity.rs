@@ -54,10 +54,13 @@ impl Model {
                 c.time.as_micros() - last.as_micros() >= 60_000_000 || self.version >= 2 && ahead && c.time < last
             }),
             Command::Table(c) => {
-                let open = self.ballots.iter().any(|b| b.is_open() && subject(&b.motion) == subject(&c.motion));
+                let open = self
+                    .ballots
+                    .iter()
+                    .any(|b| b.is_open() && subject(&b.motion, b.version) == subject(&c.motion, self.version));
                 let own = c.motion.proposal().is_none_or(|proposal| proposal.originator() == by);
                 let new_text = self.ballots.iter().all(|ballot| ballot.text != c.public_part);
-                !open && own && new_text && self.can_be_done(&c.motion) && c.motion.excluded() != Some(by)
+                !open && own && new_text && self.can_be_done(&c.motion, self.version) && c.motion.excluded() != Some(by)
             }
             Command::Withdraw(c) => self.ballot(c.ballot).is_some_and(|b| b.is_open() && b.proposer == by),
             Command::AttachMeasure(c) => {
@@ -88,12 +91,15 @@ impl Model {
     }
 
     /// Whether a motion, adopted now, could be carried out.
-    pub(super) fn can_be_done(&self, motion: &Motion) -> bool {
+    pub(super) fn can_be_done(&self, motion: &Motion, tabled_under: u32) -> bool {
         if motion.proposal().is_some_and(|proposal| self.adopted.contains(&proposal)) {
             return false;
         }
         match motion {
             Motion::List { .. } => true,
+            Motion::Delist { entry, ground } if ground.annuls() && tabled_under >= 4 => {
+                self.entry(entry).is_some_and(|entry| entry.into.is_none() && !entry.annulled)
+            }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
             Motion::Merge { entry, into } => entry != into && self.is_listed(entry) && self.is_listed(into),
             Motion::Suspend { target } => self.is(*target, |status| status == MemberStatus::Active),
@@ -112,10 +118,10 @@ impl Model {
                 }) && keys.into_iter().all(|key| self.is_fresh(key))
             }
             Motion::ChangeRule { kind, rule } => self.rules.of(*kind) != *rule,
-            // Every simulated node supports version 3 and no later one, and says so when it attests.
+            // Every simulated node supports version 4 and no later one, and says so when it attests.
             Motion::RaiseVersion { version } => {
                 let mut voters = self.roster.iter().filter(|party| party.is_voter());
-                *version == self.version + 1 && *version <= 3 && voters.all(|party| party.attested.is_some())
+                *version == self.version + 1 && *version <= 4 && voters.all(|party| party.attested.is_some())
             }
         }
     }

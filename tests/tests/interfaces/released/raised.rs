@@ -1,4 +1,4 @@
-//! Raises the rules from version 1 to 2 while some nodes and people have a released version.
+//! Raises the rules while some nodes and people have a released version.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,9 +8,10 @@ use std::process::{Command, Stdio};
 use comity_cli::Exit;
 use comity_core::Role::Operator;
 use comity_core::Timestamp;
-use comity_core::list::ListState;
+use comity_demo::federation::NodeProgram;
 use comity_testkit::wait_until;
 use comity_tests::commands::attest_support;
+use comity_tests::federation::plan;
 use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _};
@@ -100,7 +101,7 @@ async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
         let (taken, said) = verified_by(&old.comity, &export, &setup.file_at("genesis.json").display().to_string());
         assert!(taken, "{said}");
 
-        if release.rules_version() == ListState::SUPPORTED_RULES {
+        if release.rules_version() > 2 {
             continue;
         }
         // They prevent the next raise.
@@ -108,6 +109,39 @@ async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
         let raise = ["member", "raise-version", &next, "--statement", "Two nodes cannot follow it."];
         setup.refused(Exit::Conflict, "CA", Operator, &raise, &["2 members: DE, FR.", "RULES_VERSION"]).await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
+async fn a_federation_under_version_three_upgrades_names_its_old_recipient_and_annuls_a_former_entry() {
+    let (old, mut plan) = (Programs::unpack(&Release::named("22a40dc0")), plan(&LEFT, "unanimity").unwrap());
+    (plan.rules_version, plan.recipients) = (3, ["OPCW".parse().unwrap()].into());
+    let mut setup = Setup::run_by(&plan, NodeProgram { program: old.node.clone(), arguments: Vec::new() });
+    setup.federation.start(PATIENCE).await.unwrap();
+    let entry = setup.listed("FR", &LEFT, "ORLANTE, Mira").await;
+    carried(&setup, &["list", "delist", &entry, "--ground", "other", "--statement", "ORLANTE left."], &LEFT).await;
+    let raise = ["member", "raise-version", "4", "--statement", "All can follow it.", "--leave-behind", "OPCW"];
+    for member in ["CA", "FR", "AU"] {
+        setup.refused(Exit::Conflict, "CA", Operator, &raise, &["cannot follow it yet"]).await;
+        let host = setup.host_of(member);
+        setup.federation.set_program(host, todays());
+        restart(&mut setup, member).await;
+        attest_support(&setup.federation, &setup.federation.hosts[host], 4, in_minutes(3)).await.unwrap();
+    }
+    setup.agreed("CA").await;
+    let annul = ["list", "delist", &entry, "--ground", "court_annulment", "--statement", "A court has decided."];
+    setup.refused(Exit::Conflict, "CA", Operator, &annul, &["raised the rules to version 4"]).await;
+    setup.refused(Exit::Conflict, "CA", Operator, &raise[..5], &["--leave-behind OPCW"]).await;
+    let ballot = setup.moved("CA", &raise).await;
+    let cautions = setup.ballot("FR", &ballot, |_| true).await["cautions"].to_string();
+    assert!(cautions.contains("OPCW") && cautions.contains("0.5.0"), "{cautions}");
+    for member in LEFT {
+        setup.vote(member, &ballot).await;
+    }
+    setup.ballot("CA", &ballot, |ballot| ballot["state"] == "adopted").await;
+    carried(&setup, &annul, &LEFT).await;
+    setup.verified("FR").await;
+    assert!(!fs::read_to_string(setup.export("FR", "after.json", &["--commands"]).await).unwrap().contains("ORLANTE"));
 }
 
 fn releases_with(newest_rules: impl Fn(u32) -> bool) -> Vec<Release> {

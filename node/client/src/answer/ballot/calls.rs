@@ -1,5 +1,6 @@
 //! The calls of `BallotService`. Votes, holds, objections and withdrawals are in `BallotAction`.
 
+use comity_core::MemberId;
 use comity_core::canonical;
 use comity_core::list::{Acknowledge, BallotId, Command, CommandId, Motion};
 use comity_proto::v1;
@@ -74,10 +75,17 @@ impl Ballot {
         full_page(size, token, |size, token| list_ballots(node, filter, With::Nothing, size, token)).await
     }
 
-    /// Requests approval for tabling a motion that has no proposal. The statement is published.
-    pub async fn table_motion(node: &Node, motion: &Motion, statement: &str) -> Result<Approval, CallError> {
+    /// Requests approval for tabling a motion that has no proposal. The statement is published. `leave_behind` are the
+    /// recipients that need not be able to follow a raise of the rules.
+    pub async fn table_motion(
+        node: &Node,
+        motion: &Motion,
+        statement: &str,
+        leave_behind: &[MemberId],
+    ) -> Result<Approval, CallError> {
         let request = v1::TableMotionRequest {
             motion_json: canonical::to_vec(motion),
+            leave_behind: leave_behind.iter().map(ToString::to_string).collect(),
             statement: statement.to_owned(),
             request_id: node.request_id(),
         };

@@ -1,11 +1,11 @@
 //! An item of a set in words: its name, why it needs attention, and its result.
 
 use comity_client::Coded;
-use comity_client::answer::{Ballot, CaseOutline, ItemState, SetItem};
-use comity_core::RecordId;
+use comity_client::answer::{Ballot, CaseOutline, ItemState, ListStatus, SetItem};
 use comity_core::approval::Attention;
-use comity_core::list::{BallotId, CaseId, EntryId};
+use comity_core::list::{BallotId, CaseId, EntryId, Ground, Motion};
 use comity_core::outcome::Outcome;
+use comity_core::{MemberId, RecordId};
 
 use super::outcome;
 use crate::case::incident_cell;
@@ -68,6 +68,13 @@ texts! { struct Words {
         "Il comporte des dates de liens, des rôles, des attributions, des événements ou des langues. Les États \
         doivent d’abord adopter la version {} des règles. Les partenaires dont le nœud est plus ancien ne le \
         reçoivent pas.";
+    behind: "Some recipients have not upgraded", "Certains destinataires n’ont pas effectué la mise à niveau";
+    until_upgrade: "{}. Until they do, they learn of no suspension or expulsion, and go on sharing with such \
+        states.",
+        "{}. D’ici là, ils ignorent toute suspension ou exclusion et continuent de partager avec les États \
+        concernés.";
+    readers: "Banks and all others who verify or screen the list must upgrade",
+        "Les banques et tous ceux qui vérifient ou utilisent la liste doivent effectuer une mise à niveau";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -157,6 +164,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::OtherSpelling { .. }) => words.other_spelling,
         Some(Attention::OutdatedTranslation { .. }) => words.outdated,
         Some(Attention::NeedsRules { .. }) => words.needs_rules,
+        Some(Attention::RecipientsBehind { .. }) => words.behind,
+        Some(Attention::ReadersMustUpgrade { .. }) => words.readers,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -171,6 +180,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
 
 /// What there is to say beyond the [`kind`].
 pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option<Cell> {
+    let named = |all: &[MemberId]| Vec::from_iter(all.iter().map(|it| language.member(it.as_str()))).join(", ");
     Some(match &attention.code {
         Some(Attention::ListedAlready { entry, name }) => {
             Cell::link(format!("{entry} ({name})"), format!("/list/{entry}"))
@@ -197,9 +207,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             Cell::link(fill(Words::of(language).make_way, &arguments), format!("/ballots/{ballot}"))
         }
         Some(Attention::MeasureAttached { measure: text } | Attention::OwnMeasure { legal_act: text }) => text.into(),
-        Some(Attention::MeasuresOfOthers { members }) => {
-            Vec::from_iter(members.iter().map(|it| language.member(it.as_str()))).join(", ").into()
-        }
+        Some(Attention::MeasuresOfOthers { members }) => named(members).into(),
         Some(Attention::KeptBefore { ballot }) => {
             Cell::link(Words::of(language).see_ballot, format!("/ballots/{ballot}"))
         }
@@ -209,6 +217,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::OutdatedTranslation { language: code }) => language.term("language", code).into(),
         Some(Attention::NeedsRules { needed }) => fill(Words::of(language).raise, &[&needed.to_string()]).into(),
+        Some(Attention::RecipientsBehind { parties }) => {
+            fill(Words::of(language).until_upgrade, &[&named(parties)]).into()
+        }
+        Some(Attention::ReadersMustUpgrade { program }) => format!("comity {program}").into(),
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))
@@ -299,15 +311,26 @@ pub(crate) fn cautions(language: Language, found: &[Coded<Attention>]) -> Vec<Ce
     found.iter().map(cell).collect()
 }
 
-/// The open ballot on an entry, as a caution for whoever wants to table another one.
-pub(in crate::pages) async fn ballot_in_the_way(visit: &Visit, entry: &EntryId) -> Result<Option<Cell>, Problem> {
+/// The open ballot that keeps a motion on an entry from being tabled, as a caution. `annuls` is about that motion.
+pub(in crate::pages) async fn ballot_in_the_way(
+    visit: &Visit,
+    entry: &EntryId,
+    annuls: bool,
+) -> Result<Option<Cell>, Problem> {
     let case = CaseOutline::get(visit.node(), &CaseId::Entry(entry.clone())).await?.unwrap_or_default();
-    let Some(open) = case.ballots.iter().find(|it| it.is_open() && it.entry.as_ref() == Some(entry)) else {
-        return Ok(None);
-    };
-    let motion = Box::new(Ballot::get(visit.node(), open.id).await?.tabled(visit.node())?.motion().clone());
-    let code = Some(Attention::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
-    Ok(cautions(visit.language, &[Coded { code, english: String::new() }]).pop())
+    for open in case.ballots.iter().filter(|it| it.is_open() && it.entry.as_ref() == Some(entry)) {
+        let ballot = Ballot::get(visit.node(), open.id).await?;
+        let motion = Box::new(ballot.tabled(visit.node())?.motion().clone());
+        let new = Motion::Delist {
+            entry: entry.clone(),
+            ground: if annuls { Ground::CourtAnnulment } else { Ground::Other },
+        };
+        if motion.is_in_way_of(ballot.rules_version, &new, ListStatus::get(visit.node()).await?.rules_version) {
+            let code = Some(Attention::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
+            return Ok(cautions(visit.language, &[Coded { code, english: String::new() }]).pop());
+        }
+    }
+    Ok(None)
 }
 
 /// Its status, with what it did or why it was not done. `has_ended` is about the set.

@@ -1,6 +1,6 @@
-//! Proposes to delist an entry. This also answers a waiting request for it.
+//! Proposes to delist or annul an entry. This also answers a waiting request for it.
 
-use comity_client::answer::Ballot;
+use comity_client::answer::{Ballot, ListStatus};
 use comity_core::Role;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 
@@ -24,6 +24,15 @@ texts! { struct Words {
     write: "Enter the statement of reasons. All states will read it.", "Saisissez les motifs. Tous les États les liront.";
     sentence: "no state receives it until a second person in your ministry has approved it. You can then withdraw it until it is decided, but the other states will have read it.", "aucun État ne la reçoit avant son approbation par une seconde personne de votre ministère. Vous pourrez ensuite la retirer tant que la décision n’est pas prise, mais les autres États l’auront lue.";
     send: "Request approval", "Demander l’approbation";
+    annul_title: "Propose to annul the listing of {}", "Proposer l’annulation de l’inscription de {}";
+    annul_intro: "This entry has left the list, but its text is still published. An annulment erases that text and \
+        the reasons for the delisting. The states decide on it by ballot.",
+        "Cette inscription a été radiée, mais son texte reste publié. L’annulation efface ce texte ainsi que les \
+        motifs de la radiation. Les États se prononcent par un scrutin.";
+    annul_ground: "On what ground should the listing be annulled?",
+        "Pour quel motif l’inscription doit-elle être annulée ?";
+    needs_rules: "A former entry can be annulled once the states have adopted version 4 of the rules.",
+        "Une inscription radiée ne peut être annulée qu’après l’adoption de la version 4 des règles par les États.";
 } }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -32,23 +41,39 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let title = fill(words.title, &[&name(&entry)]);
-    if let Some(ballot) = ballot_in_the_way(visit, &entry.id).await? {
+    let [title, intro, question] = match entry.is_listed() {
+        true => [words.title, words.intro, words.ground],
+        false => [words.annul_title, words.annul_intro, words.annul_ground],
+    };
+    let (title, mut grounds, mut cautions) = (fill(title, &[&name(&entry)]), Vec::from(Ground::ALL), Vec::new());
+    grounds.retain(|ground| entry.is_listed() || ground.annuls());
+    for annuls in [false, true] {
+        if let Some(ballot) = Box::pin(ballot_in_the_way(visit, &entry.id, annuls)).await? {
+            grounds.retain(|ground| ground.annuls() != annuls);
+            cautions.push(ballot);
+        }
+    }
+    cautions.dedup_by(|a, b| a.to == b.to);
+    if !entry.is_listed() && ListStatus::get(visit.node()).await?.rules_version < 4 {
+        grounds.clear();
+        cautions.push(words.needs_rules.into());
+    }
+    if grounds.is_empty() {
         return Ok(PageContent { title, ..PageContent::default() }
             .breadcrumbs(breadcrumbs(language, &entry))
-            .cautions([ballot]));
+            .cautions(cautions));
     }
-    let grounds = Ground::ALL.map(|ground| {
+    let grounds = grounds.into_iter().map(|ground| {
         let choice = Choice::new(ground.as_str(), language.term("ground", ground.as_str()));
         choice.note(if ground.annuls() { words.erased } else { "" })
     });
     let items = vec![
-        visit.choices("ground", words.ground, grounds.into()).into(),
+        visit.choices("ground", question, grounds.collect()).into(),
         visit.field("statement", words.statement).rows(6).into(),
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
-    let page = PageContent::new(title, HighestMarking::default(), &page)?;
+    let page = FormPage { intro: intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
+    let page = PageContent::new(title, HighestMarking::default(), &page)?.cautions(cautions);
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
@@ -67,7 +92,7 @@ pub(super) async fn table_motion(visit: &Visit, to: String, motion: Motion) -> R
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));
     }
-    let approval = Ballot::table_motion(visit.node(), &motion, &statement).await?;
+    let approval = Ballot::table_motion(visit.node(), &motion, &statement, &[]).await?;
     let text = Statement { statement };
     signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

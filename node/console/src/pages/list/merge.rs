@@ -64,7 +64,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = Merge { words, compared, tell_apart: pair_address(&a, &b), ask };
     let mut page = PageContent::new(fill(words.title, &[&a.id, &b.id]), HighestMarking::default(), &page)?;
     for id in &entries {
-        page = page.cautions(ballot_in_the_way(visit, id).await?);
+        page = page.cautions(ballot_in_the_way(visit, id, false).await?);
     }
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }

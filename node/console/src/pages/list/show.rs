@@ -43,6 +43,7 @@ texts! { struct Words {
     keep: "Record a review", "Consigner un réexamen";
     end: "End a national measure", "Lever une mesure nationale";
     dossier: "Dossier for a prosecutor", "Dossier pour une autorité de poursuite";
+    annul: "Propose an annulment", "Proposer l’annulation";
 } }
 
 #[derive(Template)]
@@ -112,6 +113,7 @@ fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         (is_listed, words.keep, format!("/list/{id}/review")),
         (is_listed, words.amend, format!("/proposals/new?entry={id}")),
         (is_listed, words.delist, format!("/list/{id}/delist")),
+        (!is_listed && takes_evidence, words.annul, format!("/list/{id}/delist")),
         (is_listed, words.request, format!("/requests/register/{id}")),
         (takes_evidence, words.dossier, format!("/list/{id}/dossier")),
     ];

@@ -116,7 +116,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         items.push(visit.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
     }
     let offered = entries.iter().filter(|_| closed.is_empty());
-    let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(visit, &entry.id))).await?;
+    let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(visit, &entry.id, false))).await?;
     let incomplete = part.check_case().err();
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
     let page = Tabling {

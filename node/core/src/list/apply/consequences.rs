@@ -21,7 +21,10 @@ use crate::member::MemberId;
 impl ListState {
     /// What would happen if a member did this now, and then nobody did anything more. Never empty. The state does not change.
     pub fn consequences(&self, member: MemberId, hypothesis: &Hypothesis) -> Vec<Consequence> {
-        self.try_out(member, hypothesis).unwrap_or_else(|refusal| vec![Consequence::Refused { reason: refusal.code() }])
+        let refused = |refusal: Refusal| vec![Consequence::Refused { reason: refusal.code() }];
+        let mut found = self.try_out(member, hypothesis).unwrap_or_else(refused);
+        found.retain(|it| !matches!(it, Consequence::Delisted { entry } if self.is_only_delisted(entry)));
+        found
     }
 
     fn try_out(&self, member: MemberId, hypothesis: &Hypothesis) -> Result<Vec<Consequence>, Refusal> {

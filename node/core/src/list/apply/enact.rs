@@ -8,13 +8,15 @@ use crate::canonical::Hex32;
 use crate::genesis::RosterMember;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, Procedure};
+use crate::list::ballot_outcome::MootReason;
 use crate::list::command::{Choice, Ground, Motion, ReplacedKeys};
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{
     Authority, Consent, Decided, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
 };
-use crate::list::state::{Event, ListState, Matter};
+use crate::list::state::{Event, ListState};
+use crate::list::verdict::Rejection;
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::roster::{MemberStatus, Standing};
@@ -23,12 +25,12 @@ use crate::rule::Rule;
 impl ListState {
     /// Whether an adopted ballot can still be carried out. Otherwise the reason why not.
     pub(super) fn enactable_now(&self, ballot: &Ballot) -> Result<(), &'static str> {
-        self.enactable(&ballot.motion).map_err(|refusal| refusal.reason())?;
+        self.enactable_under(&ballot.motion, ballot.rules_version).map_err(|refusal| refusal.reason())?;
         // INVARIANT: while an entry has measures in force, only its own proposer can have it delisted by reverse silence.
         if let (Procedure::ReverseSilence(_), Some(id)) = (&ballot.procedure, ballot.motion.entry())
             && !self.is_for_reverse_silence(id, ballot.proposer)
         {
-            return Err("MEASURE_IN_FORCE");
+            return Err(self.listed_entry(id).map_or_else(|refusal| refusal.reason(), |_| "MEASURE_IN_FORCE"));
         }
         if matches!(ballot.motion, Motion::List { .. }) && self.next_number() > EntryId::MAX_NUMBER {
             return Err("ENTRY_NUMBERS_SPENT");
@@ -38,8 +40,12 @@ impl ListState {
 
     /// Whether this member's delisting of an entry is decided by reverse silence: the member proposed the entry, or every measure on it has
     /// ended and another member had one.
+    ///
+    /// INVARIANT: the second counts only while it is listed. Otherwise any one member could erase a former entry.
     pub(super) fn is_for_reverse_silence(&self, entry: &EntryId, member: MemberId) -> bool {
-        self.entries.get(entry).is_some_and(|entry| entry.proposer == member || entry.all_measures_ended(member))
+        self.entries
+            .get(entry)
+            .is_some_and(|entry| entry.proposer == member || entry.is_listed() && entry.all_measures_ended(member))
     }
 
     fn next_number(&self) -> u32 {
@@ -117,8 +123,8 @@ impl ListState {
     }
 
     fn delist(&mut self, ballot: &Ballot, id: &EntryId, ground: Ground, step: &mut Step<'_>) {
-        let at = self.list_time;
         if let Some(entry) = self.entries.get_mut(id) {
+            let at = if let EntryStatus::Delisted { at, .. } = entry.status { at } else { self.list_time };
             entry.status = EntryStatus::Delisted { ground, at };
         }
         self.publish(PublishedEvent::Delisted { entry: id.clone(), ground }, decided(ballot), step);
@@ -126,6 +132,10 @@ impl ListState {
             // The subject should never have been listed, so every text about it is erased.
             let texts = self.texts_of(id);
             step.events.extend(texts.into_iter().map(Event::TextErased));
+            // Before version 4 of the rules, an entry has no second ballot.
+            for other in self.open_on(id) {
+                self.reject(other, Rejection::Moot(MootReason::NotListed.into()), step);
+            }
         }
     }
 
@@ -166,20 +176,20 @@ impl ListState {
 
     /// After a merge, an open delisting is no longer its proposer's own mistake if another member proposed a part of the entry.
     fn note_merged(&mut self, into: &EntryId) {
-        let Some(open) = self.matters.get(&Matter::Entry(into.clone())).copied() else { return };
-        let Some(proposer) = self.ballots.get(&open).map(|ballot| ballot.proposer) else { return };
-        let has_all = self.has_proposed_all_of(into, proposer);
-        let procedure = self.ballots.get_mut(&open).map(|ballot| &mut ballot.procedure);
-        if let Some(Procedure::ReverseSilence(reverse)) = procedure {
-            reverse.by_entrys_proposer &= has_all;
+        for open in self.open_on(into) {
+            let Some(proposer) = self.ballots.get(&open).map(|ballot| ballot.proposer) else { continue };
+            let has_all = self.has_proposed_all_of(into, proposer);
+            let procedure = self.ballots.get_mut(&open).map(|ballot| &mut ballot.procedure);
+            if let Some(Procedure::ReverseSilence(reverse)) = procedure {
+                reverse.by_entrys_proposer &= has_all;
+            }
         }
     }
 
     /// The digests of every text about an entry's subject: those of the entries merged into it, and the reasons for the merges, too.
     pub fn texts_of(&self, id: &EntryId) -> BTreeSet<Hex32> {
         let histories = self.merged_into(id).into_iter().filter_map(|id| self.entries.get(id));
-        let publications = histories.flat_map(|entry| &entry.history).filter_map(|leaf| self.publication(*leaf));
-        let read = publications.filter_map(|bytes| Publication::from_bytes(bytes).ok());
+        let read = histories.flat_map(|entry| self.publications_of(entry));
         read.filter_map(|publication| match (publication.event, publication.by) {
             (event, Authority::Ballot(decided)) if event.has_text_of_subject() => Some(decided.public_part),
             _ => None,

@@ -43,17 +43,23 @@ impl ListState {
 
     /// The open ballot on the same matter, and those whose end can change its result. The oldest first.
     fn ballots_that_affect(&self, motion: &Motion) -> Vec<&Ballot> {
-        let is_about_members_or_rules = |matter: &Matter| !matches!(matter, Matter::Proposal(_) | Matter::Entry(_));
+        let is_about_members_or_rules =
+            |matter: &Matter| !matches!(matter, Matter::Proposal(_) | Matter::Entry(_) | Matter::Annulment(_));
         // These are sorted last.
         let general = self.matters.iter().rev().take_while(|(matter, _)| is_about_members_or_rules(matter));
-        let mut ids: BTreeSet<_> = general.map(|(_, id)| id).chain(self.matters.get(&Matter::of(motion))).collect();
+        let mut ids: BTreeSet<_> = general
+            .map(|(_, id)| id)
+            .chain(self.matters.get(&Matter::of(motion, self.rules_version)))
+            .copied()
+            .collect();
+        ids.extend(motion.entry().into_iter().flat_map(|entry| self.open_on(entry)));
         if matches!(motion, Motion::Delist { .. } | Motion::Merge { .. }) {
             // A merger moves measures, and is moot if one of its entries was delisted first.
             let mergers = self.open_ballots().map(|it| &it.motion).filter(|it| matches!(it, Motion::Merge { .. }));
             let entries = mergers.chain([motion]).flat_map(entries_of);
-            ids.extend(entries.filter_map(|entry| self.matters.get(&Matter::Entry(entry.clone()))));
+            ids.extend(entries.flat_map(|entry| self.open_on(entry)));
         }
-        let mut ballots: Vec<&Ballot> = ids.into_iter().filter_map(|id| self.ballots.get(id)).collect();
+        let mut ballots: Vec<&Ballot> = ids.iter().filter_map(|id| self.ballots.get(id)).collect();
         ballots.sort_by_key(|ballot| ballot.number);
         ballots
     }

@@ -14,6 +14,11 @@ impl ListState {
     /// # Errors
     /// Why it cannot.
     pub fn enactable(&self, motion: &Motion) -> Result<(), Refusal> {
+        self.enactable_under(motion, self.rules_version)
+    }
+
+    /// The same, for a ballot that was tabled under a version of the rules.
+    pub(super) fn enactable_under(&self, motion: &Motion, version: u32) -> Result<(), Refusal> {
         match motion {
             Motion::List { proposal } => match self.adopted.get(proposal) {
                 Some(ballot) => Err(Refusal::AlreadyTabled(*ballot)),
@@ -26,6 +31,7 @@ impl ListState {
                     None => Ok(()),
                 }
             }
+            Motion::Delist { entry, .. } if motion.annuls() && version >= 4 && self.is_only_delisted(entry) => Ok(()),
             Motion::Delist { entry, .. } => self.listed_entry(entry).map(drop),
             Motion::Merge { entry, into } => {
                 self.listed_entry(entry)?;

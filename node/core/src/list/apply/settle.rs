@@ -60,7 +60,7 @@ impl ListState {
         }
     }
 
-    fn reject(&mut self, id: BallotId, why: Rejection, step: &mut Step<'_>) {
+    pub(super) fn reject(&mut self, id: BallotId, why: Rejection, step: &mut Step<'_>) {
         self.close(id, BallotState::Rejected(why), step);
         step.events.push(Event::Rejected(id));
     }
@@ -101,7 +101,7 @@ impl ListState {
         if let Some(proposal) = ballot.proposal() {
             self.open_amendments.remove(&(proposal, ballot.number));
         }
-        self.matters.remove(&Matter::of(&ballot.motion));
+        self.matters.remove(&Matter::of(&ballot.motion, ballot.rules_version));
         if let Some(open) = self.open_counts.get_mut(&ballot.proposer) {
             *open = open.saturating_sub(1);
         }

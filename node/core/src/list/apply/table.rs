@@ -30,7 +30,7 @@ impl ListState {
 
     pub(super) fn table(&mut self, table: &Table, step: &mut Step<'_>) -> Result<(), Refusal> {
         let (member, motion) = (table.member, &table.motion);
-        let matter = Matter::of(motion);
+        let matter = Matter::of(motion, self.rules_version);
         let standing = self.matters.get(&matter);
         if let Some(ballot) = standing.or_else(|| motion.proposal().and_then(|proposal| self.adopted.get(&proposal))) {
             return Err(Refusal::AlreadyTabled(*ballot));

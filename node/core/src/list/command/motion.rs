@@ -132,6 +132,11 @@ impl Motion {
         if let Self::Delist { ground, .. } = self { Some(*ground) } else { None }
     }
 
+    /// Whether it is a delisting that erases the entry's texts.
+    pub fn annuls(&self) -> bool {
+        self.ground().is_some_and(|ground| ground.annuls())
+    }
+
     /// The kind of ballot, which decides the rule.
     pub fn kind(&self) -> BallotKind {
         match self {

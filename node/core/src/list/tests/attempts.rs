@@ -14,7 +14,7 @@ use crate::testing::{
 use crate::timestamp::Timestamp;
 
 /// The newest version of the rules that the second implementation knows.
-pub(super) const NEWEST_RULES: u32 = 3;
+pub(super) const NEWEST_RULES: u32 = 4;
 
 /// Parties that can be admitted, and the numbers of their keys.
 pub(super) const NEWCOMERS: [(&str, usize); 2] = [("NZ", 40), ("OPCW", 41)];

@@ -14,7 +14,7 @@ use crate::canonical::Hex32;
 use crate::export::{Known, ListExport, UnprovenExport, in_memory};
 use crate::genesis::Genesis;
 use crate::list::{
-    Accepted, Authority, BallotState, Choice, EntryStatus, Event, ListState, Publication, PublishedEvent,
+    Accepted, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication, PublishedEvent,
     PublishedProcedure, Refusal, Rejection,
 };
 use crate::member::MemberId;
@@ -278,9 +278,16 @@ fn the_second_implementation_knows_the_newest_rules() {
 
 #[test]
 fn both_agree_on_which_version_of_the_rules_can_be_tabled() {
-    for (version, next, supports, is_tabled) in
-        [(1, 2, 2, true), (1, 3, 3, false), (2, 2, 3, false), (2, 3, 2, false), (2, 3, 3, true), (3, 4, 3, false)]
-    {
+    for (version, next, supports, is_tabled) in [
+        (1, 2, 2, true),
+        (1, 3, 3, false),
+        (2, 2, 3, false),
+        (2, 3, 2, false),
+        (2, 3, 3, true),
+        (3, 4, 3, false),
+        (3, 4, 4, true),
+        (4, 5, 4, false),
+    ] {
         let acts = [
             Act::Pass { minutes: 5 },
             Act::Attest { who: 1, seconds: 120, supports },
@@ -309,6 +316,15 @@ fn both_agree_on_which_ids_are_forgotten_after_the_raise_to_version_three() {
     assert_eq!((history.state.rules_version(), history.state.ballots().count()), (3, 3));
 }
 
+fn motions_on_two_entries() -> impl Strategy<Value = Tried> {
+    let grounds = prop::sample::select(vec![Ground::Death, Ground::CourtAnnulment]);
+    prop_oneof![
+        4 => (1..3_u32, 1..50_u64).prop_map(|(entry, proposal)| Tried::Amend(entry, proposal)),
+        4 => (1..3_u32, grounds).prop_map(|(entry, ground)| Tried::Delist(entry, ground)),
+        1 => Just(Tried::Merge(1, 2)),
+    ]
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: tries(96), ..ProptestConfig::default() })]
 
@@ -320,6 +336,23 @@ proptest! {
         acts in attempts(),
     ) {
         compare(&federation(version, count, &rules), &acts)?;
+    }
+
+    /// Random members seldom decide twice on one entry, so these two do little else, before and after a raise.
+    #[test]
+    fn ballots_on_the_same_entries_end_alike(
+        steps in prop::collection::vec((0..2_usize, motions_on_two_entries(), prop::option::of(0..3_usize)), 4..14),
+        raised_at in 0..4_usize,
+    ) {
+        let all_vote = |ballot| [0, 1].map(|who| Act::Vote { who, ballot, choice: Choice::Yes, replaces: Replaces::Nothing });
+        let (mut steps, mut acts) = (steps, vec![Act::Pass { minutes: 5 }]);
+        steps.insert(raised_at, (0, Tried::Raise(4), Some(0)));
+        for (who, motion, ballot) in [0, 1].map(|who| (who, Tried::List(0), Some(0))).into_iter().chain(steps) {
+            acts.push(Act::Table { who, motion });
+            acts.extend(ballot.into_iter().flat_map(all_vote));
+        }
+        let history = compare(&federation(3, 2, &[]), &Vec::from_iter(acts.into_iter().map(|act| (act, Fault::None))))?;
+        prop_assert_eq!((history.state.rules_version(), history.state.entry_count()), (4, 2));
     }
 
     #[test]

@@ -30,6 +30,7 @@ pub(super) struct Entry {
     /// The texts of the listing, of every amendment, and of the merge.
     texts: Vec<Hex32>,
     pub(super) gone: bool,
+    annulled: bool,
     pub(super) into: Option<EntryId>,
     /// The member, the id, and whether it has ended.
     pub(super) measures: Vec<(MemberId, String, bool)>,
@@ -156,7 +157,7 @@ impl World {
         self.entry(entry).is_some_and(|entry| {
             let had = entry.measures.iter().any(|(whose, _, _)| *whose != by);
             let ended = had && entry.measures.iter().all(|(_, _, ended)| *ended);
-            entry.proposer == by || ended
+            entry.proposer == by || ended && !entry.gone
         })
     }
 
@@ -449,7 +450,7 @@ impl World {
         let ballot = self.ballot(id).unwrap().clone();
         let still_reverse =
             !matches!(ballot.how, How::Reverse { .. }) || self.is_for_reverse(&ballot.motion, ballot.proposer);
-        if !self.can_be_done(&ballot.motion) || !still_reverse {
+        if !self.can_be_done(&ballot.motion, ballot.version) || !still_reverse {
             return self.finish(id, End::Moot);
         }
         self.finish(id, End::Adopted);
@@ -467,6 +468,7 @@ impl World {
                     text: ballot.text,
                     texts: vec![ballot.text],
                     gone: false,
+                    annulled: false,
                     into: None,
                     measures: Vec::new(),
                     review_due,
@@ -483,6 +485,11 @@ impl World {
                 if ground.annuls() {
                     let texts = self.texts_of(entry);
                     self.erased.extend(texts);
+                    self.entry_mut(entry).annulled = true;
+                    let others = self.ballots.iter().filter(|it| it.is_open() && it.motion.entry() == Some(entry));
+                    Vec::from_iter(others.map(|it| it.id)).into_iter().for_each(|other| self.finish(other, End::Moot));
+                } else {
+                    self.entry_mut(entry).texts.push(ballot.text);
                 }
             }
             Motion::Merge { entry, into } => {

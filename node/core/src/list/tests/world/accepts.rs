@@ -69,21 +69,26 @@ impl World {
                     || one.target().is_some() && one.target() == other.target()
             }
         };
-        let is_open = self.ballots.iter().any(|ballot| ballot.is_open() && same(&ballot.motion, motion));
+        let is_apart = |motion: &Motion, version: u32| version >= 4 && motion.annuls();
+        let mut open = self.ballots.iter().filter(|ballot| ballot.is_open() && same(&ballot.motion, motion));
+        let is_open = open.any(|ballot| is_apart(&ballot.motion, ballot.version) == is_apart(motion, self.version));
         let own = motion.proposal().is_none_or(|proposal| proposal.originator() == by);
         let distinct = !matches!(motion, Motion::Merge { entry, into } if entry == into);
         let leaves_out = matches!(motion, Motion::ChangeRule { rule, .. } if rule.to_string().contains("off="));
         let known = self.version >= 2 || !leaves_out;
-        known && !is_open && own && distinct && self.can_be_done(motion) && motion.excluded() != Some(by)
+        known && !is_open && own && distinct && self.can_be_done(motion, self.version) && motion.excluded() != Some(by)
     }
 
     /// Whether the motion could be carried out if it were adopted now.
-    pub(super) fn can_be_done(&self, motion: &Motion) -> bool {
+    pub(super) fn can_be_done(&self, motion: &Motion, tabled_under: u32) -> bool {
         if motion.proposal().is_some_and(|proposal| self.adopted.contains(&proposal)) {
             return false;
         }
         match motion {
             Motion::List { .. } => true,
+            Motion::Delist { entry, ground } if ground.annuls() && tabled_under >= 4 => {
+                self.entry(entry).is_some_and(|entry| entry.into.is_none() && !entry.annulled)
+            }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
             Motion::Merge { entry, into } => self.is_listed(entry) && self.is_listed(into),
             Motion::Suspend { target } => self.is(*target, MemberStatus::Active),

@@ -1,0 +1,103 @@
+//! Version 4 of the rules: the annulment of a former entry, and one beside another ballot.
+
+use super::{ca, de, fr};
+use crate::calendar::days_after;
+use crate::export::{ListExport, PublishedStatus};
+use crate::list::{
+    BallotOutcome, Choice, Delisting, EntryId, EntryStatus, Event, Ground, MootReason, Motion, Procedure, Refusal,
+};
+use crate::testing::{Depth, Federation, History, Say, measure, proposal_id};
+
+/// Three members, and an entry of FR.
+fn listed(version: u32) -> (History, EntryId) {
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = version));
+    let entry = history.list(fr());
+    (history, entry)
+}
+
+fn end_a_measure(history: &mut History, entry: &EntryId) {
+    history.say(de(), Say::Attach(entry.clone(), measure("A")));
+    history.say(de(), Say::End(entry.clone(), "A".into()));
+}
+
+fn delist(entry: &EntryId, ground: Ground) -> Motion {
+    Motion::Delist { entry: entry.clone(), ground }
+}
+
+fn status(history: &History, export: &ListExport, entry: &EntryId) -> Result<PublishedStatus, String> {
+    let verified = ListExport::verify(&export.to_bytes(), &history.federation.genesis).map_err(|e| e.to_string())?;
+    Ok(verified.list.get(entry).unwrap().status.clone())
+}
+
+#[test]
+fn a_former_entry_is_annulled_once_with_the_statement_of_its_delisting_and_keeps_the_day_on_which_it_left() {
+    let [(old, _), (mut history, entry)] = [3, 4].map(|version| {
+        let (mut history, entry) = listed(version);
+        history.decide(de(), delist(&entry, Ground::Death));
+        (history, entry)
+    });
+    let (annulment, left) = (delist(&entry, Ground::CourtAnnulment), history.state.list_time());
+    assert!(matches!(old.state.enactable(&annulment), Err(Refusal::EntryOffTheList { .. })));
+    assert!(history.state.enactable(&delist(&entry, Ground::Other)).is_err());
+    let texts = Vec::from_iter(history.state.ballots().map(|ballot| ballot.public_part));
+    history.pass_time(days_after(left, 700));
+    let events = history.decide(de(), annulment.clone()).events;
+    assert!(texts.iter().all(|text| events.contains(&Event::TextErased(*text))));
+    assert_eq!(history.state.erased_texts(), texts);
+    assert!(matches!(history.state.entry(&entry).unwrap().status, EntryStatus::Delisted { at, .. } if at == left));
+    assert_eq!(Delisting::of(&history.state, &entry).unwrap().at, days_after(left, 700));
+    assert!(history.state.enactable(&annulment).is_err());
+}
+
+#[test]
+fn only_its_proposer_annuls_a_former_entry_by_reverse_silence_and_the_verifier_knows_that() {
+    let (mut history, entry) = listed(4);
+    end_a_measure(&mut history, &entry);
+    history.decide(ca(), delist(&entry, Ground::Death));
+    for (member, is_proven) in [(fr(), true), (ca(), false)] {
+        let (mut history, voters) = (history.clone(), history.federation.voters());
+        let ballot = history.motion(member, delist(&entry, Ground::CourtAnnulment));
+        assert_eq!(matches!(history.ballot(ballot).procedure, Procedure::ReverseSilence(_)), is_proven);
+        history.vote_all(&[member, de()], ballot, Choice::Yes);
+        let mut export = history.export(Depth::Public, &voters);
+        let leaf = &mut export.publications.last_mut().unwrap().leaf;
+        let procedure =
+            serde_json::from_str::<serde_json::Value>(leaf).unwrap()["by"]["ballot"]["procedure"].to_string();
+        *leaf = leaf.replace(&procedure, "\"early_delisting\"");
+        history.seal(&mut export, &voters);
+        let refusal = status(&history, &export, &entry).err();
+        assert_eq!(refusal.map(|it| it.contains("do not delist this")), (!is_proven).then_some(true));
+    }
+}
+
+#[test]
+fn an_entry_is_withheld_whether_or_not_its_delisting_is_agreed() {
+    let (before, entry) = listed(4);
+    let (mut now, voters) = (before.clone(), before.federation.voters());
+    end_a_measure(&mut now, &entry);
+    now.decide(ca(), delist(&entry, Ground::Death));
+    let delisted = now.clone();
+    now.decide(de(), delist(&entry, Ground::CourtAnnulment));
+    for agreed in [&before, &delisted] {
+        let export = now.export_agreed_at(agreed, Depth::Public, &voters);
+        assert!(export.publications.iter().all(|it| it.text.is_none()));
+        assert_eq!(status(&now, &export, &entry), Ok(PublishedStatus::Withheld));
+    }
+    let mut export = delisted.export(Depth::Public, &voters);
+    export.publications.last_mut().unwrap().text = None;
+    assert!(status(&now, &export, &entry).unwrap_err().contains("its text is missing"));
+}
+
+#[test]
+fn an_annulment_closes_an_amendment_that_has_been_open_since_before_the_raise() {
+    let (mut history, entry) = listed(3);
+    let amendment = history.motion(ca(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(ca(), 900) });
+    let annulment = delist(&entry, Ground::CourtAnnulment);
+    assert!(history.state.ballot_in_the_way(&annulment).is_some());
+    history.pass_time(days_after(history.state.list_time(), 1));
+    history.decide(fr(), Motion::RaiseVersion { version: 4 });
+    assert!(history.state.ballot_in_the_way(&delist(&entry, Ground::Death)).is_some());
+    let (events, amendment) = (history.decide(de(), annulment).events, history.ballot(amendment));
+    assert_eq!(amendment.state.outcome(), Some(BallotOutcome::Moot { reason: MootReason::NotListed }));
+    assert!(events.contains(&Event::TextErased(amendment.public_part)));
+}
