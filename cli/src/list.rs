@@ -7,6 +7,7 @@ mod delist;
 mod diff;
 mod editions;
 mod entries;
+mod erase_texts;
 pub(crate) mod export;
 mod history;
 mod knowledge;
@@ -158,6 +159,12 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
+    /// Table a motion to erase the texts of an entry that amendments have replaced; another person must approve
+    ///
+    /// They leave every node, the proof and the old deltas for good. It needs version 4 of the rules, and is decided by
+    /// the rule for amendments.
+    #[command(after_long_help = "Examples:\n  comity list erase-texts CW-2026-0007 --statement 'It named a relative.'")]
+    EraseTexts(erase_texts::EraseTextsOptions),
     /// Record that this member has reviewed and keeps an entry, or up to 1000; another person must approve
     ///
     /// --due and --all leave out entries that have no measure left, or that name the subject of an annulment, because a
@@ -268,6 +275,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
             let look = format!("comity list show {entry}");
             motions::table(session, &Motion::Merge { entry, into }, statement, &look).await
         }
+        ListCommand::EraseTexts(options) => Box::pin(erase_texts::run(session, options)).await,
         ListCommand::Review(options) => review::run(session, &options).await,
         ListCommand::Export { commands, out, force } => export::run(session, commands, out, force).await,
         ListCommand::Publish(options) => publish::run(session, options).await,

@@ -57,6 +57,7 @@ fn show_keys(page: &mut Page, motion: &Motion) {
         | Motion::Amend { .. }
         | Motion::Delist { .. }
         | Motion::Merge { .. }
+        | Motion::EraseTexts { .. }
         | Motion::Suspend { .. }
         | Motion::Readmit { .. }
         | Motion::Expel { .. }

@@ -151,6 +151,7 @@ fn next_command(task: &Task) -> String {
         | TaskKind::RemoveAnnulledName { entry } => {
             format!("comity list show {entry}")
         }
+        TaskKind::EraseEarlierTexts { entry } => format!("comity list erase-texts {entry} --statement TEXT"),
         TaskKind::RecallAnnulled { record, .. } => format!("comity {} show {record}", record.kind()),
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }

@@ -61,9 +61,9 @@ class Proven:
         return [entry for entry in self.ids() if self.entries[entry]["status"] == "withheld"]
 
     def changes(self, entry, size):
-        """What changed an entry before the log was so long. A review changes nothing."""
+        """What changed an entry before the log was so long. Reviews and erasures change nothing."""
         history = self.entries[entry]["history"]
-        return [(leaf, publication) for leaf, publication in history if leaf < size and publication["event"] != "reviewed"]
+        return [(leaf, p) for leaf, p in history if leaf < size and p["event"] not in ("reviewed", "texts_erased")]
 
     def was_listed(self, entry, size):
         changes = self.changes(entry, size)
@@ -71,15 +71,18 @@ class Proven:
         return bool(changes) and not left
 
     def standing(self, entry, size):
-        """An entry's state at this size of the log; nothing where it was not listed, or was annulled since."""
+        """An entry's state at this size of the log; nothing where it was not listed, or its text is erased."""
         if not self.was_listed(entry, size) or self.is_annulled(entry):
             return None
         changes = self.changes(entry, size)
+        part = [p["text"] for _, p in changes if p["event"] in ("listed", "amended")][-1]
+        if part is None:
+            return None
         listing = changes[0][1]
         by = listing["by"]["ballot"]
         return {
             "id": entry,
-            "part": [p["text"] for _, p in changes if p["event"] in ("listed", "amended")][-1],
+            "part": part,
             "measures": self.measures(entry, size),
             "proposer": by["proposer"],
             "consents": [consent["member"] for consent in by["consents"]],
@@ -333,6 +336,7 @@ def delta(proven, start, end):
     old, new = Links(proven, start), Links(proven, end)
     linked = new.had_links if proven.edition >= 7 else set()
     annuls = any(p["event"] == "delisted" and p["about"]["ground"] in ANNULLING for p in proven.history[start:end])
+    erases = annuls or any(p["event"] == "texts_erased" for p in proven.history[start:end])
     for entry in sorted(linked.union(proven.touched(start, end)), key=number):
         was, stands = proven.was_listed(entry, start), proven.was_listed(entry, end)
         if was and not stands:
@@ -343,10 +347,10 @@ def delta(proven, start, end):
         if now is None:
             continue
         now, before = entities(proven, new, now), entities(proven, old, before) if before else None
-        if now == before and not (annuls and entry in linked):
+        if now == before and not (erases and entry in linked):
             continue
-        counts["modified" if was else "added"] += 1
-        lines.append(compact({"op": "MOD" if was else "ADD", "entity": now[0], "adjacent": now[1:]}))
+        counts["modified" if before else "added"] += 1
+        lines.append(compact({"op": "MOD" if before else "ADD", "entity": now[0], "adjacent": now[1:]}))
     return json_lines(proven, lines), counts
 
 
@@ -791,7 +795,7 @@ def feed(proven):
         for entry in proven.ids():
             if not proven.is_annulled(entry):
                 texts[entry] = [p["text"] for _, p in proven.entries[entry]["history"] if p["event"] in ("listed", "amended")][-1]
-    called = {entry: f"{entry} ({primary_name(text['subject'])})" for entry, text in texts.items()}
+    called = {entry: f"{entry} ({primary_name(text['subject'])})" for entry, text in texts.items() if text}
     told = [(leaf, publication, sentence(proven, publication, called)) for leaf, publication in enumerate(proven.history)]
     for leaf, publication, title in [one for one in reversed(told) if one[2]][:100]:
         xml.open("entry")

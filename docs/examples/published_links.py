@@ -76,7 +76,7 @@ class Links:
         for entry in proven.ids():
             for _, change in [] if proven.is_annulled(entry) else proven.changes(entry, size):
                 if change["event"] in ("listed", "amended"):
-                    self.subjects[entry] = change["text"]["subject"]
+                    self.subjects[entry] = change["text"]["subject"] if change["text"] else {}
                     self.had_links |= {entry} if self.subjects[entry].get("links") else set()
                 elif change["event"] == "merged":
                     self.merged[change["about"]["entry"]] = change["about"]["into"]
@@ -99,10 +99,14 @@ class Links:
         found = {self.after_merges(entry) for entry in named if entry in self.subjects}
         if len(found & self.listed) == 1:
             (entry,) = found & self.listed
+            if not self.subjects[entry]:
+                return None
             name = next(name["full"] for name in self.subjects[entry]["names"] if name.get("kind") == "primary")
             return End(entry, "listed", self.subjects[entry]["kind"], name, [])
         if found and not found & self.listed:
             entry = [entry for entry in self.subjects if entry in found][-1]
+            if not self.subjects[entry]:
+                return None
             return End(f"{entry}-delisted", "delisted", self.subjects[entry]["kind"], f"{entry} (delisted)", [])
         links = self.by_key[how, what]
         rows = (row for kind, link in links for row in rows_for(self.proven.edition, kind, link))

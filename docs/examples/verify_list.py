@@ -306,7 +306,7 @@ def proposes(roster, motion, of, event, about):
     """Whether carrying out the motion is what was published."""
     results = {"list": "listed", "amend": "amended", "delist": "delisted", "merge": "merged", "admit": "admitted"}
     results |= {"suspend": "suspended", "readmit": "readmitted", "expel": "expelled", "replace_keys": "keys_replaced"}
-    results |= {"change_rule": "rule_changed", "raise_version": "version_raised"}
+    results |= {"change_rule": "rule_changed", "raise_version": "version_raised", "erase_texts": "texts_erased"}
     if results.get(motion) != event:
         return False
     if motion == "list":
@@ -323,7 +323,8 @@ def proposes(roster, motion, of, event, about):
 
 def is_about_subject(event: str, about: dict) -> bool:
     """Whether an annulment erases the text of this event."""
-    return event in ("listed", "amended", "merged") or event == "delisted" and about["ground"] not in ANNULLING
+    is_mere_delisting = event == "delisted" and about["ground"] not in ANNULLING
+    return event in ("listed", "amended", "merged", "texts_erased") or is_mere_delisting
 
 
 def check_text(text, decided, may_be_missing):
@@ -345,7 +346,7 @@ def check_enough(roster, agreed, event, about, decided, motion, consents, silent
         check_delisting(roster, agreed, event, about, decided, consents)
         return
     rule = decided["procedure"]["rule"]
-    kind = "admit" if motion == "readmit" else motion
+    kind = {"readmit": "admit", "erase_texts": "amend"}.get(motion, motion)
     need(rule in roster.rules[kind], f"ballots of kind {kind} were never decided by {rule}")
     if "no_objection" in rule:
         absent = set(decided.get("absent", []))
@@ -423,6 +424,9 @@ class List:
         elif event == "delisted" and decided_by >= 4 and self.entries[about["entry"]]["status"] == "delisted":
             need(about["ground"] in ANNULLING and not self.is_annulled(about["entry"]), "it is no longer listed")
             self.entries[about["entry"]]["ground"] = about["ground"]
+        elif event == "texts_erased":
+            need(decided_by >= 4 and not self.is_annulled(about["entry"]), "its texts cannot be erased")
+            self.erase(self.entries[about["entry"]], about["count"])
         elif "entry" in about:
             entry = self.listed(about["entry"])
             if event == "measure_attached":
@@ -439,7 +443,17 @@ class List:
         if "entry" in about:
             self.entries[about["entry"]]["history"].append((leaf, publication))
             if is_about_subject(event, about) and publication["text"] is None:
-                self.without_text.append(about["entry"])
+                self.without_text.append((leaf, about["entry"]))
+
+    def erase(self, entry: dict, count: int) -> None:
+        """Accounts for the first texts of an entry, which must be missing."""
+        texts = [(leaf, p["text"]) for leaf, p in entry["history"] if p["event"] in ("listed", "amended")]
+        have_ended = all(m["ended"] and not published_files.is_after(m["ended"], self.time) for m in entry["measures"])
+        most = len(texts) if entry["status"] == "delisted" and have_ended else len(texts) - 1
+        need(entry.get("erased", 0) < count <= most, "these texts cannot be erased")
+        erased, entry["erased"] = dict(texts[:count]), count
+        need(all(text is None for text in erased.values()), "a text is present that the members have erased")
+        self.without_text = [missing for missing in self.without_text if missing[0] not in erased]
 
     def listed(self, entry):
         need(entry in self.entries, f"there is no entry {entry}")
@@ -600,7 +614,7 @@ def prove(proof, genesis_file, *digests):
     history = follow(publications, roster, agreed, federation, known)
     if "annulments" in export:
         withhold(export["annulments"], leaves, roster, agreed, federation, known)
-    for entry in agreed.without_text:
+    for _, entry in agreed.without_text:
         need(agreed.is_annulled(entry), f"the text of {entry} is missing, and it was not annulled")
 
     voters = roster.voting()

@@ -44,6 +44,7 @@ pub struct Tally {
 /// Writes the changes between two positions. Reads only the publications between them, and the entries that these concern or that link to those.
 ///
 /// An entry that was annulled later appears only in the line that deletes it, even in old deltas.
+/// A text that a motion has erased is in no line, and the first line after it adds its entry.
 ///
 /// # Errors
 /// Writing to `out` fails.
@@ -60,6 +61,7 @@ pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> 
             write_json(out, &Deleted { op: "DEL", entity: DeletedEntity { id: id.to_string() } }, proven.edition())?;
             continue;
         }
+        let was = was && !proven.was_erased(&id, from);
         let Some(now) = line(proven, &id, &after, if was { "MOD" } else { "ADD" }) else { continue };
         if was && !repeated.contains(&id) && line(proven, &id, &before, "MOD").as_ref() == Some(&now) {
             continue;

@@ -50,8 +50,8 @@ pub(crate) struct LinkHistory {
     /// INVARIANT: annulled and withheld entries are only in `annulled`, so that no position shows anything of them.
     entries: BTreeMap<EntryId, Life>,
     annulled: BTreeSet<EntryId>,
-    /// The leaves that annul an entry.
-    annulments: BTreeSet<u64>,
+    /// The leaves that annul an entry or erase texts.
+    erasures: BTreeSet<u64>,
     /// By leaf: the entry that gets a text there, or leaves the list.
     changes: BTreeMap<u64, EntryId>,
     /// The entries that have ever had a link with each key.
@@ -62,6 +62,8 @@ pub(crate) struct LinkHistory {
 
 #[derive(Debug, Default)]
 struct Life {
+    /// The leaf of its listing, if a motion has erased that text.
+    first_erased: Option<u64>,
     texts: Vec<Text>,
     /// The leaf at which it left the list, and the entry into which it was merged.
     left: Option<(u64, Option<EntryId>)>,
@@ -88,9 +90,7 @@ impl LinkHistory {
         for entry in list.entries() {
             if list.is_annulled(&entry.id) {
                 let annuls = |event: &_| matches!(event, PublishedEvent::Delisted { ground, .. } if ground.annuls());
-                history
-                    .annulments
-                    .extend(entry.history.iter().filter(|(_, it)| annuls(&it.event)).map(|(leaf, _)| leaf));
+                history.erasures.extend(entry.history.iter().filter(|(_, it)| annuls(&it.event)).map(|(leaf, _)| leaf));
                 history.annulled.insert(entry.id.clone());
             } else {
                 history.add(entry, edition, earlier_texts(entry).iter().chain(&entry.public_part));
@@ -100,9 +100,12 @@ impl LinkHistory {
     }
 
     fn add<'a>(&mut self, entry: &PublicEntry, edition: Edition, mut parts: impl Iterator<Item = &'a PublicPart>) {
-        let mut life = Life::default();
+        let (mut life, erased) = (Life::default(), Vec::from_iter(entry.erased_leaves()));
+        life.first_erased = erased.first().copied();
         for (leaf, publication) in &entry.history {
             match &publication.event {
+                _ if erased.contains(leaf) => {}
+                PublishedEvent::TextsErased { .. } => self.erasures.extend([*leaf]),
                 PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
                     life.texts.extend(parts.next().map(|PublicPart { subject, .. }| {
                         let link = |it: &Link| {
@@ -158,10 +161,10 @@ impl LinkHistory {
         linkers.flatten().collect()
     }
 
-    /// If an entry was annulled between two positions: all that have had a link. Readers may hold edges to the annulled entry, and its
-    /// erased text no longer says which links led there by an official record.
+    /// If texts were erased between two positions: all entries that have had a link. Readers may hold edges to an entry
+    /// whose erased text no longer says which links led there by an official record.
     pub(crate) fn to_repeat(&self, from: u64, to: u64) -> BTreeSet<&EntryId> {
-        if self.annulments.range(from..to.max(from)).next().is_none() {
+        if self.erasures.range(from..to.max(from)).next().is_none() {
             return BTreeSet::new();
         }
         let had_link = |life: &Life| life.texts.iter().any(|text| text.leaf < to && !text.links.is_empty());
@@ -178,7 +181,7 @@ pub(crate) struct Links<'a> {
 }
 
 impl<'a> Links<'a> {
-    /// `None` for an annulled entry.
+    /// `None` for an entry whose text is erased.
     pub(crate) fn target(&self, link: &Link) -> Option<Target> {
         self.known.borrow_mut().entry(Key::of(link)).or_insert_with_key(|key| self.find(key)).clone()
     }
@@ -198,6 +201,13 @@ impl<'a> Links<'a> {
             }
             Key::Name(_) => (None, None),
         };
+        let was_erased = |id: &EntryId| {
+            let first = self.history.entries.get(id).and_then(|life| life.first_erased);
+            first.is_some_and(|leaf| leaf < self.size) && self.text(id).is_none()
+        };
+        if entry.as_ref().is_some_and(was_erased) {
+            return None;
+        }
         if let Some((text, id)) = entry.and_then(|id| self.text(&id).zip(Some(id))) {
             return Some(if self.left(&id).is_none() {
                 Target::Listed(id, text.kind)

@@ -11,7 +11,7 @@ use comity_core::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
 use comity_core::genesis::Genesis;
-use comity_core::list::{EntryId, Publication, PublishedEvent, Statement};
+use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statement};
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};
@@ -240,6 +240,12 @@ impl Proven {
         changes.peek().is_some() && !changes.any(|(_, publication)| left(&publication.event))
     }
 
+    /// Whether a motion has erased the text that an entry had at this size of the log.
+    pub(crate) fn was_erased(&self, id: &EntryId, size: u64) -> bool {
+        let Some(entry) = self.list.list.get(id) else { return false };
+        EntryTexts::of(changes(entry, size).map(|(_, publication)| publication)).digests.len() <= entry.texts().erased
+    }
+
     /// The state of an entry at this size of the log. `None` if it was not listed then, or was annulled since, because its texts are
     /// erased. The time depends only on the length of the entry's own history.
     pub(crate) fn standing(&self, id: &EntryId, size: u64) -> Option<Standing<'_>> {
@@ -335,8 +341,10 @@ impl Proven {
     }
 }
 
-/// The changes of an entry before this size of the log. A review is not a change.
+/// The changes of an entry before this size of the log. Reviews and erasures are none.
 fn changes(entry: &PublicEntry, size: u64) -> impl Iterator<Item = &(u64, Publication)> {
     let before = entry.history.iter().take_while(move |(leaf, _)| *leaf < size);
-    before.filter(|(_, publication)| !matches!(publication.event, PublishedEvent::Reviewed { .. }))
+    before.filter(|(_, publication)| {
+        !matches!(publication.event, PublishedEvent::Reviewed { .. } | PublishedEvent::TextsErased { .. })
+    })
 }

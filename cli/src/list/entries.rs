@@ -83,7 +83,10 @@ fn page(style: &Style, view: &Entry) -> String {
     }
     if view.public_part.is_none() {
         page.heading("Text");
-        page.prose("The text was erased, because the listing was annulled.");
+        page.prose(match view.ground {
+            Some(ground) if !ground.annuls() => "The text was erased by a motion, or has not arrived.",
+            _ => "The text was erased, because the listing was annulled.",
+        });
         return page.finish();
     }
     match view.unchecked_text() {

@@ -13,7 +13,7 @@ use crate::session::Session;
 use crate::{when, wire};
 
 /// The most publications about one entry that are shown.
-const LEAVES_MAX: u64 = 10_000;
+pub(super) const LEAVES_MAX: u64 = 10_000;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<(), Failure> {
     let leaves = leaves(&session.node().await?, Some(entry), LEAVES_MAX).await?;

@@ -42,6 +42,7 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
             let verb = if ended.is_after(publication.list_time) { "ends" } else { "ended" };
             format!("{entry} measure {measure} {verb} {}", ended.in_words())
         }
+        PublishedEvent::TextsErased { entry, count } => format!("texts of {entry} erased up to no. {count}"),
         PublishedEvent::Reviewed { entry } => format!("{entry} reviewed and kept"),
         PublishedEvent::Admitted { member } if member.voting => format!("{} admitted as a member", member.member),
         PublishedEvent::Admitted { member } => format!("{} admitted as a recipient", member.member),

@@ -4,6 +4,7 @@
 
 mod digests;
 mod duplicates;
+mod erasures;
 pub(crate) mod export;
 pub(crate) mod names;
 mod network;

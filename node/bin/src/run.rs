@@ -296,6 +296,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     if !node.agreed_list.consensus().observes() {
         let cosign_pause = Duration::from_millis(config.list.cosign_interval_ms);
         tasks.spawn(node.approvals.clone().follow_annulments(shutdown.clone()));
+        tasks.spawn(node.agreed_list.clone().follow_erasures(shutdown.clone()));
         tasks.spawn(node.official_lists.clone().follow_imports(shutdown.clone()));
         tasks.spawn(cosign_digests_forever(Arc::clone(node), shutdown.clone()));
         tasks.spawn(cosign_forever(Arc::clone(node), cosign_pause, shutdown.clone()));

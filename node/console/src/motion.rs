@@ -26,6 +26,7 @@ texts! { struct Words {
     raise_version: "Raise the version of the rules to {}", "Relever la version des règles à {}";
     list_unnamed: "Proposed designation (name not available)", "Proposition de désignation (nom non disponible)";
     amend_unnamed: "Amend entry {} of the agreed list", "Modifier l’inscription {} de la liste commune";
+    erase_texts: "Erase the texts of entry {} up to no. {}", "Effacer les textes de l’inscription {} jusqu’au nº {}";
 } }
 
 texts! { struct Kinds {
@@ -39,6 +40,7 @@ texts! { struct Kinds {
     replace_keys: "Replace lost keys", "Remplacer des clés perdues";
     change_rule: "Change a decision rule", "Modifier une règle de décision";
     raise_version: "Raise the version of the rules", "Relever la version des règles";
+    erase_texts: "Erase earlier texts", "Effacer des textes antérieurs";
     unknown: "A kind of ballot that this version does not know", "Type de scrutin inconnu de cette version";
 } }
 
@@ -55,6 +57,7 @@ pub(crate) fn kind_name(language: Language, kind: BallotKind) -> &'static str {
         BallotKind::ReplaceKeys => kinds.replace_keys,
         BallotKind::ChangeRule => kinds.change_rule,
         BallotKind::RaiseVersion => kinds.raise_version,
+        BallotKind::EraseTexts => kinds.erase_texts,
         BallotKind::Unknown => kinds.unknown,
     }
 }
@@ -78,6 +81,7 @@ pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> St
             fill(words.delist, &[&about, &language.term("ground", ground.as_str())])
         }
         Motion::Merge { entry, into } => fill(words.merge, &[&entry.to_string(), &into.to_string()]),
+        Motion::EraseTexts { entry, count } => fill(words.erase_texts, &[&entry.to_string(), &count.to_string()]),
         Motion::Admit { member: row } => {
             let text = if row.voting { words.admit } else { words.admit_recipient };
             fill(text, &[&member(row.member.as_str())])

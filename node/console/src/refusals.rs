@@ -29,6 +29,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "Another ballot on the same matter is open. Table this once that one is decided or withdrawn.",
             "Un autre scrutin est en cours sur le même objet. Déposez ce texte après sa clôture ou son retrait.",
         ],
+        Reason::TextInUse => [
+            "The last text can be erased only after the delisting, once every state has ended its measures.",
+            "Le dernier texte ne peut être effacé qu’après la radiation et la levée de toutes les mesures.",
+        ],
         Reason::NotErasable => [
             "This record is still in use, and was not erased. Choose “Erase” on its page to see why. If nothing is \
              named there, ask a colleague with a higher clearance.",

@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
 use crate::member::MemberId;
 use crate::record::RecordId;
-use crate::rule::BallotKind;
 use crate::timestamp::Timestamp;
 
 /// For how long an event is news.
@@ -60,7 +59,7 @@ pub struct NewsEvent {
     pub earliest: Timestamp,
     pub record: Option<RecordId>,
     pub entry: Option<EntryId>,
-    pub ballot: Option<(BallotId, BallotKind)>,
+    pub ballot: Option<(BallotId, &'static str)>,
 }
 
 impl NewsEvent {
@@ -103,7 +102,7 @@ pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
                 earliest,
                 record: ballot.proposal(),
                 entry: ballot.motion.entry().cloned(),
-                ballot: Some((ballot.id, ballot.motion.kind())),
+                ballot: Some((ballot.id, ballot.motion.shown_kind())),
                 ..NewsEvent::new(kind, Some(ballot.proposer), ballot.tabled_at)
             });
         }

@@ -84,6 +84,7 @@ crate::words! {
         NoElectorate = "NO_ELECTORATE",
         NoHold = "NO_HOLD",
         NoMeasure = "NO_MEASURE",
+        TextInUse = "TEXT_IN_USE",
         NoQuorum = "NO_QUORUM",
         NoSilence = "NO_SILENCE",
         NoSuchBallot = "NO_SUCH_BALLOT",

@@ -35,7 +35,7 @@ impl BallotClass {
     }
 
     pub fn of(motion: &Motion) -> Option<Self> {
-        Self::of_kind(motion.kind(), motion.ground())
+        Self::of_kind(motion.kind(), motion.ground()).filter(|_| !matches!(motion, Motion::EraseTexts { .. }))
     }
 
     /// A delisting whose ground is not known may be an annulment, so it has no class.

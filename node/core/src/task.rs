@@ -60,6 +60,8 @@ crate::code::codes! {
         },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
+        #[error("have the earlier texts of an entry erased, which name an annulled subject")]
+        EraseEarlierTexts = "ERASE_EARLIER_TEXTS" { entry: EntryId },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
         DestroyPrintouts = "DESTROY_PRINTOUTS" { recall: RecordId, record: RecordId },
         #[error("vote on a ballot of {proposer}")]

@@ -229,6 +229,7 @@ pub struct Caution {
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
     /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
+    /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).
@@ -4490,7 +4491,7 @@ pub struct Ballot {
     /// The text that was tabled, JSON. Left out of lists. Empty if it was erased.
     #[prost(bytes = "vec", tag = "12")]
     pub public_part: ::prost::alloc::vec::Vec<u8>,
-    /// list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule, raise_version.
+    /// list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule, raise_version, erase_texts.
     #[prost(string, tag = "13")]
     pub kind: ::prost::alloc::string::String,
     /// What it decides, in words.

@@ -422,6 +422,7 @@ impl Model {
                 let measures = std::mem::take(&mut gone.measures);
                 self.entry_mut(into).measures.extend(measures);
             }
+            Motion::EraseTexts { entry, .. } => self.entry_mut(entry).texts.push(ballot.text),
             Motion::Suspend { target } => self.leave(*target, MemberStatus::Suspended),
             Motion::Expel { target } => self.leave(*target, MemberStatus::Expelled),
             Motion::Readmit { target } => self.party_mut(*target).status = MemberStatus::Active,

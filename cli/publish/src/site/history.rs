@@ -48,6 +48,7 @@ fn event(site: &Site<'_>, publication: &Publication, language: Language, about: 
             ("measure_attached", language.listed(&kinds))
         }
         PublishedEvent::MeasureEnded { ended, .. } => ("measure_ended", language.date(*ended)),
+        PublishedEvent::TextsErased { .. } => ("texts_erased", String::new()),
         PublishedEvent::Reviewed { .. } => ("reviewed", String::new()),
         PublishedEvent::Admitted { member } => ("admitted", language.member(member.member)),
         PublishedEvent::Suspended { member } => ("suspended", language.member(*member)),

@@ -53,6 +53,7 @@ impl Since {
             match &publication.event {
                 // An annulment erases earlier texts.
                 PublishedEvent::Delisted { ground, .. } if ground.annuls() => return None,
+                PublishedEvent::TextsErased { .. } => return None,
                 PublishedEvent::Amended { entry } => drop(amended.insert(entry.clone())),
                 PublishedEvent::Merged { into, .. } => drop(entries.insert(into.clone())),
                 _ => {}

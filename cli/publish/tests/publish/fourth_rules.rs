@@ -1,12 +1,14 @@
 //! Folders of lists under version 4 of the rules.
 
-use comity_core::list::Ground;
-use comity_core::testing::{Federation, History};
+use std::collections::BTreeMap;
+
+use comity_core::list::{Ground, Motion};
+use comity_core::testing::{Federation, History, member};
 use comity_publish::{Edition, PublishError, publish};
 use serde_json::json;
 
 use crate::independent::assert_accepted;
-use crate::support::{Coalition, FILES_ALONE, contents, full, person, replayed, text};
+use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed, text};
 
 fn coalition() -> Coalition {
     Coalition { history: History::new(Federation::with(3, |document| document.rules_version = 4)) }
@@ -51,4 +53,31 @@ fn the_annulment_of_a_former_entry_takes_its_name_out_of_every_file() {
     assert!(text(&files, "feed.atom").contains("was annulled: court annulment"));
     assert_eq!((replayed(&dir, &index), coalition.problem(&dir)), (full(&dir), None));
     assert_accepted(&coalition, &dir);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn erased_texts_leave_every_file_and_both_old_and_new_readers_of_deltas_get_the_full_list() {
+    let (home, mut coalition, mut held) = (tempfile::tempdir().unwrap(), coalition(), BTreeMap::new());
+    let dir = home.path().join("list");
+    let mut has = |coalition: &Coalition, name: &str| {
+        let (index, files) = (coalition.publish_site(&dir).index, contents(&dir));
+        apply(&text(&files, &index.deltas.last().unwrap().name), &mut held);
+        let followed = String::from_iter(held.values().flatten().flat_map(|line| [line.as_str(), "\n"]));
+        assert_eq!((followed, replayed(&dir, &index), coalition.problem(&dir)), (full(&dir), full(&dir), None));
+        assert_accepted(coalition, &dir);
+        files.values().any(|bytes| String::from_utf8_lossy(bytes).contains(name))
+    };
+    let (entry, mut agent) = (coalition.list(&person("Orlante")), person("Vek"));
+    agent["subject"]["links"] = json!([{ "relation": "acts_for", "name": entry }]);
+    coalition.list(&agent);
+    assert!(has(&coalition, "Orlante"));
+    coalition.amend(&entry, &person("Meridan"));
+    assert!(has(&coalition, "Orlante"));
+    coalition.history.decide(member("DE"), Motion::EraseTexts { entry: entry.clone(), count: 1 });
+    assert!(!has(&coalition, "Orlante"));
+    coalition.delist(&entry, Ground::Death);
+    assert!(has(&coalition, "Meridan"));
+    coalition.history.decide(member("DE"), Motion::EraseTexts { entry, count: 2 });
+    assert!(!has(&coalition, "Meridan"));
 }

@@ -75,7 +75,7 @@ pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
         ground: b.motion.ground().map(|ground| ground.to_string()).unwrap_or_default(),
         cautions: Vec::new(),
         public_part: if whole { view.text } else { Vec::new() },
-        kind: b.motion.kind().to_string(),
+        kind: b.motion.shown_kind().to_owned(),
         motion: b.motion.to_string(),
         motion_json: if whole { comity_core::canonical::to_vec(&b.motion) } else { Vec::new() },
         outcome: outcome.as_ref().map(ToString::to_string).unwrap_or_default(),

@@ -66,7 +66,7 @@ fn news_line(NewsLine { event, count, subject }: NewsLine) -> v1::NewsLine {
         record: event.record.map(|record| record.to_string()).unwrap_or_default(),
         entry: event.entry.map(|entry| entry.to_string()).unwrap_or_default(),
         ballot: event.ballot.map(|(id, _)| id.to_string()).unwrap_or_default(),
-        ballot_kind: event.ballot.map(|(_, kind)| kind.as_str().to_owned()).unwrap_or_default(),
+        ballot_kind: event.ballot.map(|(_, kind)| kind.to_owned()).unwrap_or_default(),
         subject,
     }
 }

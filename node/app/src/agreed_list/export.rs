@@ -237,7 +237,7 @@ impl Writer {
             .into_bytes()
     }
 
-    /// INVARIANT: a text is left out only if its entry is annulled, so that a complete export can always be verified.
+    /// INVARIANT: a text is left out only if the members erased it, so that a complete export can always be verified.
     async fn publication(&self, leaf: u64) -> Result<ExportedPublication, AppError> {
         let exported = self.list.publication_without_text(leaf).await?;
         let Publication { event, by, .. } =
@@ -245,6 +245,9 @@ impl Writer {
         let is_erased =
             event.has_text_of_subject() && event.entry().is_some_and(|id| self.contents.annulled.contains(id));
         let (Authority::Ballot(decided), false) = (by, is_erased) else { return Ok(exported) };
+        if self.contents.erased.contains(&decided.public_part) {
+            return Ok(exported);
+        }
         let text = self.list.consensus.public_text(decided.public_part).await.map_err(InternalError::List)?;
         let text = text.ok_or_else(|| {
             AppError::NoQuorum(format!(

@@ -29,7 +29,10 @@ impl Ballots {
             return Ok(Vec::new());
         }
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
-        found.extend(self.supported_by(action).iter().flat_map(|motion| self.cautions_of_raise(motion)));
+        if let Some(motion) = self.supported_by(action) {
+            found.extend(self.cautions_of_raise(&motion));
+            found.extend(self.agreed_list.cautions_of_erasure(&motion).await?);
+        }
         let part = if let CommandAction::Table { proposal, amends, .. } = action {
             if let Some(entry) = amends {
                 found.extend(self.outdated_base(*proposal, entry).await?);
@@ -56,6 +59,7 @@ impl Ballots {
         let mut found = self.undone_by(reader, &[supported]).await?.concat();
         if view.ballot.is_open() {
             found.extend(self.cautions_of_raise(&view.ballot.motion));
+            found.extend(self.agreed_list.cautions_of_erasure(&view.ballot.motion).await?);
         }
         Ok(found)
     }

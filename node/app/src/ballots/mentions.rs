@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{EntryId, PublicText, Publication, PublishedEvent};
+use comity_core::list::{BallotState, EntryId, Motion, PublicText, Publication, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Mention;
 use comity_core::sha256;
@@ -24,7 +24,7 @@ struct StillNamed {
     annulled: EntryId,
     /// The size of the public log at the annulment.
     since: u64,
-    /// For each entry, the digests of the passages with the name. Those passages stay in the proof anyway.
+    /// For each entry, the digests of the passages with the name. Those passages were published.
     passages: BTreeMap<EntryId, BTreeSet<Hex32>>,
 }
 
@@ -68,13 +68,44 @@ impl Ballots {
                     (!events.any(|it| matches!(it.event, PublishedEvent::Reviewed { .. }))).then_some(entry.public_part)
                 });
                 let Some(text) = text else { continue };
-                let part = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
-                if part.iter().flat_map(Mention::passages).any(|passage| passages.contains(&digest(passage))) {
+                if self.has_any(text, &passages).await? {
                     found.entry(id).or_default().insert(annulled.clone());
                 }
             }
         }
         Ok(found)
+    }
+
+    /// This member's entries whose superseded texts name the subject of an annulled one, while their last texts do not,
+    /// and for which it could table the erasure now.
+    pub(crate) async fn named_annulled_before(&self) -> Result<BTreeSet<(EntryId, usize)>, AppError> {
+        let mut found = BTreeSet::new();
+        for StillNamed { passages, .. } in self.records.notes(StillNamed::KIND, NOTES_MAX).await? {
+            for (id, passages) in passages {
+                let texts = self.consensus.read(|list| {
+                    list.entry(&id).filter(|entry| entry.proposer == self.members.member())?;
+                    let texts = list.entry_texts(&id);
+                    let motion = Motion::EraseTexts { entry: id.clone(), count: texts.superseded().try_into().ok()? };
+                    // If the members have said no, asking again is no task.
+                    let is_tabled =
+                        || list.ballots().any(|it| it.motion == motion && it.state != BallotState::Withdrawn);
+                    (list.enactable(&motion).is_ok() && !is_tabled()).then_some(texts)
+                });
+                let Some(texts) = texts else { continue };
+                let mut are_named = Vec::new();
+                for text in texts.digests.iter().skip(texts.erased) {
+                    are_named.push(self.has_any(*text, &passages).await?);
+                }
+                let is_due = are_named.pop() == Some(false) && are_named.contains(&true);
+                found.extend(is_due.then_some((id, texts.superseded())));
+            }
+        }
+        Ok(found)
+    }
+
+    async fn has_any(&self, text: Hex32, passages: &BTreeSet<Hex32>) -> Result<bool, AppError> {
+        let part = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
+        Ok(part.iter().flat_map(Mention::passages).any(|passage| passages.contains(&digest(passage))))
     }
 
     async fn mentions(

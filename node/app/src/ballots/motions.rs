@@ -49,6 +49,7 @@ impl Ballots {
             Motion::Delist { ground, .. } if ground.annuls() => {
                 ". The entry's text is erased, but this statement stays public for ever, so it should not name the subject"
             }
+            Motion::EraseTexts { .. } => ". This statement is published, so it should not repeat what is erased",
             _ => "",
         };
         let summary = format!("table a motion: {motion}{warning}");

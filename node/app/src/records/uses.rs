@@ -52,10 +52,12 @@ impl Records {
         })
     }
 
-    /// The entries that have or had a proposal's text, unless an annulment has erased it.
+    /// The entries that have or had a proposal's text, unless the members have erased it.
     pub(crate) fn entries_with_text(&self, proposal: RecordId) -> BTreeSet<EntryId> {
         self.consensus.read(|list| {
-            ballots_on(list, proposal).filter_map(adopted_entry).filter(|it| !list.is_annulled(it)).cloned().collect()
+            let erased = list.erased_by_motion(0..list.public_log().size());
+            let kept = ballots_on(list, proposal).filter(|ballot| !erased.contains(&ballot.public_part));
+            kept.filter_map(adopted_entry).filter(|it| !list.is_annulled(it)).cloned().collect()
         })
     }
 

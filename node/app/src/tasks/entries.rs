@@ -43,16 +43,22 @@ impl Rooms {
         self.with_ticks(Tick::MeasureKept, of, items).await
     }
 
-    /// This member's entries that still name the subject of an annulled one.
+    /// This member's entries that still name the subject of an annulled one, in their last text or in earlier ones.
     pub(super) async fn annulled_names(&self) -> Result<Vec<Item>, AppError> {
         let found = self.ballots.naming_annulled(true).await?;
+        let earlier = self.ballots.named_annulled_before().await?;
         Ok(self.agreed_list.consensus().read(|list| {
             let items = found.iter().map(|(entry, annulled)| Item {
                 keys: annulled.iter().map(|annulled| format!("amend/{entry}/{annulled}")).collect(),
                 name: Name::of_entry(list, entry),
                 ..Item::new(TaskKind::RemoveAnnulledName { entry: entry.clone() }, entry)
             });
-            items.collect()
+            let erasures = earlier.iter().map(|(entry, count)| Item {
+                keys: [format!("erase-texts/{entry}/{count}")].into(),
+                name: Name::of_entry(list, entry),
+                ..Item::new(TaskKind::EraseEarlierTexts { entry: entry.clone() }, entry)
+            });
+            items.chain(erasures).collect()
         }))
     }
 

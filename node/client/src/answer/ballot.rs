@@ -121,6 +121,7 @@ states! {
         ReplaceKeys = "replace_keys",
         ChangeRule = "change_rule",
         RaiseVersion = "raise_version",
+        EraseTexts = "erase_texts",
     }
 }
 

@@ -5,6 +5,7 @@ mod by_state;
 mod delist;
 mod end;
 pub(super) mod entry;
+mod erase_texts;
 mod history;
 mod measures;
 mod merge;
@@ -90,6 +91,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(delist::show(visit)),
         send: Some(|visit| Box::pin(delist::send(visit))),
+    },
+    Page {
+        path: "/list/{id}/erase-texts",
+        call: Rpc::named("BallotService/TableMotion"),
+        in_navigation: None,
+        show: |visit| Box::pin(erase_texts::show(visit)),
+        send: Some(|visit| Box::pin(erase_texts::send(visit))),
     },
     Page {
         path: "/list/{id}/merge",

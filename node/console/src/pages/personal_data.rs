@@ -91,8 +91,8 @@ texts! { struct Words {
         to recall it.",
         "Le document d’un partenaire est conservé jusqu’à ce que celui-ci le reprenne ou que sa communication prenne \
         fin. Demandez-lui de le rappeler.";
-    kept_entries: "An entry is kept after its delisting. Its text is erased only if the states annul it.",
-        "Une inscription est conservée après sa radiation. Son texte n’est effacé que si les États l’annulent.";
+    kept_entries: "An entry is kept after its delisting. Its text is erased only if the states decide so.",
+        "Une inscription est conservée après sa radiation. Son texte n’est effacé que si les États le décident.";
     kept_always: "Official lists, the reasons for votes and the access log cannot be erased.",
         "Les listes officielles, les motifs des votes et le journal des accès ne peuvent pas être effacés.";
     kept_outside: "An erasure does not reach dossiers, exports, printouts or backups.",

@@ -134,6 +134,13 @@ crate::code::codes! {
         RecipientsBehind = "RECIPIENTS_BEHIND" { parties: Vec<MemberId> },
         #[error("banks and all others who verify or screen the list will need comity {program} or later")]
         ReadersMustUpgrade = "READERS_MUST_UPGRADE" { program: String },
+        /// `lost` are the parts of it that the entry will not have any more.
+        #[error(
+            "text no. {number} of {entry} is erased for good (ballot {:.10}), with: {}",
+            .ballot.to_string(),
+            if lost.is_empty() { "nothing that the entry loses".to_owned() } else { lost.join("; ") }
+        )]
+        ErasesText = "ERASES_TEXT" { entry: EntryId, number: usize, ballot: BallotId, lost: Vec<String> },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

@@ -50,7 +50,9 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
             PublishedEvent::MeasureAttached { .. } | PublishedEvent::MeasureEnded { .. } => {
                 annulment.is_some_and(|entry| by_measures.contains(entry))
             }
-            PublishedEvent::Amended { .. } | PublishedEvent::Reviewed { .. } => false,
+            PublishedEvent::Amended { .. } | PublishedEvent::TextsErased { .. } | PublishedEvent::Reviewed { .. } => {
+                false
+            }
             // A change of keys repeats the member's address.
             PublishedEvent::ContactChanged { member, .. } => changed_keys.contains(member),
             PublishedEvent::KeysReplaced { member }

@@ -171,6 +171,9 @@ impl Proof<'_> {
             (Motion::Merge { entry, into }, PublishedEvent::Merged { entry: found, into: other }) => {
                 entry == found && into == other
             }
+            (Motion::EraseTexts { entry, count }, PublishedEvent::TextsErased { entry: found, count: erased }) => {
+                entry == found && count == erased
+            }
             (Motion::Admit { member }, PublishedEvent::Admitted { member: found }) => {
                 PublishedMember::from(&**member) == *found
             }

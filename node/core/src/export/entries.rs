@@ -6,7 +6,9 @@ use crate::edtf::PartialDate;
 use crate::export::format::ExportedText;
 use crate::export::unproven::UnprovenExport;
 use crate::genesis::Genesis;
-use crate::list::{Authority, BallotId, EntryId, Ground, ListState, Measure, Publication, PublishedEvent, Refusal};
+use crate::list::{
+    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Publication, PublishedEvent, Refusal,
+};
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::timestamp::Timestamp;
@@ -41,7 +43,7 @@ pub struct PublicEntry {
     pub silent: Vec<MemberId>,
     /// In list time.
     pub list_time: Timestamp,
-    /// The present text. `None` if the entry was annulled and its text erased.
+    /// The present text. `None` if an annulment or a motion has erased it.
     pub public_part: Option<PublicPart>,
     /// Members' measures, each with its end if it has ended.
     pub measures: Vec<(MemberId, Measure, Option<PartialDate>)>,
@@ -50,6 +52,17 @@ pub struct PublicEntry {
 }
 
 impl PublicEntry {
+    /// The texts that it has had.
+    pub fn texts(&self) -> EntryTexts {
+        EntryTexts::of(self.history.iter().map(|(_, publication)| publication))
+    }
+
+    /// The leaves whose texts a motion has erased.
+    pub fn erased_leaves(&self) -> impl Iterator<Item = u64> {
+        let sets_text = |event: &_| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
+        self.history.iter().filter(move |(_, it)| sets_text(&it.event)).map(|(leaf, _)| *leaf).take(self.texts().erased)
+    }
+
     /// As [`crate::list::Entry::all_measures_ended`].
     pub fn all_measures_ended(&self, except: MemberId) -> bool {
         let of_others = self.measures.iter().any(|(whose, _, _)| *whose != except);
@@ -167,6 +180,12 @@ impl PublicList {
                     .find(|(whose, attached, ended)| *whose == member && attached.id == *measure && ended.is_none());
                 attached.ok_or_else(|| format!("no measure {measure} of {member} is in force"))?.2 = Some(*ended);
             }
+            PublishedEvent::TextsErased { entry, count } => {
+                let found = self.entries.get(entry).filter(|_| !self.is_annulled(entry));
+                let entry = found.ok_or_else(|| format!("there is no entry {entry} with texts"))?;
+                let ends = entry.measures.iter().map(|(.., ended)| *ended);
+                entry.texts().check_erasure(*count, ends, publication.list_time).map_err(|e| e.to_string())?;
+            }
             PublishedEvent::VersionRaised { version } => self.rules_version = *version,
             PublishedEvent::Reviewed { entry } => self.on_the_list(entry).map(drop)?,
             _ => {}
@@ -276,16 +295,23 @@ impl PublicList {
         self.entries.values().filter(|entry| entry.proposer != member).all(|entry| !stands_for(entry))
     }
 
-    /// Checks that texts are missing only for entries that were annulled, and that no text of a withheld entry is there.
+    /// Checks that texts are missing only if they were erased, and that none is there that is withheld or that a
+    /// motion has erased.
     pub(super) fn check_erased(&self) -> Result<(), UnprovenExport> {
         let fail = |leaf: u64, id: &EntryId, problem: &str| {
             Err(UnprovenExport::Publication { leaf, entry: Some(id.clone()), problem: problem.into() })
         };
-        if let Some((leaf, id)) = self.erased.iter().find(|(_, id)| !self.is_annulled(id)) {
+        let is_erased = |leaf: &u64| self.erased.binary_search_by_key(leaf, |(erased, _)| *erased).is_ok();
+        let by_motion = self.entries.values().flat_map(|entry| entry.erased_leaves().map(|leaf| (leaf, &entry.id)));
+        let by_motion = BTreeMap::from_iter(by_motion);
+        if let Some((leaf, id)) = by_motion.iter().find(|(leaf, _)| !is_erased(leaf)) {
+            return fail(*leaf, id, "its text is there, and the members have erased it");
+        }
+        let mut missing = self.erased.iter().filter(|(leaf, _)| !by_motion.contains_key(leaf));
+        if let Some((leaf, id)) = missing.find(|(_, id)| !self.is_annulled(id)) {
             return fail(*leaf, id, "its text is missing, and the entry was not annulled");
         }
         for entry in self.entries.values().filter(|entry| self.is_withheld(&entry.id)) {
-            let is_erased = |leaf: &u64| self.erased.binary_search_by_key(leaf, |(erased, _)| *erased).is_ok();
             let mut texts = entry.history.iter().filter(|(_, publication)| publication.event.has_text_of_subject());
             if let Some((leaf, _)) = texts.find(|(leaf, _)| !is_erased(leaf)) {
                 return fail(*leaf, &entry.id, "its text is there, and the entry was annulled since");

@@ -21,7 +21,7 @@ use crate::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member, tries,
 };
 
-/// The names of all kinds of publications.
+/// The names of all kinds of publications before version 4 of the rules.
 const EVENTS: [&str; 18] = [
     "listed",
     "amended",

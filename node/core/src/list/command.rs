@@ -77,6 +77,7 @@ impl<'de> Deserialize<'de> for CommandId {
 
 /// Describes, in a refusal, the rules that only version 2 knows.
 pub(crate) const RULE_WITH_DAYS_OFF: &str = "a rule that leaves out dates";
+pub(crate) const ERASURE_OF_TEXTS: &str = "an erasure of texts";
 
 /// The id of a ballot: SHA-256 of the payload that tabled it, so that a vote is for exactly what was tabled.
 pub type BallotId = Hex32;
@@ -351,6 +352,7 @@ impl Command {
     /// the command. If you add a command or a field, name it here, and read a new optional field with `not_null`.
     pub fn needs_rules(&self) -> (u32, &'static str) {
         match self {
+            Self::Table(Table { motion: Motion::EraseTexts { .. }, .. }) => (4, ERASURE_OF_TEXTS),
             Self::Table(Table { text_version: Some(version), .. }) => {
                 (version.needs_rules(), "a newer version of the text")
             }

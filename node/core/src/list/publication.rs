@@ -34,6 +34,8 @@ pub enum PublishedEvent {
         /// The other entry.
         into: EntryId,
     },
+    /// An entry's oldest texts were erased, counted from that of its listing.
+    TextsErased { entry: EntryId, count: u32 },
     /// A member attached a measure.
     MeasureAttached { entry: EntryId, measure: Measure },
     /// A member ended a measure.
@@ -212,6 +214,7 @@ impl PublishedEvent {
             Self::Merged { .. } => "merged",
             Self::MeasureAttached { .. } => "measure_attached",
             Self::MeasureEnded { .. } => "measure_ended",
+            Self::TextsErased { .. } => "texts_erased",
             Self::Reviewed { .. } => "reviewed",
             Self::Admitted { .. } => "admitted",
             Self::Suspended { .. } => "suspended",
@@ -236,6 +239,7 @@ impl PublishedEvent {
             | Self::Merged { entry, .. }
             | Self::MeasureAttached { entry, .. }
             | Self::MeasureEnded { entry, .. }
+            | Self::TextsErased { entry, .. }
             | Self::Reviewed { entry } => Some(entry),
             _ => None,
         }
@@ -244,7 +248,7 @@ impl PublishedEvent {
     /// Whether its text is about a subject. Such a text is erased if the subject's entry is annulled. The text with the reasons for the
     /// annulment stays.
     pub fn has_text_of_subject(&self) -> bool {
-        matches!(self, Self::Listed { .. } | Self::Amended { .. } | Self::Merged { .. })
+        matches!(self, Self::Listed { .. } | Self::Amended { .. } | Self::Merged { .. } | Self::TextsErased { .. })
             || matches!(self, Self::Delisted { ground, .. } if !ground.annuls())
     }
 }

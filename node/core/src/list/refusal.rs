@@ -161,6 +161,9 @@ pub enum Refusal {
     /// The entry, the ballot or the member has as many of something as it can have.
     #[error("{what}: at most {limit}")]
     Bound { what: &'static str, limit: usize },
+    /// A motion would erase the text by which banks find an entry.
+    #[error("an entry's last text can be erased only after its delisting, once the members have ended all measures")]
+    TextInUse,
     /// The command would change nothing.
     #[error("nothing would change: {0}")]
     NoChange(&'static str),
@@ -230,6 +233,7 @@ impl Refusal {
             Self::MeasureIdUsed { .. } => Reason::MeasureIdUsed,
             Self::NoMeasure { .. } => Reason::NoMeasure,
             Self::Bound { .. } => Reason::BoundReached,
+            Self::TextInUse => Reason::TextInUse,
             Self::NoChange(_) => Reason::NoChange,
             Self::TooFewPeople { .. } => Reason::TooFewPeople,
             Self::NoSuchPerson(_) => Reason::NoSuchPerson,

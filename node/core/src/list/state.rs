@@ -76,6 +76,7 @@ pub(crate) enum Matter {
     Proposal(RecordId),
     Entry(EntryId),
     Annulment(EntryId),
+    Texts(EntryId),
     Member(MemberId),
     Keys(MemberId),
     Rule(BallotKind),
@@ -84,8 +85,8 @@ pub(crate) enum Matter {
 
 impl Matter {
     /// All that are about an entry.
-    pub(crate) fn on_entry(entry: &EntryId) -> [Self; 2] {
-        [Self::Entry(entry.clone()), Self::Annulment(entry.clone())]
+    pub(crate) fn on_entry(entry: &EntryId) -> [Self; 3] {
+        [Self::Entry(entry.clone()), Self::Annulment(entry.clone()), Self::Texts(entry.clone())]
     }
 
     /// `version` is that of the rules at the tabling.
@@ -96,6 +97,7 @@ impl Matter {
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } | Motion::Merge { entry, .. } => {
                 Self::Entry(entry.clone())
             }
+            Motion::EraseTexts { entry, .. } => Self::Texts(entry.clone()),
             Motion::Admit { member } => Self::Member(member.member),
             Motion::Suspend { target } | Motion::Readmit { target } | Motion::Expel { target } => Self::Member(*target),
             // Not `Member`: an open ballot on a member's keys must not delay its expulsion.

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::proposal::PublicPart;
+use crate::subject::Subject;
 
 /// How many parts are named.
 const PARTS_MAX: usize = 100;
@@ -10,6 +11,11 @@ const PARTS_MAX: usize = 100;
 const PART_MAX_CHARS: usize = 60;
 
 impl PublicPart {
+    /// The parts that are lost if this text is erased, and the entry keeps that one or none.
+    pub fn lost_by_erasure(&self, kept: Option<&Self>) -> Vec<String> {
+        self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())))
+    }
+
     /// The first names, numbers, paragraphs and other parts of this text that `new` lacks, then `…` if there are more.
     /// A part to which `new` only adds something is not lost.
     pub fn lost_in(&self, new: &Self) -> Vec<String> {

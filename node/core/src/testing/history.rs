@@ -244,6 +244,10 @@ impl History {
         let publication = Publication::from_bytes(bytes).expect("a publication");
         let describes = publication.event.has_text_of_subject();
         let text = text.filter(|_| !(describes && publication.event.entry().is_some_and(annulled)));
+        let texts =
+            publication.event.entry().filter(|_| describes).map(|id| self.state.entry_texts(id)).unwrap_or_default();
+        let erased = texts.digests.split_at(texts.erased).0;
+        let text = text.filter(|it| !erased.contains(&crate::list::public_part_digest(it.salt, it.text.as_bytes())));
         ExportedPublication {
             leaf: String::from_utf8(bytes.to_vec()).expect("JSON"),
             text,

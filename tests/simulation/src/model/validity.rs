@@ -102,6 +102,8 @@ impl Model {
             }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
             Motion::Merge { entry, into } => entry != into && self.is_listed(entry) && self.is_listed(into),
+            // No simulated member tables it.
+            Motion::EraseTexts { .. } => false,
             Motion::Suspend { target } => self.is(*target, |status| status == MemberStatus::Active),
             Motion::Readmit { target } => self.is(*target, |status| status == MemberStatus::Suspended),
             Motion::Expel { target } => self.is(*target, |status| status != MemberStatus::Expelled),

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use comity_core::Role::{Approver, Operator};
+use comity_core::Role::{Admin, Approver, Operator};
 use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 use serde_json::json;
@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::console::browser::{act_as, axe, look};
 use crate::console::states::{approve, assert_shows, shown};
 use crate::console::visitor::Visitor;
-use crate::support::Setup;
+use crate::support::{PATIENCE, Setup};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
@@ -148,4 +148,45 @@ async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
     }
     let walk = setup.ok("FR", Operator, &["list", "network", &front, "--from", site.to_str().unwrap()]).await;
     assert_eq!((&walk["links"][0]["name"], &walk["links"][0]["status"]), (&json!(wrong), &json!("annulled")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn a_cleared_name_leaves_the_earlier_text_of_a_front_also_on_a_node_that_was_down() {
+    let (mut setup, voters) = (Setup::start(&MEMBERS, "quorum(2/3)").await, ["FR", "DE"]);
+    let (visitor, man) = (Visitor::at(&setup).await, setup.listed("FR", &voters, "ORLANTE, Mirko").await);
+    let draft = setup.draft_of("FR", "Selda Trading", "It buys for ORLANTE, Mirko.").await;
+    let front = adopt(&setup, &setup.table("FR", &draft).await, &voters).await;
+    setup.agreed("CA").await;
+    let down = setup.host_of("CA");
+    let annul = ["list", "delist", &man, "--ground", "mistaken_identity", "--statement", "Somebody else."];
+    adopt(&setup, &setup.moved("DE", &annul).await, &voters).await;
+    visitor.act_as("fr-operator-desk-1");
+    super::records::shown(&visitor, &format!("/list/{front}"), "still names the subject").await;
+    let draft = setup.draft_of("FR", "Selda Trading", "It buys precursors.").await;
+    adopt(&setup, &setup.moved("FR", &["proposal", "table", &draft, "--amends", &front]).await, &voters).await;
+
+    let form = format!("/list/{front}/erase-texts");
+    super::records::shown(&visitor, "/", &form).await;
+    assert_shows(&visitor, &form, "It buys for ORLANTE");
+    let ballot = setup.moved("FR", &["list", "erase-texts", &front, "--statement", "It named a cleared man."]).await;
+    assert_shows(&visitor, &format!("/ballots/{ballot}"), "What the entry loses: It buys for ORLANTE");
+    setup.federation.stop(down, PATIENCE).await;
+    adopt(&setup, &ballot, &voters).await;
+    setup.verified("FR").await;
+    let published = setup.file_at("published");
+    setup.ok("FR", Operator, &["list", "publish", &published.display().to_string()]).await;
+    let invitation = setup.file_at("invitation.json");
+    setup.ok("FR", Admin, &["member", "invite", "-O", &invitation.display().to_string()]).await;
+    setup.federation.spawn(down).unwrap();
+    let folders = setup.federation.hosts.iter().map(|host| host.folder.join("data"));
+    let paths = Vec::from_iter(folders.chain([published, invitation]));
+    wait_until("no file with the name", async || {
+        let found = Vec::from_iter(paths.iter().flat_map(|path| files_with(path, "ORLANTE")));
+        if found.is_empty() { Ok(()) } else { Err(found) }
+    })
+    .await;
+    assert!(paths.iter().all(|path| !files_with(path, "It buys precursors").is_empty()));
+    assert_shows(&visitor, &form, "has no earlier text");
+    assert!(!visitor.get("/").text.contains(&form));
 }

@@ -272,6 +272,7 @@ pub(super) const WORDS: Words = Words {
             ("merged", "دمج مع قيد آخر"),
             ("measure_attached", "إضافة تدبير"),
             ("measure_ended", "إنهاء تدبير"),
+            ("texts_erased", "محو نصوص سابقة"),
             ("reviewed", "مراجعة وإبقاء"),
             ("admitted", "انضمام إلى الاتحاد"),
             ("suspended", "تعليق المشاركة"),

@@ -270,6 +270,7 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Merged with another entry"),
             ("measure_attached", "Measure added"),
             ("measure_ended", "End of a measure"),
+            ("texts_erased", "Earlier texts erased"),
             ("reviewed", "Reviewed and kept"),
             ("admitted", "Admitted to the federation"),
             ("suspended", "Suspended"),

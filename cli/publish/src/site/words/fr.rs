@@ -271,6 +271,7 @@ pub(super) const WORDS: Words = Words {
             ("merged", "Fusion avec une autre inscription"),
             ("measure_attached", "Ajout d’une mesure"),
             ("measure_ended", "Fin d’une mesure"),
+            ("texts_erased", "Effacement de textes antérieurs"),
             ("reviewed", "Réexamen et maintien"),
             ("admitted", "Admission dans la fédération"),
             ("suspended", "Suspension"),

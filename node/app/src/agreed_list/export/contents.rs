@@ -24,6 +24,8 @@ pub(super) struct Contents {
     pub(super) decided: u64,
     /// All entries that are annulled, agreed or not.
     pub(super) annulled: BTreeSet<EntryId>,
+    /// The texts that motions have erased up to the agreed position.
+    pub(super) erased: BTreeSet<Hex32>,
     pub(super) annulments: Option<Annulments>,
 }
 
@@ -48,7 +50,14 @@ impl Contents {
             }
         };
         let annulled = list.entries_after(None).map(|entry| &entry.id).filter(|id| list.is_annulled(id));
-        Some(Self { agreed, decided: list.commands().size(), annulled: annulled.cloned().collect(), annulments })
+        let erased = list.erased_by_motion(0..size).into_iter().collect();
+        Some(Self {
+            agreed,
+            decided: list.commands().size(),
+            annulled: annulled.cloned().collect(),
+            erased,
+            annulments,
+        })
     }
 }
 

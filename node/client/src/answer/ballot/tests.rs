@@ -93,7 +93,7 @@ fn without_a_code_the_outcome_is_derived_from_the_votes() {
 #[test]
 fn every_kind_of_the_core_is_known_and_a_newer_kind_does_not_fail() {
     let known: Vec<&str> = BallotKind::ALL.iter().map(|kind| kind.as_str()).collect();
-    assert_eq!(known, comity_core::rule::BallotKind::ALL.map(|kind| kind.as_str()));
+    assert_eq!(known, [&comity_core::rule::BallotKind::ALL.map(|kind| kind.as_str())[..], &["erase_texts"]].concat());
     assert_eq!(Ballot::read(v1::Ballot { kind: "newer".into(), ..open() }).unwrap().kind, BallotKind::Unknown);
 }
 

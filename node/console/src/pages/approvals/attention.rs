@@ -75,6 +75,8 @@ texts! { struct Words {
         concernés.";
     readers: "Banks and all others who verify or screen the list must upgrade",
         "Les banques et tous ceux qui vérifient ou utilisent la liste doivent effectuer une mise à niveau";
+    erases: "A published text is erased permanently", "Un texte publié est effacé définitivement";
+    erased_text: "Read text no. {}. What the entry loses: {}", "Lire le texte nº {}. Ce que l’inscription perd : {}";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -166,6 +168,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::NeedsRules { .. }) => words.needs_rules,
         Some(Attention::RecipientsBehind { .. }) => words.behind,
         Some(Attention::ReadersMustUpgrade { .. }) => words.readers,
+        Some(Attention::ErasesText { .. }) => words.erases,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -180,6 +183,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
 
 /// What there is to say beyond the [`kind`].
 pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option<Cell> {
+    let parts =
+        |all: &[String]| if all.is_empty() { Words::of(language).nothing.to_owned() } else { all.join(" – ") };
     let named = |all: &[MemberId]| Vec::from_iter(all.iter().map(|it| language.member(it.as_str()))).join(", ");
     Some(match &attention.code {
         Some(Attention::ListedAlready { entry, name }) => {
@@ -196,10 +201,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         }
         Some(Attention::Removes { removed, .. }) => removed.join(" – ").into(),
         Some(Attention::AmendedSince { entry, added, removed }) => {
-            let words = Words::of(language);
-            let [added, removed] =
-                [added, removed].map(|it| if it.is_empty() { words.nothing.to_owned() } else { it.join(" – ") });
-            Cell::link(fill(words.since, &[&added, &removed]), format!("/list/{entry}"))
+            Cell::link(fill(Words::of(language).since, &[&parts(added), &parts(removed)]), format!("/list/{entry}"))
         }
         Some(Attention::OtherBallotOpen { ballot, proposer, motion }) => {
             let what = motion::in_words(language, motion, "");
@@ -221,6 +223,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             fill(Words::of(language).until_upgrade, &[&named(parties)]).into()
         }
         Some(Attention::ReadersMustUpgrade { program }) => format!("comity {program}").into(),
+        Some(Attention::ErasesText { number, ballot, lost, .. }) => {
+            let text = fill(Words::of(language).erased_text, &[&number.to_string(), &parts(lost)]);
+            Cell::link(text, format!("/ballots/{ballot}"))
+        }
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))

@@ -14,7 +14,7 @@ use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-texts! { struct Words {
+texts! { pub(super) struct Words {
     title: "Propose to delist {}", "Proposer la radiation de {}";
     intro: "The states decide on a delisting by ballot. If it is adopted, it also settles any pending delisting request. Each state must then end its own measures.", "Les États se prononcent sur la radiation par un scrutin. Si elle est adoptée, elle règle aussi toute demande de radiation en cours. Il appartient ensuite à chaque État de lever ses propres mesures.";
     ground: "On what ground should the entry be delisted?", "Pour quel motif l’inscription doit-elle être radiée ?";

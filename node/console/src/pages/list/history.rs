@@ -1,6 +1,6 @@
 //! The history of an entry, the newest change last, with the changes of its text.
 
-use comity_client::answer::PublicLeaf;
+use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::list::{Authority, EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
 
@@ -30,16 +30,21 @@ texts! { struct Words {
     members: "the states, on the proposal {}", "les États, sur proposition {}";
     measure_ended: "Measure ended with effect from {}", "Levée d’une mesure, avec effet au {}";
     changed: "What changed on {}", "Ce qui a changé le {}";
+    erased: "Texts erased up to no. {}", "Effacement des textes jusqu’au nº {}";
 } }
+
+/// The publications about an entry, the oldest first.
+pub(super) async fn publications(visit: &Visit, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
+    let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
+    let parsed = leaves.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>();
+    parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(visit.language, &error)))
+}
 
 /// The history as a table, and the changes of the text.
 pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
     let (mut rows, mut changes, mut before) = (Vec::new(), Vec::new(), None::<PublicPart>);
-    for leaf in leaves {
-        let leaf =
-            leaf.parse().map_err(|error| Problem::NotProved(unverified::invalid_publication(language, &error)))?;
+    for leaf in publications(visit, entry).await? {
         let publication = &leaf.publication;
         let at = language.time(Some(publication.list_time.to_jiff()));
         if leaf.sets_text() {
@@ -67,6 +72,7 @@ fn event(language: Language, event: &PublishedEvent) -> Cell {
             fill(words.measure_attached, &[&imposes.collect::<Vec<_>>().join(", "), &measure.legal_act])
         }
         PublishedEvent::MeasureEnded { ended, .. } => fill(words.measure_ended, &[&language.date(*ended)]),
+        PublishedEvent::TextsErased { count, .. } => fill(words.erased, &[&count.to_string()]),
         PublishedEvent::Reviewed { .. } => words.reviewed.to_owned(),
         // These are not about an entry, so a node does not return them here.
         PublishedEvent::Admitted { .. }

@@ -44,6 +44,10 @@ texts! { struct Words {
     end: "End a national measure", "Lever une mesure nationale";
     dossier: "Dossier for a prosecutor", "Dossier pour une autorité de poursuite";
     annul: "Propose an annulment", "Proposer l’annulation";
+    erase_texts: "Propose to erase earlier texts", "Proposer l’effacement de textes antérieurs";
+    erased: "The text of this entry has been erased, or has not arrived. Its history says whether it was erased.",
+        "Le texte de cette inscription a été effacé, ou n’est pas arrivé. Son historique indique s’il a été \
+        effacé.";
 } }
 
 #[derive(Template)]
@@ -72,7 +76,13 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
     let mut published = None;
     if with_text {
         let (history, changes) = history::read(visit, &entry.id).await?;
-        let why_not = if is_annulled(entry) { words.no_text } else { words.unreadable };
+        let why_not = if is_annulled(entry) {
+            words.no_text
+        } else if entry.public_part.is_none() {
+            words.erased
+        } else {
+            words.unreadable
+        };
         let mut case = entry.text().map(|part| Case::new(language, &part).anchored()).map_err(|_| why_not);
         name_links(visit, case.iter_mut().collect()).await?;
         let history = visit.named_listing("history", history);
@@ -96,17 +106,19 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
         ("history", words.history, with_text),
     ];
     let text = page.published.as_ref().and_then(|published| published.case.as_ref().ok());
+    let was_amended = page.published.as_ref().is_some_and(|published| !published.changes.is_empty());
     let part = CasePart::new(content.with_undecided(visit, &entry.id).await?, text, &sections);
-    Ok(CasePart { actions: (words.own, actions(visit, entry)), ..part })
+    Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended)), ..part })
 }
 
-fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
+fn actions(visit: &Visit, entry: &Entry, was_amended: bool) -> Vec<Cell> {
     let (words, id) = (Words::of(visit.language), &entry.id);
     if visit.person.role != Role::Operator || !visit.node().row().voting {
         return Vec::new();
     }
     let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(visit.person.member).next().is_some());
     let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
+    let has_erasable = was_amended || (!is_listed && takes_evidence && entry.public_part.is_some());
     let actions = [
         (is_listed, words.attach, format!("/list/{id}/measure")),
         (has_measure, words.end, format!("/list/{id}/end")),
@@ -114,6 +126,7 @@ fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
         (is_listed, words.amend, format!("/proposals/new?entry={id}")),
         (is_listed, words.delist, format!("/list/{id}/delist")),
         (!is_listed && takes_evidence, words.annul, format!("/list/{id}/delist")),
+        (has_erasable, words.erase_texts, format!("/list/{id}/erase-texts")),
         (is_listed, words.request, format!("/requests/register/{id}")),
         (takes_evidence, words.dossier, format!("/list/{id}/dossier")),
     ];

@@ -118,6 +118,9 @@ impl Describing<'_> {
                 };
                 self.say(words.authority, &[authority, case], to).note(note)
             }
+            TaskKind::EraseEarlierTexts { entry } => {
+                self.say(words.erase_texts, &[name], format!("/list/{entry}/erase-texts"))
+            }
             TaskKind::RemoveAnnulledName { entry } => self.say(words.annulled_name, &[name], format!("/list/{entry}")),
             TaskKind::DestroyPrintouts { record, .. } if is_many => {
                 self.say(words.printouts_many, &[count, &the(record.originator())], self.items())

@@ -24,6 +24,8 @@ texts! { pub(super) struct Words {
     other_cases: "It also serves other cases. To keep it for those, remove this link and share it again.",
         "Il sert aussi à d’autres dossiers. Pour l’y conserver, supprimez ce lien et partagez-le de nouveau.";
     also_held: "Members that have had it: {}.", "Membres qui l’ont reçu : {}.";
+    erase_texts: "Propose to erase the earlier texts of {}, which name the subject of an annulled entry",
+        "Proposer l’effacement des textes antérieurs de {}, qui nomment le sujet d’une inscription annulée";
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     printouts: "Destroy your printouts and copies of a record recalled by {}",
         "Détruire vos impressions et copies d’un document rappelé par {}";

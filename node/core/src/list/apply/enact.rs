@@ -59,6 +59,13 @@ impl ListState {
             Motion::Amend { entry, proposal } => self.amend(ballot, entry, *proposal, step),
             Motion::Delist { entry, ground } => self.delist(ballot, entry, *ground, step),
             Motion::Merge { entry, into } => self.merge(ballot, entry, into, step),
+            Motion::EraseTexts { entry, count } => {
+                self.publish(
+                    PublishedEvent::TextsErased { entry: entry.clone(), count: *count },
+                    decided(ballot),
+                    step,
+                );
+            }
             Motion::Admit { member } => self.admit(ballot, member, step),
             Motion::Suspend { target } => {
                 self.set_status(*target, MemberStatus::Suspended, step);

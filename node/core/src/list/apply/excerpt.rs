@@ -27,14 +27,14 @@ impl ListState {
         }
         excerpt.open_counts = self.open_counts.clone();
         excerpt.adopted.extend(motion.proposal().and_then(|id| Some((id, *self.adopted.get(&id)?))));
-        let mut is_annulled = false;
+        let mut erases = matches!(motion, Motion::EraseTexts { .. });
         if let Motion::Delist { entry, ground } = motion {
             entries.extend(self.merged_into(entry));
-            is_annulled = ground.annuls();
+            erases = ground.annuls();
         }
         for entry in entries.into_iter().filter_map(|id| self.entries.get(id)) {
-            // An annulment finds the texts to erase in the publications.
-            let publications = entry.history.iter().filter(|_| is_annulled).filter_map(|leaf| self.publication(*leaf));
+            // The texts to erase are found in the publications.
+            let publications = entry.history.iter().filter(|_| erases).filter_map(|leaf| self.publication(*leaf));
             let history = publications.map(|bytes| excerpt.copy_publication(bytes)).collect();
             excerpt.entries.insert(entry.id.clone(), Entry { history, ..entry.clone() });
         }
@@ -43,8 +43,9 @@ impl ListState {
 
     /// The open ballot on the same matter, and those whose end can change its result. The oldest first.
     fn ballots_that_affect(&self, motion: &Motion) -> Vec<&Ballot> {
-        let is_about_members_or_rules =
-            |matter: &Matter| !matches!(matter, Matter::Proposal(_) | Matter::Entry(_) | Matter::Annulment(_));
+        let is_about_members_or_rules = |matter: &Matter| {
+            !matches!(matter, Matter::Proposal(_) | Matter::Entry(_) | Matter::Annulment(_) | Matter::Texts(_))
+        };
         // These are sorted last.
         let general = self.matters.iter().rev().take_while(|(matter, _)| is_about_members_or_rules(matter));
         let mut ids: BTreeSet<_> = general

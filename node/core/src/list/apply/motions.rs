@@ -2,7 +2,7 @@
 
 use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::{Genesis, RosterMember};
-use crate::list::command::{Motion, RULE_WITH_DAYS_OFF, ReplacedKeys};
+use crate::list::command::{ERASURE_OF_TEXTS, Motion, RULE_WITH_DAYS_OFF, ReplacedKeys};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::member::MemberId;
@@ -37,6 +37,10 @@ impl ListState {
                 self.listed_entry(entry)?;
                 self.listed_entry(into).map(drop)
             }
+            Motion::EraseTexts { .. } if version < 4 => {
+                Err(Refusal::RulesTooOld { what: ERASURE_OF_TEXTS, needed: 4, in_force: version })
+            }
+            Motion::EraseTexts { entry, count } => self.erasable(entry, *count),
             Motion::Admit { member } => self.admissible(member),
             Motion::Suspend { target } => {
                 self.standing(*target, "active", |status| status == MemberStatus::Active).map(drop)

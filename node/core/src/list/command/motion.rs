@@ -35,6 +35,8 @@ pub enum Motion {
         /// The entry that stays.
         into: EntryId,
     },
+    /// Erases an entry's oldest texts, counted from that of its listing. It is decided by the rule for amendments.
+    EraseTexts { entry: EntryId, count: u32 },
     /// Admits a member or recipient.
     Admit { member: Box<RosterMember> },
     /// Suspends a member or recipient, until it is readmitted.
@@ -141,7 +143,7 @@ impl Motion {
     pub fn kind(&self) -> BallotKind {
         match self {
             Self::List { .. } => BallotKind::List,
-            Self::Amend { .. } => BallotKind::Amend,
+            Self::Amend { .. } | Self::EraseTexts { .. } => BallotKind::Amend,
             Self::Delist { .. } => BallotKind::Delist,
             Self::Merge { .. } => BallotKind::Merge,
             Self::Admit { .. } | Self::Readmit { .. } => BallotKind::Admit,
@@ -151,6 +153,11 @@ impl Motion {
             Self::ChangeRule { .. } => BallotKind::ChangeRule,
             Self::RaiseVersion { .. } => BallotKind::RaiseVersion,
         }
+    }
+
+    /// The kind as people are told it: an erasure is no amendment, although it has that rule.
+    pub fn shown_kind(&self) -> &'static str {
+        if matches!(self, Self::EraseTexts { .. }) { "erase_texts" } else { self.kind().as_str() }
     }
 
     /// The proposal that the motion is about, if there is one.
@@ -164,7 +171,10 @@ impl Motion {
     /// The entry that it changes.
     pub fn entry(&self) -> Option<&EntryId> {
         match self {
-            Self::Amend { entry, .. } | Self::Delist { entry, .. } | Self::Merge { entry, .. } => Some(entry),
+            Self::Amend { entry, .. }
+            | Self::Delist { entry, .. }
+            | Self::Merge { entry, .. }
+            | Self::EraseTexts { entry, .. } => Some(entry),
             _ => None,
         }
     }
@@ -202,6 +212,7 @@ impl fmt::Display for Motion {
             Self::Amend { entry, proposal } => write!(f, "amend {entry} as {proposal} has it"),
             Self::Delist { entry, ground } => write!(f, "delist {entry}: {ground}"),
             Self::Merge { entry, into } => write!(f, "merge {entry} into {into}"),
+            Self::EraseTexts { entry, count } => write!(f, "erase the texts of {entry} up to no. {count}"),
             Self::Admit { member } if member.voting => write!(f, "admit {} as a member", member.member),
             Self::Admit { member } => write!(f, "admit {} as a recipient", member.member),
             Self::Suspend { target } => write!(f, "suspend {target}"),

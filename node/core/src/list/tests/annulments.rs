@@ -1,4 +1,4 @@
-//! Version 4 of the rules: the annulment of a former entry, and one beside another ballot.
+//! Version 4 of the rules: the annulment of a former entry, one beside another ballot, and the erasure of texts.
 
 use super::{ca, de, fr};
 use crate::calendar::days_after;
@@ -100,4 +100,47 @@ fn an_annulment_closes_an_amendment_that_has_been_open_since_before_the_raise() 
     let (events, amendment) = (history.decide(de(), annulment).events, history.ballot(amendment));
     assert_eq!(amendment.state.outcome(), Some(BallotOutcome::Moot { reason: MootReason::NotListed }));
     assert!(events.contains(&Event::TextErased(amendment.public_part)));
+}
+
+fn erase(entry: &EntryId, count: u32) -> Motion {
+    Motion::EraseTexts { entry: entry.clone(), count }
+}
+
+#[test]
+fn a_last_text_goes_only_after_the_delisting_and_the_day_on_which_the_last_measure_ends() {
+    let (mut history, entry) = listed(4);
+    let merged = history.list(fr());
+    history.decide(de(), Motion::Merge { entry: merged.clone(), into: entry.clone() });
+    assert_eq!(history.state.enactable(&erase(&entry, 1)), Err(Refusal::TextInUse));
+    history.say(de(), Say::Attach(entry.clone(), measure("A")));
+    history.decide(ca(), delist(&entry, Ground::Death));
+    assert_eq!(history.state.enactable(&erase(&entry, 1)), Err(Refusal::TextInUse));
+    history.say(de(), Say::End(entry.clone(), "A".into()));
+    history.pass_time(days_after(history.state.list_time(), 3_000));
+    let (texts, announced) = (history.state.entry_texts(&entry), ["2099".parse().ok()].into_iter());
+    assert_eq!(texts.check_erasure(1, announced, history.state.list_time()), Err(Refusal::TextInUse));
+    history.decide(de(), erase(&entry, 1));
+    assert_eq!(history.state.enactable(&erase(&merged, 1)), Err(Refusal::TextInUse));
+    assert!(matches!(listed(3).0.state.enactable(&erase(&entry, 1)), Err(Refusal::RulesTooOld { .. })));
+}
+
+#[test]
+fn a_proof_lacks_exactly_the_texts_whose_erasure_is_agreed() {
+    let (mut history, entry) = listed(4);
+    for serial in [900, 901] {
+        history.decide(fr(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(fr(), serial) });
+    }
+    let voters = history.federation.voters();
+    let before = history.export(Depth::Public, &voters);
+    assert!(!history.decide(de(), erase(&entry, 1)).events.iter().any(|it| matches!(it, Event::TextErased(_))));
+    assert_eq!([3, 4].map(|size| history.state.erased_by_motion(0..size).len()), [0, 1]);
+    let after = history.export(Depth::Members, &voters);
+    assert_eq!(status(&history, &after, &entry), Ok(PublishedStatus::Listed));
+    let first = before.publications[0].text.clone();
+    for (mut export, leaf, text, problem) in
+        [(before, 0, None, "is missing"), (after.clone(), 1, None, "is missing"), (after, 0, first, "is there")]
+    {
+        export.publications[leaf].text = text;
+        assert!(status(&history, &export, &entry).unwrap_err().contains(problem));
+    }
 }

@@ -321,6 +321,7 @@ fn motions_on_two_entries() -> impl Strategy<Value = Tried> {
     prop_oneof![
         4 => (1..3_u32, 1..50_u64).prop_map(|(entry, proposal)| Tried::Amend(entry, proposal)),
         4 => (1..3_u32, grounds).prop_map(|(entry, ground)| Tried::Delist(entry, ground)),
+        5 => (1..3_u32, 0..3_u32).prop_map(|(entry, count)| Tried::Erase(entry, count)),
         1 => Just(Tried::Merge(1, 2)),
     ]
 }

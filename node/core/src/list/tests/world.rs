@@ -31,6 +31,8 @@ pub(super) struct Entry {
     texts: Vec<Hex32>,
     pub(super) gone: bool,
     annulled: bool,
+    /// How many texts it has had, and how many of them a motion has erased.
+    versions: (u32, u32),
     pub(super) into: Option<EntryId>,
     /// The member, the id, and whether it has ended.
     pub(super) measures: Vec<(MemberId, String, bool)>,
@@ -469,6 +471,7 @@ impl World {
                     texts: vec![ballot.text],
                     gone: false,
                     annulled: false,
+                    versions: (1, 0),
                     into: None,
                     measures: Vec::new(),
                     review_due,
@@ -477,6 +480,7 @@ impl World {
             Motion::Amend { entry, .. } => {
                 let entry = self.entry_mut(entry);
                 entry.text = ballot.text;
+                entry.versions.0 += 1;
                 entry.texts.push(ballot.text);
                 entry.review_due = review_due;
             }
@@ -499,6 +503,11 @@ impl World {
                 gone.into = Some(into.clone());
                 let measures = std::mem::take(&mut gone.measures);
                 self.entry_mut(into).measures.extend(measures);
+            }
+            Motion::EraseTexts { entry, count } => {
+                let entry = self.entry_mut(entry);
+                entry.versions.1 = *count;
+                entry.texts.push(ballot.text);
             }
             Motion::Suspend { target } => self.end_membership(*target, MemberStatus::Suspended),
             Motion::Expel { target } => self.end_membership(*target, MemberStatus::Expelled),

@@ -69,7 +69,9 @@ impl World {
                     || one.target().is_some() && one.target() == other.target()
             }
         };
-        let is_apart = |motion: &Motion, version: u32| version >= 4 && motion.annuls();
+        let is_apart = |motion: &Motion, version: u32| {
+            (version >= 4 && motion.annuls(), matches!(motion, Motion::EraseTexts { .. }))
+        };
         let mut open = self.ballots.iter().filter(|ballot| ballot.is_open() && same(&ballot.motion, motion));
         let is_open = open.any(|ballot| is_apart(&ballot.motion, ballot.version) == is_apart(motion, self.version));
         let own = motion.proposal().is_none_or(|proposal| proposal.originator() == by);
@@ -91,6 +93,15 @@ impl World {
             }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
             Motion::Merge { entry, into } => self.is_listed(entry) && self.is_listed(into),
+            Motion::EraseTexts { entry, count } => self.entry(entry).is_some_and(|entry| {
+                let mut merged = std::iter::successors(Some(entry), |it| self.entry(it.into.as_ref()?));
+                let is_over = entry.gone && entry.into.is_none() && entry.measures.iter().all(|(.., ended)| *ended);
+                let (had, erased) = entry.versions;
+                tabled_under >= 4
+                    && !merged.any(|it| it.annulled)
+                    && *count > erased
+                    && *count < had + u32::from(is_over)
+            }),
             Motion::Suspend { target } => self.is(*target, MemberStatus::Active),
             Motion::Readmit { target } => self.is(*target, MemberStatus::Suspended),
             Motion::Expel { target } => {

@@ -1,0 +1,63 @@
+//! The texts of entries that a motion erases: what its voters are told, and their deletion.
+
+use std::time::Duration;
+
+use comity_core::approval::Attention;
+use comity_core::list::Motion;
+use comity_core::proposal::PublicPart;
+use tokio_util::sync::CancellationToken;
+
+use crate::agreed_list::AgreedList;
+use crate::boxed::boxed;
+use crate::error::AppError;
+
+const RETRY_AFTER: Duration = Duration::from_secs(5);
+
+impl AgreedList {
+    /// Deletes the texts of each erasure once it is agreed. It begins at the first leaf, for a node that was down or is
+    /// new.
+    ///
+    /// INVARIANT: the agreed position is on the disk before this sees it, so no later export needs these texts.
+    #[boxed]
+    pub async fn follow_erasures(self, shutdown: CancellationToken) {
+        let follow = async {
+            let (mut agreement, mut done) = (self.cosigner.agreed(), 0);
+            loop {
+                let agreed = agreement.borrow_and_update().as_ref().map_or(0, |it| it.heads.public.checkpoint.size);
+                // After a restart, the list can be behind the agreed position.
+                let end = self.consensus.read(|list| list.public_log().size()).min(agreed);
+                match self.delete_erased(done..end).await {
+                    Ok(()) => done = end,
+                    Err(error) => tracing::error!(%error, "a text that the members have erased is not deleted yet"),
+                }
+                if done < agreed || agreement.changed().await.is_err() {
+                    tokio::time::sleep(RETRY_AFTER).await;
+                }
+            }
+        };
+        shutdown.run_until_cancelled(follow).await;
+    }
+
+    async fn delete_erased(&self, leaves: std::ops::Range<u64>) -> std::io::Result<()> {
+        for digest in self.consensus.read(|list| list.erased_by_motion(leaves)) {
+            self.consensus.erase_text(digest).await?;
+        }
+        Ok(())
+    }
+
+    /// Each text that a motion would erase, with what the entry would lose.
+    pub(crate) async fn cautions_of_erasure(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
+        let Motion::EraseTexts { entry, count } = motion else { return Ok(Vec::new()) };
+        let (texts, count, mut found) =
+            (self.consensus.read(|list| list.entry_texts(entry)), *count as usize, Vec::new());
+        let kept = self.entry(entry).await?.public_part.filter(|_| count <= texts.superseded());
+        for (number, digest) in (1..).zip(texts.digests).take(count).skip(texts.erased) {
+            let ballot = self.consensus.read(|list| Some(list.ballots().find(|it| it.public_part == digest)?.id));
+            let part = PublicPart::from_json(&self.public_bytes(digest).await?);
+            // A text that has not arrived may say anything.
+            let lost = part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_ref()));
+            found.extend(ballot.map(|ballot| Attention::ErasesText { entry: entry.clone(), number, ballot, lost }));
+        }
+        Ok(found)
+    }
+}

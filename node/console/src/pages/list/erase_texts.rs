@@ -1,0 +1,76 @@
+//! Proposes to erase the earlier texts of an entry.
+
+use comity_client::answer::ListStatus;
+use comity_core::Role;
+use comity_core::list::{EntryId, EntryTexts, Motion};
+
+use super::entry::{breadcrumbs, entry_of, name};
+use super::{delist, history};
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Propose to erase earlier texts of {}", "Proposer l’effacement de textes antérieurs de {}";
+    intro: "A text that an amendment has replaced stays in the published files. If the states agree, it is erased \
+        there and on every node, permanently. Copies that others have made stay.",
+        "Un texte remplacé par une modification reste dans les fichiers publiés. Si les États l’acceptent, il en est \
+        effacé définitivement, ainsi que de chaque nœud. Les copies faites par des tiers subsistent.";
+    which: "Up to which text should all be erased?", "Jusqu’à quel texte faut-il tout effacer ?";
+    text: "Text no. {}, adopted on {}", "Texte nº {}, adopté le {}";
+    lost: "Not in the last text: {}", "Absent du dernier texte : {}";
+    last: "This is the last text, with the name. It can go only once every state has ended its measures.",
+        "C’est le dernier texte, avec le nom. Il ne peut être effacé qu’une fois toutes les mesures levées.";
+    choose: "Select a text.", "Sélectionnez un texte.";
+    statement: "Statement of reasons, which is published", "Motifs de l’effacement, qui sont publiés";
+    statement_hint: "Do not repeat in it what is erased.", "N’y reprenez pas ce qui est effacé.";
+    none: "This entry has no earlier text. To remove something from its present text, have it amended first.",
+        "Cette inscription n’a pas de texte antérieur. Pour retirer un élément de son texte actuel, faites-la \
+        d’abord modifier.";
+    needs_rules: "Texts can be erased once the states have adopted version 4 of the rules.",
+        "Les textes ne peuvent être effacés qu’après l’adoption de la version 4 des règles par les États.";
+} }
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, common) = (visit.language, Words::of(visit.language), delist::Words::of(visit.language));
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let entry = entry_of(visit).await?;
+    let (title, leaves) = (fill(words.title, &[&name(&entry)]), history::publications(visit, &entry.id).await?);
+    let texts = EntryTexts::of(leaves.iter().map(|leaf| &leaf.publication));
+    let most = texts.superseded() + usize::from(!entry.is_listed() && entry.merged_into.is_none());
+    let offered = (1_usize..).zip(leaves.iter().filter(|leaf| leaf.sets_text())).take(most).skip(texts.erased);
+    let choices = Vec::from_iter(offered.filter_map(|(number, leaf)| {
+        let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_ref()).join(" – ");
+        let adopted = language.time(Some(leaf.publication.list_time.to_jiff()));
+        let choice = Choice::new(number.to_string(), fill(words.text, &[&number.to_string(), &adopted]));
+        Some(match lost.as_str() {
+            _ if number > texts.superseded() => choice.note(words.last),
+            "" => choice,
+            lost => choice.note(fill(words.lost, &[lost])),
+        })
+    }));
+    let is_too_early = ListStatus::get(visit.node()).await?.rules_version < 4;
+    if is_too_early || choices.is_empty() {
+        let why = if is_too_early { words.needs_rules } else { words.none };
+        let page = PageContent { title, ..PageContent::default() };
+        return Ok(page.breadcrumbs(breadcrumbs(language, &entry)).cautions([why.into()]));
+    }
+    let items = vec![
+        visit.choices("count", words.which, choices).into(),
+        visit.field("statement", words.statement).hint(words.statement_hint).rows(4).into(),
+    ];
+    let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, common.sentence, common.send));
+    let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro: words.intro.to_owned(), ask })?;
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let entry: EntryId = visit.parsed_id("id")?;
+    let count = visit.typed("count").parse().map_err(|_| Problem::field("count", Words::of(visit.language).choose))?;
+    delist::table_motion(visit, format!("/list/{entry}"), Motion::EraseTexts { entry, count }).await
+}
