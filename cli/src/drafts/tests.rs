@@ -392,5 +392,6 @@ fn an_edited_line_keeps_its_dates_and_roles_and_the_draft_its_events_and_transla
     for column in ["links", "incidents"] {
         *sheet.cell(1, column) = sheet.cell(1, column).replace("Unit 9", "Unit 8");
     }
-    assert_eq!(json!(written(&sheet.import(&drafts)[0])).to_string(), json.to_string().replace("Unit 9", "Unit 8"));
+    let expected = Proposal::from_json(json.to_string().replace("Unit 9", "Unit 8").as_bytes()).unwrap();
+    assert_eq!(written(&sheet.import(&drafts)[0]), expected);
 }

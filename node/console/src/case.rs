@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use comity_core::network::Relation;
+use comity_core::network::{Period, Relation};
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent};
 use comity_core::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
@@ -11,7 +11,6 @@ use comity_core::word_runs::WordRuns;
 
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
-use crate::links::dated;
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
 
@@ -217,6 +216,12 @@ pub(crate) fn incident_cell(language: Language, incident: &IncidentMention) -> C
         incident.finding.clone(),
     ];
     Cell::from(line).note(Vec::from_iter(notes.into_iter().flatten()).join(". "))
+}
+
+/// A relation with its dates: `Commands (2013 – June 2015)`.
+pub(crate) fn dated(language: Language, relation: &Relation, period: Period) -> String {
+    let dates = period.words(|date| language.date(date)).into_iter().nth(language as usize);
+    language.relation(relation) + &dates.filter(|it| !it.is_empty()).map(|it| format!(" ({it})")).unwrap_or_default()
 }
 
 fn event_cell(language: Language, event: &SubjectEvent) -> Cell {

@@ -1,10 +1,10 @@
 //! The other end of a link, with its present name.
 
 use comity_client::answer::Entry;
-use comity_core::network::{End, EndStatus, Period, Relation};
+use comity_core::network::{End, EndStatus, Relation};
 use comity_core::subject::Link;
 
-use crate::case::Case;
+use crate::case::{Case, dated};
 use crate::language::Language;
 use crate::parts::Cell;
 use crate::problem::Problem;
@@ -16,12 +16,6 @@ texts! { struct Words {
     delisted: "{}, no longer listed", "{}, ne figure plus sur la liste";
     annulled: "annulled", "annulée";
 } }
-
-/// A relation with its dates: `Commands (2013 – June 2015)`.
-pub(crate) fn dated(language: Language, relation: &Relation, period: Period) -> String {
-    let dates = period.words(|date| language.date(date)).into_iter().nth(language as usize);
-    language.relation(relation) + &dates.filter(|it| !it.is_empty()).map(|it| format!(" ({it})")).unwrap_or_default()
-}
 
 pub(crate) fn end_cell(language: Language, end: &End) -> Cell {
     let words = Words::of(language);

@@ -3,6 +3,7 @@
 mod event;
 mod involvement;
 mod lost;
+mod outdated;
 mod translation;
 
 use std::collections::BTreeSet;
@@ -364,6 +365,11 @@ impl PublicPart {
         violations.into_result()
     }
 
+    /// The statement of case, and then its translations.
+    pub fn statements(&self) -> impl Iterator<Item = &String> {
+        std::iter::once(&self.statement_of_case).chain(self.translations.iter().map(|it| &it.statement_of_case))
+    }
+
     /// The statement of case, its translations, and the texts of attacks and events, each with its field.
     pub(crate) fn reasons(&self) -> impl Iterator<Item = (String, &String)> {
         let mut all = vec![("statement_of_case".to_owned(), Some(&self.statement_of_case))];
@@ -392,8 +398,10 @@ impl PublicPart {
         }
         check_count(violations, "incidents", self.incidents.len());
         check_incidents(violations, &self.incidents);
+        check_count(violations, "events", self.events.len());
         event::check(violations, &self.events);
-        translation::check(violations, self);
+        check_count(violations, "translations", self.translations.len());
+        translation::check(violations, self.language.as_ref(), &self.translations, Proposal::PROSE_MAX_CHARS);
     }
 }
 

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::Timestamp;
 use crate::edtf::PartialDate;
-use crate::proposal::{Proposal, check_count};
 use crate::subject::{Slug, Subject, check_text};
 use crate::violation::{FieldProblem, Violations};
 
@@ -39,8 +38,7 @@ impl SubjectEvent {
 }
 
 pub(super) fn check(violations: &mut Violations, events: &[SubjectEvent]) {
-    check_count(violations, "events", events.len());
-    for (i, event) in events.iter().take(Proposal::MAX_ITEMS).enumerate() {
+    for (i, event) in events.iter().enumerate() {
         for (field, text) in [("authority", &event.authority), ("reference", &event.reference)] {
             if let Some(text) = text {
                 check_text(violations, &format!("events[{i}].{field}"), text, Subject::TEXT_MAX_CHARS);

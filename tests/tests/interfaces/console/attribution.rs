@@ -15,13 +15,12 @@ async fn the_forms_write_and_keep_each_field_and_flag_an_outdated_translation() 
     for (page, list, fields, status) in [
         ("details", "subject.links", "*relation=commands&*name=Unit+9&*from=2013&*until=2012", 422),
         ("details", "subject.links", "*relation=commands&*name=Unit+9&*from=2013&*until=June+2015", 200),
-        ("incidents", "incidents", "*date=2014&*place=Tellban&*attributed_by=A+panel&*roles=ordered", 200),
-        ("events", "events", "*kind=warrant&*date=2099", 422),
-        ("events", "events", "*kind=warrant&*date=14+November+2023&*authority=A+court", 200),
+        ("incidents", "events", "*kind=warrant&*date=2099", 422),
+        ("incidents", "events", "*kind=warrant&*date=14+November+2023&*authority=A+court", 200),
         ("case", "translations", "language=English&*language=Fran%C3%A7ais&*statement_of_case=Les+motifs.", 200),
         ("case", "translations", "*language=fr&*statement_of_case=Encore.", 422),
         ("details", "", "subject.links[0].name=Unit+8", 200),
-        ("incidents", "", "incidents[0].agent=sarin", 200),
+        ("incidents", "incidents", "*date=2014&*place=Tellban&*attributed_by=A+panel&*roles=ordered", 200),
         ("case", "", "statement_of_case=Another+case.", 200),
     ] {
         let form = fields.replace('*', &format!("{list}[new]."));
@@ -29,6 +28,8 @@ async fn the_forms_write_and_keep_each_field_and_flag_an_outdated_translation() 
         assert_eq!(answer.status, status, "{form}: {}", answer.text);
     }
     assert_shows(&visitor, &format!("/proposals/{draft}/edit"), "but a translation has not");
+    let form = visitor.get(&format!("/proposals/{draft}/edit?page=incidents")).text;
+    assert!(form.split('>').any(|tag| tag.contains("value=\"ordered\"") && tag.contains("checked")), "{form}");
     for text in ["Commands (2013 – June 2015): Unit 8", "Role: ordered it. Attributed by: A panel", "Les motifs."] {
         assert_shows(&visitor, &format!("/cases/{draft}"), text);
     }

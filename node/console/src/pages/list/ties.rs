@@ -4,7 +4,8 @@ use comity_client::answer::Entry;
 use comity_core::network::{Network, Tie};
 use comity_design::{Branch, Picture};
 
-use crate::links::{dated, end_cell};
+use crate::case::dated;
+use crate::links::end_cell;
 use crate::parts::{Listing, Table};
 use crate::texts::texts;
 use crate::visit::Visit;

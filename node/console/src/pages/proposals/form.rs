@@ -26,7 +26,7 @@ texts! { struct Words {
     identifiers: "Identifying information", "Éléments d’identification";
     details: "Further details", "Informations complémentaires";
     case: "Statement of case and measures", "Exposé des motifs et mesures";
-    incidents: "Incidents", "Incidents";
+    incidents: "Incidents and proceedings", "Incidents et procédures";
     assessment: "Assessment", "Évaluation";
     assessment_label: "Your ministry’s assessment", "Évaluation de votre ministère";
     assessment_readers: "Never published. Partners read it only if you share the proposal with them.", "Jamais publiée. Les partenaires n’y ont accès que si vous partagez la proposition avec eux.";
@@ -75,17 +75,9 @@ impl Draft for Proposal {
             name: incidents::PAGE,
             title: |language| Words::of(language).incidents,
             readers: public,
-            state: |proposal| State::optional(proposal.incidents.is_empty()),
+            state: |proposal| State::optional(proposal.incidents.is_empty() && proposal.events.is_empty()),
             groups: incidents::groups,
             read: incidents::read,
-        },
-        Step {
-            name: "events",
-            title: |language| crate::case::Words::of(language).events,
-            readers: public,
-            state: |proposal| State::optional(proposal.events.is_empty()),
-            groups: events::groups,
-            read: events::read,
         },
         Step {
             name: "assessment",

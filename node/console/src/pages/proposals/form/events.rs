@@ -1,4 +1,4 @@
-//! The page with the warrants, judgments and other events that concern a subject.
+//! The fields for the warrants, judgments and other events that concern a subject.
 
 use comity_core::proposal::{Proposal, SubjectEvent};
 
@@ -9,7 +9,7 @@ use crate::texts::texts;
 
 texts! { struct Words {
     numbered: "Event {}", "Événement {}";
-    new: "Add an event", "Ajouter un événement";
+    new: "Add a warrant, a judgment or another event", "Ajouter un mandat, un jugement ou un autre événement";
     kind: "What happened?", "Que s’est-il passé ?";
     kind_hint: "An event imposes no measure. If a warrant was quashed, keep it and add a second event.",
         "Un événement n’impose aucune mesure. Si un mandat a été annulé, conservez-le et ajoutez un second \

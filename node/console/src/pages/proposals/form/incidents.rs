@@ -6,6 +6,7 @@ use comity_core::proposal::{IncidentMention, Proposal};
 use comity_core::subject::Slug;
 use comity_core::{RecordKind, attack};
 
+use super::events;
 use crate::case::incident_cell;
 use crate::language::capitalised;
 use crate::pages::editor::input::{Group, Input};
@@ -78,10 +79,12 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
             groups.insert(0, Group::plain(vec![Input::select(name, label, choices, "").hint(hint)]));
         }
     }
+    groups.extend(events::groups(context, proposal));
     groups
 }
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+    events::read(reader, proposal);
     proposal.incidents = reader.items("incidents", |reader, at| {
         let roles = reader.typed.all(&format!("{at}.roles")).filter_map(|code| code.parse().ok()).collect();
         let attributed_by = reader.optional(&format!("{at}.attributed_by"));
