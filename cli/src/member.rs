@@ -36,9 +36,12 @@ pub(crate) enum MemberCommand {
     /// parameters may be given as in no_objection(period=10,notice=5,presence=2/3,closing=17,hold=6,extension=3). The
     /// kinds of ballot are list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule and
     /// raise_version.
-    #[command(
-        after_long_help = "Examples:\n  comity member genesis pki/*/member.json --name 'Partnership' --rules-version 4 -O genesis.json\n  comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json"
-    )]
+    #[command(after_long_help = "Examples:\n  \
+        comity member genesis pki/*/member.json --name 'Partnership' --rules-version 4 -O genesis.json\n  \
+        comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      \
+        --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  \
+        comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      \
+        --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json")]
     Genesis(genesis::GenesisOptions),
     /// List the current members and recipients of the federation
     #[command(

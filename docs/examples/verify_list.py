@@ -280,7 +280,8 @@ def check_decided(roster, agreed, federation, event, about, decided, publication
     need(table.is_signed_with(roster.decision_keys.get(proposer, [])), f"the tabling is not signed by {proposer}")
     [(motion, of)] = table.body["motion"].items()
     need(proposes(roster, motion, of, event, about), f"it was tabled to {motion}, which is not what is published")
-    need(table.body.get("text_version", 1) <= decided.get("rules_version", 1), "its rules did not know such a text")
+    needed = max(table.body["text_version"], 3) if "text_version" in table.body else 1
+    need(needed <= decided.get("rules_version", 1), "its rules did not know such a text")
     if is_agreed:
         check_text(publication.get("text"), decided, is_about_subject(event, about))
 

@@ -34,6 +34,7 @@ fn why_moot(reason: &MootReason) -> &'static str {
         MootReason::NoChange => "it would have changed nothing",
         MootReason::BoundReached => "a limit was reached",
         MootReason::EntryNumbersSpent => "all entry numbers of the year were used",
+        MootReason::AnnulmentOpen => "the annulment of the entry was open",
         MootReason::Unknown(_) => "the rules no longer allowed it",
     }
 }

@@ -26,6 +26,8 @@ texts! { struct Words {
     member_status: "the status of the member had changed", "le statut du membre avait changé";
     in_use: "one of its keys or its trust domain was already in use", "l’une de ses clés ou son domaine de confiance était déjà utilisé";
     node_replaced: "the member’s node had been replaced", "le nœud du membre avait été remplacé";
+    annulment_open: "a ballot on the entry’s annulment was open",
+        "un scrutin sur l’annulation de l’inscription était en cours";
     rules_version: "the version of the rules did not allow it", "la version des règles ne le permettait pas";
     no_change: "it would have changed nothing", "elle n’aurait rien changé";
     unknown_reason: "the rules no longer allowed it", "les règles ne le permettaient plus";
@@ -88,6 +90,7 @@ pub(crate) fn why_moot(language: Language, reason: &MootReason) -> &'static str 
         MootReason::RulesVersion | MootReason::RulesTooOld => words.rules_version,
         MootReason::NoChange => words.no_change,
         MootReason::BoundReached | MootReason::EntryNumbersSpent => words.limit,
+        MootReason::AnnulmentOpen => words.annulment_open,
         MootReason::Unknown(_) => words.unknown_reason,
     }
 }

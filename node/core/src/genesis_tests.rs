@@ -227,9 +227,9 @@ fn a_genesis_names_the_rules_version_unless_it_is_the_first() {
     assert_eq!(Genesis::from_bytes(first.as_bytes()).unwrap().document().rules_version, 1);
     let named = |version: u32| first.replacen(r#","rules":{"#, &format!(r#","rules_version":{version},"rules":{{"#), 1);
     assert_eq!(Genesis::from_bytes(named(2).as_bytes()).unwrap().document().rules_version, 2);
-    for unknown in [0, 4] {
+    for unknown in [0, 5] {
         let found = Genesis::from_bytes(named(unknown).as_bytes()).unwrap_err().to_string();
-        assert!(found.contains("rules_version") && found.contains("versions 1 to 3"), "{found}");
+        assert!(found.contains("rules_version") && found.contains("versions 1 to 4"), "{found}");
     }
 }
 

@@ -251,8 +251,7 @@ impl Proposal {
 
     /// A proposal with this public part and nothing else, named after its subject.
     pub fn of_text(part: PublicPart, marking: Marking) -> Self {
-        let PublicPart { subject, statement_of_case, measures, incidents, involvement, events, language, translations } =
-            part;
+        let PublicPart { subject, statement_of_case, measures, incidents, involvement, events, .. } = part;
         let title = subject.primary_name().chars().take(Self::TITLE_MAX_CHARS).collect();
         let (assessment, sources) = (None, Vec::new());
         Self {
@@ -264,8 +263,8 @@ impl Proposal {
             incidents,
             involvement,
             events,
-            language,
-            translations,
+            language: part.language,
+            translations: part.translations,
             assessment,
             sources,
         }

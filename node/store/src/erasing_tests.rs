@@ -66,7 +66,10 @@ async fn with_canaries() -> TestStore {
     store.recalls().answered(member("DE"), recall_id(), Answer::Retained, CANARY.into(), at(4)).await.unwrap();
 
     let (salts, v, command_id) = ([BALLOT; 2], version(1), "01".repeat(16));
-    let vote = |ballot: Hex32, reason| json!({"vote": {"ballot": ballot, "choice": "no", "reason": reason, "command_id": command_id}});
+    let vote = |ballot: Hex32, reason| {
+        let vote = json!({"ballot": ballot, "choice": "no", "reason": reason, "command_id": command_id});
+        json!({ "vote": vote })
+    };
     let event = json!({"from": CANARY, "to": CANARY, "at": at(1), "hash_checked": false, "note": CANARY});
     let grant = json!({"marking": marking, "about": id, "to": "CA", "decision": "granted", "purpose": CANARY});
     let dossier = json!({

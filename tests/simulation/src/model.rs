@@ -389,11 +389,15 @@ impl Model {
         }
     }
 
-    fn adopt(&mut self, id: BallotId) {
-        let ballot = self.ballot_mut(id).clone();
+    fn is_moot(&self, ballot: &Ballot) -> bool {
         let still_reverse = !matches!(ballot.decided_by, DecidedBy::Reverse { .. })
             || self.is_for_reverse(&ballot.motion, ballot.proposer);
-        if !self.can_be_done(&ballot.motion, ballot.version) || !still_reverse {
+        !self.can_be_done(&ballot.motion, ballot.version) || !still_reverse
+    }
+
+    fn adopt(&mut self, id: BallotId) {
+        let ballot = self.ballot_mut(id).clone();
+        if self.is_moot(&ballot) {
             return self.finish(id, End::Moot);
         }
         self.finish(id, End::Adopted);
@@ -408,11 +412,14 @@ impl Model {
                     let (texts, leaf) = (self.texts_of(entry), self.leaf);
                     self.erased.extend(texts.into_iter().map(|text| (text, leaf)));
                     self.entry_mut(entry).annulled = true;
-                    let others = self.ballots.iter().filter(|it| it.is_open() && it.motion.entry() == Some(entry));
-                    Vec::from_iter(others.map(|it| it.id)).into_iter().for_each(|other| self.finish(other, End::Moot));
                 } else {
                     self.entry_mut(entry).texts.push(ballot.text);
                 }
+                let is_on_it = |it: &&Ballot| {
+                    std::iter::successors(it.motion.entry(), |id| self.entry(id)?.into.as_ref()).any(|id| id == entry)
+                };
+                let others = self.ballots.iter().filter(is_on_it).filter(|it| it.is_open() && self.is_moot(it));
+                Vec::from_iter(others.map(|it| it.id)).into_iter().for_each(|other| self.finish(other, End::Moot));
             }
             Motion::Merge { entry, into } => {
                 let gone = self.entry_mut(entry);

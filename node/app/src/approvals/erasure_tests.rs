@@ -48,7 +48,10 @@ async fn after_an_annulment_and_an_erasure_no_approval_or_item_has_the_name() {
     let entry = table(&node, id, None).await;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::ListedEntry { entry: entry.clone() }]);
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Not DOE.".into()).await.unwrap()).await;
+    let annul = async |why: &str| node.ballots.ask_motion(&author, motion.as_bytes(), why.into()).await.unwrap();
+    let naming = node.approvals.ask(annul("Not DOE.").await).await.unwrap().approval.id;
+    node.approvals.withdraw(&author, &naming).await.unwrap();
+    adopt(&node, annul("Somebody else.").await).await;
     node.erase(id).await;
 
     let query = ItemQuery { size: 10, ..ItemQuery::default() };

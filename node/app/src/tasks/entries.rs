@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::Timestamp;
 use comity_core::calendar::days_after;
 use comity_core::gaps::Gap;
-use comity_core::list::{Entry, EntryStatus, Measure};
+use comity_core::list::{Delisting, Entry, EntryStatus, ListState, Measure};
 use comity_core::task::{Deadline, TaskKind, Tick};
 use jiff::civil::Date;
 
@@ -32,7 +32,7 @@ impl Rooms {
             for entry in list.entries_after(None) {
                 let is_to_review = entry.is_listed() && entry.review_due <= soon && !others.contains(&entry.proposer);
                 let found = [
-                    measures_to_end(entry, of),
+                    measures_to_end(list, entry, of),
                     expiring_measures(entry, of, soon),
                     is_to_review.then(|| review(entry)),
                 ];
@@ -84,7 +84,7 @@ impl Rooms {
 }
 
 /// A delisting ends no national measure, so each member that has one gets a task.
-fn measures_to_end(entry: &Entry, of: &Asking) -> Option<Item> {
+fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item> {
     let EntryStatus::Delisted { ground, at } = entry.status else { return None };
     let is_annulled = ground.annuls();
     let measures: Vec<Measure> = own_measures(entry, of).take(MEASURES_MAX).cloned().collect();
@@ -93,7 +93,9 @@ fn measures_to_end(entry: &Entry, of: &Asking) -> Option<Item> {
     }
     let item = Item::new(TaskKind::EndMeasure { entry: entry.id.clone(), is_annulled, measures }, &entry.id);
     // A measure on somebody who should never have been listed is overdue from the annulment.
-    let item = item.notified("end").due(is_annulled.then_some(Deadline::At(at)));
+    let last = Delisting::of(list, &entry.id)?.at;
+    let item =
+        item.notified(if last == at { "end" } else { "annulled" }).due(is_annulled.then_some(Deadline::At(last)));
     Some(item.grouped(is_annulled, SEPARATE_MAX))
 }
 

@@ -119,7 +119,7 @@ crate::code::codes! {
             attacks(.known)
         )]
         OtherSpelling = "OTHER_SPELLING" { written: Box<IncidentMention>, known: Vec<IncidentMention> },
-        #[error("the statement of case has changed, but its translation into `{language}` has not: revise or remove it")]
+        #[error("the statement of case has changed, but its translation into `{language}` has not: revise that")]
         OutdatedTranslation = "OUTDATED_TRANSLATION" { language: String },
         #[error(
             "it has dates of links, roles, attributions, events or languages, so it cannot be tabled until the members \
@@ -127,8 +127,8 @@ crate::code::codes! {
         )]
         NeedsRules = "NEEDS_RULES" { needed: u32 },
         #[error(
-            "these recipients have not upgraded: {}. Until they do, they learn of no suspension or expulsion, and go on \
-             releasing to such members",
+            "these recipients have not upgraded: {}. Until they do, they learn of no suspension or expulsion, and go \
+             on releasing to such members",
             Vec::from_iter(.parties.iter().map(MemberId::as_str)).join(", ")
         )]
         RecipientsBehind = "RECIPIENTS_BEHIND" { parties: Vec<MemberId> },

@@ -72,13 +72,15 @@ pub enum MootReason {
     BoundReached,
     #[error("ENTRY_NUMBERS_SPENT")]
     EntryNumbersSpent,
+    #[error("OTHER_BALLOT_OPEN")]
+    AnnulmentOpen,
     /// A code that this version does not know.
     #[error("{0}")]
     Unknown(String),
 }
 
 impl MootReason {
-    pub const KNOWN: [Self; 12] = [
+    pub const KNOWN: [Self; 13] = [
         Self::AlreadyAdopted,
         Self::NotListed,
         Self::MeasureInForce,
@@ -91,6 +93,7 @@ impl MootReason {
         Self::NoChange,
         Self::BoundReached,
         Self::EntryNumbersSpent,
+        Self::AnnulmentOpen,
     ];
 }
 

@@ -164,6 +164,9 @@ pub enum Refusal {
     /// A motion would erase the text by which banks find an entry.
     #[error("an entry's last text can be erased only after its delisting, once the members have ended all measures")]
     TextInUse,
+    /// A merged entry could no longer be annulled by itself.
+    #[error("the annulment of {0} is open: it can be merged once that is rejected or withdrawn")]
+    AnnulmentOpen(EntryId),
     /// The command would change nothing.
     #[error("nothing would change: {0}")]
     NoChange(&'static str),
@@ -234,6 +237,7 @@ impl Refusal {
             Self::NoMeasure { .. } => Reason::NoMeasure,
             Self::Bound { .. } => Reason::BoundReached,
             Self::TextInUse => Reason::TextInUse,
+            Self::AnnulmentOpen(_) => Reason::OtherBallotOpen,
             Self::NoChange(_) => Reason::NoChange,
             Self::TooFewPeople { .. } => Reason::TooFewPeople,
             Self::NoSuchPerson(_) => Reason::NoSuchPerson,

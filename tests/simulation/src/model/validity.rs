@@ -101,7 +101,13 @@ impl Model {
                 self.entry(entry).is_some_and(|entry| entry.into.is_none() && !entry.annulled)
             }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
-            Motion::Merge { entry, into } => entry != into && self.is_listed(entry) && self.is_listed(into),
+            Motion::Merge { entry, into } => {
+                let mut annulments = self.ballots.iter().filter(|it| it.is_open() && it.motion.annuls());
+                entry != into
+                    && self.is_listed(entry)
+                    && self.is_listed(into)
+                    && !annulments.any(|it| it.motion.entry() == Some(entry))
+            }
             // No simulated member tables it.
             Motion::EraseTexts { .. } => false,
             Motion::Suspend { target } => self.is(*target, |status| status == MemberStatus::Active),

@@ -8,7 +8,6 @@ use crate::canonical::Hex32;
 use crate::genesis::RosterMember;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, Procedure};
-use crate::list::ballot_outcome::MootReason;
 use crate::list::command::{Choice, Ground, Motion, ReplacedKeys};
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
@@ -16,7 +15,6 @@ use crate::list::publication::{
     Authority, Consent, Decided, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
 };
 use crate::list::state::{Event, ListState};
-use crate::list::verdict::Rejection;
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::roster::{MemberStatus, Standing};
@@ -139,10 +137,6 @@ impl ListState {
             // The subject should never have been listed, so every text about it is erased.
             let texts = self.texts_of(id);
             step.events.extend(texts.into_iter().map(Event::TextErased));
-            // Before version 4 of the rules, an entry has no second ballot.
-            for other in self.open_on(id) {
-                self.reject(other, Rejection::Moot(MootReason::NotListed.into()), step);
-            }
         }
     }
 

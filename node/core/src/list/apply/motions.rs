@@ -4,7 +4,7 @@ use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::{Genesis, RosterMember};
 use crate::list::command::{ERASURE_OF_TEXTS, Motion, RULE_WITH_DAYS_OFF, ReplacedKeys};
 use crate::list::refusal::Refusal;
-use crate::list::state::ListState;
+use crate::list::state::{ListState, Matter};
 use crate::member::MemberId;
 use crate::roster::{MAX_INCARNATION, MemberStatus, Standing};
 
@@ -35,6 +35,9 @@ impl ListState {
             Motion::Delist { entry, .. } => self.listed_entry(entry).map(drop),
             Motion::Merge { entry, into } => {
                 self.listed_entry(entry)?;
+                if self.matters.contains_key(&Matter::Annulment(entry.clone())) {
+                    return Err(Refusal::AnnulmentOpen(entry.clone()));
+                }
                 self.listed_entry(into).map(drop)
             }
             Motion::EraseTexts { .. } if version < 4 => {

@@ -60,7 +60,7 @@ impl ListState {
         }
     }
 
-    pub(super) fn reject(&mut self, id: BallotId, why: Rejection, step: &mut Step<'_>) {
+    fn reject(&mut self, id: BallotId, why: Rejection, step: &mut Step<'_>) {
         self.close(id, BallotState::Rejected(why), step);
         step.events.push(Event::Rejected(id));
     }
@@ -71,6 +71,15 @@ impl ListState {
         let entry = self.enact(ballot, step);
         if let Motion::Suspend { target } | Motion::Expel { target } = ballot.motion {
             self.remove_member(target, step);
+        }
+        if let Motion::Delist { entry, ground } = &ballot.motion {
+            // Before version 4 of the rules, none of these entries has another ballot.
+            let entries = if ground.annuls() { self.merged_into(entry) } else { vec![entry] };
+            for other in Vec::from_iter(entries.into_iter().flat_map(|entry| self.open_on(entry))) {
+                if let Some(why) = self.ballots.get(&other).and_then(|ballot| self.enactable_now(ballot).err()) {
+                    self.reject(other, Rejection::Moot(why.to_owned()), step);
+                }
+            }
         }
         match entry {
             Some(entry) => {

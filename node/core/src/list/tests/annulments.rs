@@ -94,7 +94,7 @@ fn an_annulment_closes_an_amendment_that_has_been_open_since_before_the_raise() 
     let amendment = history.motion(ca(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(ca(), 900) });
     let annulment = delist(&entry, Ground::CourtAnnulment);
     assert!(history.state.ballot_in_the_way(&annulment).is_some());
-    history.pass_time(days_after(history.state.list_time(), 1));
+    history.live(&[fr(), de(), ca()], "2026-11-23T10:00:00Z");
     history.decide(fr(), Motion::RaiseVersion { version: 4 });
     assert!(history.state.ballot_in_the_way(&delist(&entry, Ground::Death)).is_some());
     let (events, amendment) = (history.decide(de(), annulment).events, history.ballot(amendment));
@@ -143,4 +143,17 @@ fn a_proof_lacks_exactly_the_texts_whose_erasure_is_agreed() {
         export.publications[leaf].text = text;
         assert!(status(&history, &export, &entry).unwrap_err().contains(problem));
     }
+}
+
+#[test]
+fn a_merger_does_not_overtake_an_annulment() {
+    let (mut history, entry) = listed(4);
+    let into = history.list(fr());
+    let merger = history.motion(ca(), Motion::Merge { entry: entry.clone(), into });
+    let annulment = history.motion(de(), delist(&entry, Ground::MistakenIdentity));
+    for ballot in [merger, annulment] {
+        history.vote_all(&[de(), ca()], ballot, Choice::Yes);
+    }
+    assert_eq!(history.ballot(merger).state.outcome(), Some(BallotOutcome::Moot { reason: MootReason::AnnulmentOpen }));
+    assert!(history.state.is_annulled(&entry));
 }

@@ -324,5 +324,6 @@ fn commands_that_need_a_newer_version_are_refused() {
     history.decide(fr(), leaves_out);
     history.decide(fr(), Motion::RaiseVersion { version: 3 });
     assert!(history.state.ids_below(u64::MAX).is_empty());
-    assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 4 }), Refusal::RulesVersion { .. }));
+    history.decide(fr(), Motion::RaiseVersion { version: 4 });
+    assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 5 }), Refusal::RulesVersion { .. }));
 }

@@ -345,7 +345,8 @@ proptest! {
         steps in prop::collection::vec((0..2_usize, motions_on_two_entries(), prop::option::of(0..3_usize)), 4..14),
         raised_at in 0..4_usize,
     ) {
-        let all_vote = |ballot| [0, 1].map(|who| Act::Vote { who, ballot, choice: Choice::Yes, replaces: Replaces::Nothing });
+        let yes = |who, ballot| Act::Vote { who, ballot, choice: Choice::Yes, replaces: Replaces::Nothing };
+        let all_vote = |ballot| [yes(0, ballot), yes(1, ballot)];
         let (mut steps, mut acts) = (steps, vec![Act::Pass { minutes: 5 }]);
         steps.insert(raised_at, (0, Tried::Raise(4), Some(0)));
         for (who, motion, ballot) in [0, 1].map(|who| (who, Tried::List(0), Some(0))).into_iter().chain(steps) {

@@ -3,7 +3,7 @@
 use super::{de, fr};
 use crate::calendar::days_after;
 use crate::canonical::Hex32;
-use crate::list::{Ballot, Choice, InvalidState, ListState, Refusal, SEGMENT_COMMANDS};
+use crate::list::{AttestTime, Ballot, Choice, Command, InvalidState, ListState, Refusal, SEGMENT_COMMANDS};
 use crate::testing::{Federation, History, Snapshot};
 use crate::timestamp::Timestamp;
 
@@ -18,11 +18,12 @@ pub(super) fn fill(state: &mut ListState, lacking: u64) {
     }
 }
 
-/// All nodes attest a time.
+/// All nodes attest a time, and that they support version 3 of the rules.
 fn attest(history: &mut History, time: Timestamp) {
     for member in history.federation.voters() {
         let serial = history.serial();
-        let attestation = history.federation.attest(member, time, serial);
+        let Command::AttestTime(newest) = history.federation.attest_command(member, time, serial) else { panic!() };
+        let attestation = history.federation.sign(&Command::AttestTime(AttestTime { supports: 3, ..newest }), None);
         history.accept(&attestation);
     }
 }

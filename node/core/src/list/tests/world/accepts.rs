@@ -92,7 +92,10 @@ impl World {
                 self.entry(entry).is_some_and(|entry| entry.into.is_none() && !entry.annulled)
             }
             Motion::Amend { entry, .. } | Motion::Delist { entry, .. } => self.is_listed(entry),
-            Motion::Merge { entry, into } => self.is_listed(entry) && self.is_listed(into),
+            Motion::Merge { entry, into } => {
+                let mut annulments = self.ballots.iter().filter(|it| it.is_open() && it.motion.annuls());
+                self.is_listed(entry) && self.is_listed(into) && !annulments.any(|it| it.motion.entry() == Some(entry))
+            }
             Motion::EraseTexts { entry, count } => self.entry(entry).is_some_and(|entry| {
                 let mut merged = std::iter::successors(Some(entry), |it| self.entry(it.into.as_ref()?));
                 let is_over = entry.gone && entry.into.is_none() && entry.measures.iter().all(|(.., ended)| *ended);
