@@ -138,10 +138,9 @@ fn compare(older: &PublicList, newer: &PublicList, a: &str, b: &str) -> DiffView
 
 fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry, known: &Measures<'_>) {
     let id = after.id.to_string();
-    let name = |entry: &PublicEntry| entry.public_part.as_ref().map(|part| part.subject.primary_name().to_owned());
     match before {
         None => {
-            let subject = name(after).unwrap_or_else(|| "(annulled and erased)".into());
+            let subject = super::verify::name_of(after).to_owned();
             view.added.push(Added { entry: id.clone(), subject, proposer: after.proposer.to_string() });
         }
         Some(before) if before.public_part.is_none() && after.public_part.is_some() => {
@@ -200,7 +199,7 @@ fn page(style: &Style, view: &DiffView) -> String {
     page.fields("measures ended", view.measures_ended.iter().map(measure));
     page.fields(
         "not annulled",
-        view.not_annulled.iter().map(|id| format!("{id}  is annulled only in {}: is it the newer one?", view.a)),
+        view.not_annulled.iter().map(|id| format!("{id}  is erased only in {}: is it the newer one?", view.a)),
     );
     page.fields("missing", view.missing.iter().map(|id| format!("{id}  is only in {}: is it the newer one?", view.a)));
     page.finish()

@@ -287,7 +287,7 @@ impl EntryView {
             consents: members(&entry.consents),
             silent: entry.silent.iter().filter(|m| !entry.consents.contains(m)).map(ToString::to_string).collect(),
             list_time: entry.list_time.to_string(),
-            subject: subject.map_or_else(|| "(annulled and erased)".to_owned(), |s| s.primary_name().to_owned()),
+            subject: name_of(entry).to_owned(),
             subject_kind: subject.map_or("-", |subject| subject.kind.as_str()),
             measures: measures.collect(),
             public_part: entry.public_part.as_ref().and_then(|part| crate::wire::embedded(&canonical::to_vec(part))),
@@ -340,5 +340,14 @@ impl VerifiedView {
             pages: None,
             pages_proven: None,
         }
+    }
+}
+
+/// The name of an entry's subject, or why there is none.
+pub(super) fn name_of(entry: &PublicEntry) -> &str {
+    match (&entry.public_part, &entry.status) {
+        (Some(part), _) => part.subject.primary_name(),
+        (None, PublishedStatus::Delisted(ground)) if !ground.annuls() => "(erased)",
+        (None, _) => "(annulled and erased)",
     }
 }

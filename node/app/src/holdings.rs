@@ -151,14 +151,17 @@ impl Node {
     async fn send_texts_of_list(&self, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
         let mut entries = BTreeMap::new();
         for view in self.agreed_list.entries(None, true, usize::MAX).await? {
-            // An annulled entry has no text, and nothing may tie a name to its number.
-            let Some(part) = &view.public_part else { continue };
+            // Nothing may tie a name to the number of an annulled entry.
+            if self.agreed_list.consensus().read(|list| list.is_annulled(&view.entry.id)) {
+                continue;
+            }
+            let name = view.public_part.as_ref().map_or("", |part| part.subject.primary_name());
             let ended = match view.entry.status {
                 EntryStatus::Listed => None,
                 EntryStatus::Delisted { .. } => Some(Ended::Delisted),
                 EntryStatus::Merged { .. } => Some(Ended::Merged),
             };
-            let holding = Holding::new(Place::Entry, view.entry.id.to_string(), part.subject.primary_name());
+            let holding = Holding::new(Place::Entry, view.entry.id.to_string(), name);
             let mut entry = Candidate::new(Holding { ended, ..holding });
             entry.add_json(&view.text, None, None);
             entry.add_json(&canonical::to_vec(&view.entry.measures), Some("measures"), None);

@@ -229,7 +229,7 @@ pub struct Caution {
     /// For a proposal, its tabling and a yes vote: OTHER_SPELLING (written, known).
     /// For those and a share: OUTDATED_TRANSLATION (language). For a proposal: NEEDS_RULES (needed).
     /// For a raise of the rules: RECIPIENTS_BEHIND (parties) and READERS_MUST_UPGRADE (program).
-    /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost).
+    /// For an erasure of texts: ERASES_TEXT (entry, number, ballot, lost) and NAME_STAYS (entries).
     /// For evidence: UNKNOWN_ENTRY (entry). For a dossier: LINKED_BEFORE_LISTING (record, entry).
     /// For own evidence and its release: CONDITION (record, number, banner, text), CONDITION_REMOVED (also by, reason) or
     /// CONDITION_HIDDEN (record, is_removed).

@@ -62,9 +62,9 @@ impl KeptNames {
     }
 }
 
-/// INVARIANT: an annulled entry is never found, even if its text is not erased yet.
+/// INVARIANT: an entry whose text is erased is never found, even if this node has not deleted that yet.
 fn entries(list: &ListState) -> Vec<NamedEntry> {
-    let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_annulled(&entry.id));
+    let all = || list.entries_after(None).filter(|entry| entry.is_listed() || !list.is_without_text(&entry.id));
     let mut merged: HashMap<&EntryId, Vec<Hex32>> = HashMap::new();
     for entry in all().filter(|entry| matches!(entry.status, EntryStatus::Merged { .. })) {
         let mut last = &entry.id;

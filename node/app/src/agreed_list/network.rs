@@ -38,12 +38,13 @@ impl KeptNetwork {
         let mut kept = self.0.lock().await;
         let newer = consensus.read(|list| {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
-            let entries = list.entries_after(None).map(|it| (it.id.clone(), standing(list, it), it.public_part));
+            let text = |entry: &Entry| (!list.is_without_text(&entry.id)).then_some(entry.public_part);
+            let entries = list.entries_after(None).map(|it| (it.id.clone(), standing(list, it), text(it)));
             Some((size, entries.collect::<Vec<_>>()))
         });
         if let Some((size, entries)) = newer {
             let (mut texts, mut missing) = (HashMap::new(), Vec::new());
-            for (.., digest) in entries.iter().filter(|(_, standing, _)| *standing != Standing::Annulled) {
+            for digest in entries.iter().filter_map(|(.., digest)| digest.as_ref()) {
                 match kept.texts.get(digest) {
                     Some(text) => texts.extend([(*digest, text.clone())]),
                     None => missing.push(*digest),
@@ -60,7 +61,7 @@ impl KeptNetwork {
             }
             let (mut linked, mut attacks) = (Vec::new(), KnownAttacks::default());
             for (id, standing, digest) in entries {
-                let text = texts.get(&digest).cloned().unwrap_or_default();
+                let text = digest.and_then(|digest| texts.get(&digest)).cloned().unwrap_or_default();
                 if standing == Standing::Listed {
                     attacks.add(Some(&id), &text.incidents);
                 }

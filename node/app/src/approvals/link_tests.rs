@@ -104,3 +104,37 @@ async fn entries_that_name_an_annulled_subject_wait_until_they_are_amended_or_re
     node.approve(node.ballots.ask_review(&author, in_prose).await.unwrap()).await;
     assert_eq!(waiting().await, 0);
 }
+
+#[tokio::test]
+async fn an_erased_last_text_is_neither_shown_nor_missed_and_its_approver_learns_where_the_name_stays() {
+    let (node, author) = (TestNode::with_rules(4).await, operator());
+    let ask = async |motion: Value| {
+        node.ballots.ask_motion(&author, motion.to_string().as_bytes(), "Why.".into()).await.unwrap()
+    };
+    let agent = table(&node, draft(&node, "Milo Vek", "The case.", to_orlo()).await, None).await;
+    let orlo = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;
+    adopt(&node, ask(json!({ "delist": { "entry": orlo, "ground": "death" } })).await).await;
+    let shown = async || {
+        let (names, network) = (node.agreed_list.names().await.unwrap(), node.agreed_list.network().await.unwrap());
+        (names.indexed.len(), names.left_out(), network.end(&orlo).unwrap().name)
+    };
+    assert_eq!(shown().await, (2, 0, "Anna Orlo".to_owned()));
+    let asked = ask(json!({ "erase_texts": { "entry": orlo, "count": 1 } })).await;
+    let cautions = node.ballots.cautions(&author, &asked.action.commands()[0]).await.unwrap();
+    assert!(cautions[0].to_string().contains("Anna Orlo") && cautions[1].to_string().ends_with(&agent.to_string()));
+    adopt(&node, asked).await;
+    assert_eq!(shown().await, (1, 0, orlo.to_string()));
+}
+
+#[tokio::test]
+async fn a_text_that_was_replaced_before_the_annulment_is_to_be_erased_too() {
+    let node = TestNode::with_rules(4).await;
+    let front = table(&node, draft(&node, "Rim", "Deputy of Anna Orlo.", json!([])).await, None).await;
+    table(&node, draft(&node, "Rim", "The case.", json!([])).await, Some(front.clone())).await;
+    let orlo = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;
+    let motion = json!({ "delist": { "entry": orlo, "ground": "mistaken_identity" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Why.".into()).await.unwrap()).await;
+    node.approvals.after_annulments(&mut node.agreed_list.consensus().take_annulled().await).await.unwrap();
+    assert_eq!(node.ballots.named_annulled_before().await.unwrap(), [(front, 1)].into());
+    assert!(node.ballots.naming_annulled(true).await.unwrap().is_empty());
+}

@@ -6,7 +6,7 @@ use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
-use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion};
+use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion, origins};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Mention, Profile};
 
@@ -30,8 +30,7 @@ impl Ballots {
         }
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
         if let Some(motion) = self.supported_by(action) {
-            found.extend(self.cautions_of_raise(&motion));
-            found.extend(self.agreed_list.cautions_of_erasure(&motion).await?);
+            found.extend(self.cautions_of_motion(&motion).await?);
         }
         let part = if let CommandAction::Table { proposal, amends, .. } = action {
             if let Some(entry) = amends {
@@ -58,8 +57,20 @@ impl Ballots {
         let supported = part.as_ref().map(|part| (view.ballot.motion.clone(), part));
         let mut found = self.undone_by(reader, &[supported]).await?.concat();
         if view.ballot.is_open() {
-            found.extend(self.cautions_of_raise(&view.ballot.motion));
-            found.extend(self.agreed_list.cautions_of_erasure(&view.ballot.motion).await?);
+            found.extend(self.cautions_of_motion(&view.ballot.motion).await?);
+        }
+        Ok(found)
+    }
+
+    /// The cautions of a raise of the rules, or of an erasure of texts.
+    async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
+        let mut found = [self.cautions_of_raise(motion), self.agreed_list.cautions_of_erasure(motion).await?].concat();
+        if let Motion::EraseTexts { entry, count } = motion
+            && *count as usize > self.consensus.read(|list| list.entry_texts(entry).superseded())
+        {
+            let merged = self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry);
+            let entries = Vec::from_iter(merged.chain(self.entries_that_name(entry).await?));
+            found.extend((!entries.is_empty()).then_some(Attention::NameStays { entries }));
         }
         Ok(found)
     }

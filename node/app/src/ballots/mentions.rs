@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{BallotState, EntryId, Motion, PublicText, Publication, PublishedEvent};
+use comity_core::list::{BallotState, Entry, EntryId, ListState, Motion, PublicText, Publication, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Mention;
 use comity_core::sha256;
@@ -37,13 +37,15 @@ impl Ballots {
     pub(crate) async fn entries_that_name(&self, entry: &EntryId) -> Result<Vec<EntryId>, AppError> {
         let digests = self.consensus.read(|list| Vec::from_iter(list.texts_of(entry)));
         let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
-        Ok(self.mentions(entry, &Vec::from_iter(texts.into_values())).await?.into_keys().collect())
+        let listed = |_: &ListState, entry: &Entry| Vec::from_iter(entry.is_listed().then_some(entry.public_part));
+        Ok(self.mentions(entry, &Vec::from_iter(texts.into_values()), listed).await?.into_keys().collect())
     }
 
     /// `texts` are those that the annulment has erased.
     pub(crate) async fn note_mentions(&self, annulled: &EntryId, texts: &[PublicText]) -> Result<(), AppError> {
         let since = self.consensus.read(|list| list.entry(annulled)?.history.last().copied()).unwrap_or_default();
-        let note = StillNamed { annulled: annulled.clone(), since, passages: self.mentions(annulled, texts).await? };
+        let passages = self.mentions(annulled, texts, |list, entry| list.entry_texts(&entry.id).digests).await?;
+        let note = StillNamed { annulled: annulled.clone(), since, passages };
         let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND, note)));
         self.records.add_notes(&self.members.node_id()?, notes).await
     }
@@ -108,24 +110,32 @@ impl Ballots {
         Ok(part.iter().flat_map(Mention::passages).any(|passage| passages.contains(&digest(passage))))
     }
 
+    /// `searched` are the texts of another entry in which the name is looked for.
     async fn mentions(
         &self,
         of: &EntryId,
         texts: &[PublicText],
+        searched: fn(&ListState, &Entry) -> Vec<Hex32>,
     ) -> Result<BTreeMap<EntryId, BTreeSet<Hex32>>, AppError> {
         let subjects =
             Vec::from_iter(texts.iter().filter_map(|text| Some(PublicPart::from_json(&text.bytes).ok()?.subject)));
         let (mention, mut found, mut after) = (Mention::of(of, &subjects), BTreeMap::new(), None);
         loop {
-            let views = self.agreed_list.entries(after, false, TEXTS_PER_STEP).await?;
-            for view in views.iter().filter(|view| view.entry.id != *of) {
-                let passages =
-                    BTreeSet::from_iter(view.public_part.iter().flat_map(|it| mention.in_text(it)).map(digest));
-                found.extend((!passages.is_empty()).then(|| (view.entry.id.clone(), passages)));
+            let step = self.consensus.read(|list| {
+                let others = list.entries_after(after.as_ref()).filter(|it| it.id != *of && !list.is_annulled(&it.id));
+                Vec::from_iter(others.take(TEXTS_PER_STEP).map(|entry| (entry.id.clone(), searched(list, entry))))
+            });
+            let Some((last, _)) = step.last() else { return Ok(found) };
+            after = Some(last.clone());
+            let digests = Vec::from_iter(step.iter().flat_map(|(_, digests)| digests).copied());
+            let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
+            for (id, digests) in step {
+                let parts =
+                    Vec::from_iter(digests.iter().filter_map(|it| PublicPart::from_json(&texts.get(it)?.bytes).ok()));
+                let passages = BTreeSet::from_iter(parts.iter().flat_map(|it| mention.in_text(it)).map(digest));
+                found.extend((!passages.is_empty()).then_some((id, passages)));
                 tokio::task::yield_now().await;
             }
-            let Some(last) = views.last() else { return Ok(found) };
-            after = Some(last.entry.id.clone());
         }
     }
 }

@@ -170,7 +170,7 @@ impl Records {
         let problem = match found.ok_or(AppError::NotFound("entry"))? {
             (true, _) => format!("{entry} was annulled, and its text is erased: there can be no dossier on it"),
             (_, EntryStatus::Merged { into, .. }) => format!("{entry} was merged: ask for a dossier on {into}"),
-            _ if self.consensus.read(|list| list.entry_texts(entry).are_all_erased()) => {
+            _ if self.consensus.read(|list| list.is_without_text(entry)) => {
                 format!("the members have erased the text of {entry}: there can be no dossier on it")
             }
             (_, EntryStatus::Listed | EntryStatus::Delisted { .. }) => return Ok(()),

@@ -141,6 +141,12 @@ crate::code::codes! {
             if lost.is_empty() { "nothing that the entry loses".to_owned() } else { lost.join("; ") }
         )]
         ErasesText = "ERASES_TEXT" { entry: EntryId, number: usize, ballot: BallotId, lost: Vec<String> },
+        /// A link by name and official record becomes a named stub once no entry has that record.
+        #[error(
+            "the name stays in these entries, and in the banks' files if they link to it by name: {}",
+            Vec::from_iter(.entries.iter().map(EntryId::to_string)).join(", ")
+        )]
+        NameStays = "NAME_STAYS" { entries: Vec<EntryId> },
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

@@ -7,6 +7,7 @@ use std::borrow::Borrow;
 
 use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
+use crate::list::entry::Entry;
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
@@ -76,19 +77,28 @@ impl ListState {
         EntryTexts::of(self.entries.get(id).into_iter().flat_map(|entry| self.publications_of(entry)))
     }
 
+    /// Whether an annulment or a motion has erased an entry's last text. A node may not have deleted it yet.
+    pub fn is_without_text(&self, id: &EntryId) -> bool {
+        let has_erasure = |entry: &Entry| entry.history.iter().any(|leaf| self.erasure_at(*leaf).is_some());
+        let former = self.entries.get(id).filter(|entry| !entry.is_listed());
+        former.is_some_and(|entry| self.is_annulled(id) || has_erasure(entry) && self.entry_texts(id).are_all_erased())
+    }
+
+    fn erasure_at(&self, leaf: u64) -> Option<(EntryId, u32)> {
+        // Few leaves are erasures, so the others are not parsed.
+        let bytes =
+            self.publication(leaf).filter(|it| str::from_utf8(it).is_ok_and(|it| it.contains("texts_erased")))?;
+        match Publication::from_bytes(bytes).ok()?.event {
+            PublishedEvent::TextsErased { entry, count } => Some((entry, count)),
+            _ => None,
+        }
+    }
+
     /// The digests of the texts that motions have erased in these leaves of the public log, or before them for the
     /// same entries.
     pub fn erased_by_motion(&self, leaves: std::ops::Range<u64>) -> Vec<Hex32> {
-        let erased = |leaf| {
-            // Few leaves are erasures, so the others are not parsed.
-            let bytes =
-                self.publication(leaf).filter(|it| str::from_utf8(it).is_ok_and(|it| it.contains("texts_erased")))?;
-            let PublishedEvent::TextsErased { entry, count } = Publication::from_bytes(bytes).ok()?.event else {
-                return None;
-            };
-            Some(self.entry_texts(&entry).digests.into_iter().take(count as usize))
-        };
-        leaves.filter_map(erased).flatten().collect()
+        let erasures = leaves.filter_map(|leaf| self.erasure_at(leaf));
+        erasures.flat_map(|(entry, count)| self.entry_texts(&entry).digests.into_iter().take(count as usize)).collect()
     }
 
     pub(super) fn erasable(&self, id: &EntryId, count: u32) -> Result<(), Refusal> {

@@ -77,6 +77,7 @@ texts! { struct Words {
         "Les banques et tous ceux qui vérifient ou utilisent la liste doivent effectuer une mise à niveau";
     erases: "A published text is erased permanently", "Un texte publié est effacé définitivement";
     erased_text: "Read text no. {}. What the entry loses: {}", "Lire le texte nº {}. Ce que l’inscription perd : {}";
+    name_stays: "The name stays published in other entries", "Le nom reste publié dans d’autres inscriptions";
     other_spelling: "An attack may be spelt in two ways", "Une attaque est peut-être écrite de deux façons";
     spellings: "Here: {}. Elsewhere: {}. If it is the same attack, write it alike, or the list will show two.",
         "Ici : {}. Ailleurs : {}. S’il s’agit de la même attaque, écrivez-la à l’identique, sinon la liste en \
@@ -169,6 +170,7 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::RecipientsBehind { .. }) => words.behind,
         Some(Attention::ReadersMustUpgrade { .. }) => words.readers,
         Some(Attention::ErasesText { .. }) => words.erases,
+        Some(Attention::NameStays { .. }) => words.name_stays,
         Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
@@ -227,6 +229,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             let text = fill(Words::of(language).erased_text, &[&number.to_string(), &parts(lost)]);
             Cell::link(text, format!("/ballots/{ballot}"))
         }
+        Some(Attention::NameStays { entries }) => parts(&Vec::from_iter(entries.iter().map(EntryId::to_string))).into(),
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))
