@@ -128,7 +128,9 @@ async fn a_report_has_the_counts_of_the_bundle_and_the_next_one_begins_at_its_si
     put_back(&mut setup, &[(0, &backup)]).await;
     let next = report(&setup, "FR", &file, &[]).await;
     assert_eq!((&next["previous"], &next["losses"][0]["reason"]), (&signed, &json!("the disk failed")));
-    assert!(next["since"].as_str() > first["until"].as_str() && !sums(&next).contains_key("dossiers written"));
+    let time = |text: &Value| text.as_str().unwrap().parse::<comity_core::Timestamp>().unwrap();
+    assert!(time(&next["since"]) > time(&first["until"]), "{next}");
+    assert!(!sums(&next).contains_key("dossiers written"), "{next}");
     report(&setup, "FR", &file, &["--since", "0s"]).await;
     setup.refused(Exit::Error, "FR", Auditor, &sign_off, &["the last review ends"]).await;
 }

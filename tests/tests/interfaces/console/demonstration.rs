@@ -86,7 +86,8 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
     // Only one subject of the official list has no entry, and the links of its others lead to theirs.
     let missing = visitor.get("/proposals/gaps?kind=missing_entry").text;
     assert!(missing.contains("ESHKANDAR") && !missing.contains("MERIDAN") && !missing.contains("SELDA"), "{missing}");
-    assert!(!visitor.get("/list/CW-2026-0001").text.contains("no entry is linked"));
+    let first = visitor.get(&format!("/list/CW-{}-0001", comity_system::now().year())).text;
+    assert!(first.contains("QASRELI") && !first.contains("no entry is linked"), "{first}");
     press(visitor, "See Canada’s request as France", &["Tellban inquiry 14", "Canada"]);
     press(visitor, "Ask who saw the case, as France’s auditor", &["KESSARIN", "Camille Verdier", "Germany"]);
     press(visitor, "Open the auditor’s report", &["sign"]);
