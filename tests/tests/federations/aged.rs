@@ -70,7 +70,8 @@ async fn after_the_raise_a_newcomer_starts_from_a_cosigned_state_and_gets_all_co
     const ROOM: u64 = 40;
     let state_at = 2 * SEGMENT_COMMANDS;
     let setup = aged(state_at - ROOM, PATIENCE).await;
-    let all_ready = |answer: &Value| answer["members"].as_array().unwrap().iter().all(|it| it["supports_rules"] == 3);
+    let is_ready = |member: &Value| member["supports_rules"].as_u64() >= Some(3);
+    let all_ready = |answer: &Value| answer["members"].as_array().unwrap().iter().all(is_ready);
     setup.runner.until("support for rules 3", &setup.context("FR", Operator), &["member", "list"], all_ready).await;
     decide(&setup, &["member", "raise-version", "3", "--statement", "All nodes can follow it."]).await;
 

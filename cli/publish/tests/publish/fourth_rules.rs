@@ -25,7 +25,7 @@ fn every_file_with_a_link_has_its_dates_and_edition_seven_is_refused() {
     coalition.publish_site(&dir);
     let (files, page) = (contents(&dir), format!("en/entry/{unit}.html"));
     for (file, dates) in [
-        ("links.csv", ",2013~,2015-06"),
+        ("links.csv", r#""2013~","2015-06""#),
         ("list.xml", r#"from="2013~" until="2015-06""#),
         ("entities.ftm.json", r#""endDate":["2015-06"]"#),
         (&page, "about 2013 – June 2015"),

@@ -57,7 +57,10 @@ async fn forms_name_the_ballot_in_the_way_the_newer_text_and_the_annulment() {
     }
     look(&mut browser, &axe, &other.address, &delist, "blocked-delisting");
     let annul = ["list", "delist", &entry, "--ground", "court_annulment", "--statement", "Judgment of 3 May."];
-    setup.refused(Exit::Conflict, "FR", Operator, &annul, &[amendment.get(..10).unwrap()]).await;
+    let offered = visitor.get(&delist).text;
+    assert!(offered.contains("value=\"court_annulment\"") && !offered.contains("value=\"death\""), "{offered}");
+    let died = ["list", "delist", &entry, "--ground", "death", "--statement", "He died."];
+    setup.refused(Exit::Conflict, "FR", Operator, &died, &[amendment.get(..10).unwrap()]).await;
     adopt(setup, &amendment).await;
 
     setup.refused(Exit::Conflict, "FR", Operator, &table_old, &["added: He is a colonel.", "--confirm-base"]).await;
