@@ -3,7 +3,7 @@
 use comity_client::Node;
 use comity_client::answer::{Entry, EntryFilter, EntryStatus};
 use comity_client::wire::text_or_empty;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Ground};
 use comity_core::subject::SubjectKind;
 use comity_core::{MemberId, counted};
 use serde::Serialize;
@@ -110,14 +110,18 @@ fn status(view: &Entry, ended: &str) -> String {
     match view.status {
         EntryStatus::Listed if view.measures_in_force == 0 => "listed; no measure is in force".into(),
         EntryStatus::Listed => format!("listed; {} in force", counted(view.measures_in_force, "measure")),
-        EntryStatus::Delisted => format!("delisted on {ended}: {}", ground(view)),
+        EntryStatus::Delisted => {
+            let annulled = |at| format!("; annulled on {}: {}", when::by_list(Some(at)), ground(view.ground));
+            let later = view.annul_time.map(annulled).unwrap_or_default();
+            format!("delisted on {ended}: {}{later}", ground(view.ground_at_end()))
+        }
         EntryStatus::Merged => format!("merged on {ended} into {}", text_or_empty(view.merged_into.as_ref())),
         EntryStatus::Unknown => UNKNOWN.into(),
     }
 }
 
-fn ground(entry: &Entry) -> String {
-    entry.ground.map_or_else(|| UNKNOWN.to_owned(), |ground| ground.as_str().replace('_', " "))
+fn ground(ground: Option<Ground>) -> String {
+    ground.map_or_else(|| UNKNOWN.to_owned(), |ground| ground.as_str().replace('_', " "))
 }
 
 /// When the next review is due, with a note if it is overdue.
@@ -168,7 +172,7 @@ pub(super) async fn list(
             let agreed = if e.agreed { "yes" } else { "not yet" }.to_owned();
             let status = match e.status {
                 EntryStatus::Listed => "listed".to_owned(),
-                EntryStatus::Delisted => format!("delisted: {}", ground(e)),
+                EntryStatus::Delisted => format!("delisted: {}", ground(e.ground)),
                 EntryStatus::Merged => format!("merged into {}", text_or_empty(e.merged_into.as_ref())),
                 EntryStatus::Unknown => UNKNOWN.to_owned(),
             };

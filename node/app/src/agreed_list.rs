@@ -21,7 +21,7 @@ use comity_consensus::cosign::{Agreed, Cosigner};
 use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
 use comity_core::genesis::Genesis;
-use comity_core::list::{Entry, EntryId};
+use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::{KnownSync, MemberId, Timestamp};
@@ -72,6 +72,7 @@ pub struct EntryView {
     pub silent: Vec<MemberId>,
     /// If it was listed by silence: the members that did not acknowledge, and were not counted.
     pub absent: Vec<MemberId>,
+    pub later_annulment: Option<LaterAnnulment>,
     /// Whether enough members have cosigned a checkpoint that includes its latest change.
     pub agreed: bool,
 }
@@ -305,7 +306,16 @@ impl AgreedList {
                 Some(quiet.partition(|member| silence.acknowledged.contains_key(member)))
             })
             .unwrap_or_default();
-        EntryView { public_part: PublicPart::from_json(&text).ok(), text, silent, absent, agreed, entry }
+        let later_annulment = self.consensus.read(|list| LaterAnnulment::of(list, &entry));
+        EntryView {
+            public_part: PublicPart::from_json(&text).ok(),
+            text,
+            silent,
+            absent,
+            later_annulment,
+            agreed,
+            entry,
+        }
     }
 
     /// The text with this digest; empty if it was erased.

@@ -5856,6 +5856,12 @@ pub struct Entry {
     /// The annulled entries whose subjects its text still names. In lists only with `to_amend`.
     #[prost(string, repeated, tag = "22")]
     pub names_annulled: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only if it was annulled after its delisting: the reason for the delisting at `end_time`, and the list time of the
+    /// annulment. `ground` is then that of the annulment.
+    #[prost(string, tag = "23")]
+    pub first_ground: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "24")]
+    pub annul_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// A link, as one of its ends sees it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

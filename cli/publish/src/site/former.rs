@@ -49,16 +49,20 @@ impl<'a> FormerPage<'a> {
         let is_merged = matches!(entry.status, PublishedStatus::Merged(_));
         let left_on = if is_merged { language.term("event", "merged") } else { words.left_on.into() };
         facts.add(left_on, left.map(|(_, publication)| Value::own(language.day(publication.list_time))));
-        let ground = |entry: &PublicEntry| match &entry.status {
-            PublishedStatus::Delisted(ground) => Some(Value::own(language.term("ground", ground.as_str()))),
-            _ => None,
-        };
-        // An entry that was merged and then annulled has the ground of the entry that it was merged into.
+        // An entry that was merged is annulled with the entry that it was merged into.
         let merged_into = |entry: &&'a PublicEntry| match &entry.status {
             PublishedStatus::Merged(into) if is_annulled => site.proven.list().list.get(into),
             _ => None,
         };
-        facts.add(words.ground, std::iter::successors(Some(entry), merged_into).find_map(ground));
+        for (leaf, publication) in std::iter::successors(Some(entry), merged_into).flat_map(|it| &it.history) {
+            let PublishedEvent::Delisted { ground, .. } = publication.event else { continue };
+            let why = language.term("ground", ground.as_str());
+            if left.is_some_and(|(first, _)| first == leaf) {
+                facts.add(words.ground, [Value::own(why)]);
+            } else if ground.annuls() {
+                facts.add(words.annulled_on, [Value::own(language.day(publication.list_time)).noted(why)]);
+            }
+        }
         let (title, note, now_at) = match &entry.status {
             _ if site.proven.list().list.is_withheld(&entry.id) => (words.withheld, words.withheld_note, None),
             _ if is_annulled => (words.annulled, words.annulled_note, None),

@@ -51,6 +51,10 @@ fn the_annulment_of_a_former_entry_takes_its_name_out_of_every_file() {
     let (index, files) = (coalition.publish_site(&dir).index, contents(&dir));
     assert!(files.values().all(|bytes| !String::from_utf8_lossy(bytes).contains("Orlante")));
     assert!(text(&files, "feed.atom").contains("was annulled: court annulment"));
+    let page = text(&files, &format!("en/entry/{entry}.html"));
+    let (delisting, annulment) = page.split_once("<dt>Annulled on</dt>").unwrap();
+    assert!(delisting.contains("<dt>Ground</dt>") && !delisting.contains("a court annulled"), "{delisting}");
+    assert!(annulment.contains("a court annulled"), "{annulment}");
     assert_eq!((replayed(&dir, &index), coalition.problem(&dir)), (full(&dir), None));
     assert_accepted(&coalition, &dir);
 }

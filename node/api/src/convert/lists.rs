@@ -45,6 +45,8 @@ pub(crate) fn entry(view: EntryView, whole: bool) -> v1::Entry {
         ground,
         merged_into,
         end_time,
+        first_ground: view.later_annulment.map(|it| it.first_ground.to_string()).unwrap_or_default(),
+        annul_time: view.later_annulment.and_then(|it| time(it.annul_time)),
         review_due_time: time(e.review_due),
         measures: e.measures.iter().map(measure).collect(),
         history: if whole { e.history } else { Vec::new() },

@@ -34,6 +34,12 @@ pub struct Entry {
     pub merged_into: Option<EntryId>,
     /// When it was delisted or merged.
     pub end_time: Option<Timestamp>,
+    /// The ground of the delisting at `end_time`, if the entry was annulled later. `ground` is then the annulment's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_ground: Option<Ground>,
+    /// When it was annulled, if it had been delisted before.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub annul_time: Option<Timestamp>,
     /// The member that proposed it.
     pub proposer: MemberId,
     /// The ballot that listed it.
@@ -93,6 +99,11 @@ pub struct EntryFilter {
 }
 
 impl Entry {
+    /// The ground of the decision at `end_time`.
+    pub fn ground_at_end(&self) -> Option<Ground> {
+        if self.annul_time.is_some() { self.first_ground } else { self.ground }
+    }
+
     pub async fn get(node: &Node, id: &EntryId) -> Result<Self, CallError> {
         Self::read(node.list().get_entry(v1::GetEntryRequest { id: id.to_string() }).await?.into_inner())
     }
@@ -206,6 +217,8 @@ impl Entry {
             ground: entry.ground.parse().ok(),
             merged_into: parse_optional("merged_into", &entry.merged_into)?,
             end_time: instant(entry.end_time.as_ref()),
+            first_ground: entry.first_ground.parse().ok(),
+            annul_time: instant(entry.annul_time.as_ref()),
             proposer: parse("proposer", &entry.proposer)?,
             ballot: parse("ballot", &entry.ballot)?,
             proposal: parse("proposal", &entry.proposal)?,

@@ -6,9 +6,9 @@ use std::str::FromStr;
 
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Ground, Motion};
-use crate::list::entry::EntryStatus;
+use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
-use crate::list::publication::{Publication, PublishedEvent};
+use crate::list::publication::PublishedEvent;
 use crate::list::state::ListState;
 use crate::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
@@ -108,12 +108,34 @@ impl Delisting {
                 EntryStatus::Listed => return None,
                 EntryStatus::Merged { into, .. } => entry = list.entry(into)?,
                 &EntryStatus::Delisted { ground, at } => {
-                    let is_delisting = |it: &Publication| matches!(it.event, PublishedEvent::Delisted { .. });
-                    let annulment = ground.annuls().then(|| list.publications_of(entry).rfind(is_delisting)).flatten();
-                    return Some(Self { entry: entry.id.clone(), ground, at: annulment.map_or(at, |it| it.list_time) });
+                    let at = LaterAnnulment::of(list, entry).map_or(at, |later| later.annul_time);
+                    return Some(Self { entry: entry.id.clone(), ground, at });
                 }
             }
         }
+    }
+}
+
+/// The annulment of an entry that was delisted before. The entry has the time of the delisting, and the ground of the
+/// annulment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct LaterAnnulment {
+    /// The ground of the delisting.
+    pub first_ground: Ground,
+    pub annul_time: Timestamp,
+}
+
+impl LaterAnnulment {
+    /// `None` unless the members have taken both decisions.
+    pub fn of(list: &ListState, entry: &Entry) -> Option<Self> {
+        if !list.is_annulled(&entry.id) {
+            return None;
+        }
+        let mut delistings = list.publications_of(entry).filter_map(|publication| match publication.event {
+            PublishedEvent::Delisted { ground, .. } => Some((ground, publication.list_time)),
+            _ => None,
+        });
+        Some(Self { first_ground: delistings.next()?.0, annul_time: delistings.next()?.1 })
     }
 }
 

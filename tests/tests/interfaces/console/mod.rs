@@ -35,4 +35,4 @@ mod staff;
 mod states;
 mod tasks;
 mod undoing;
-mod visitor;
+pub(crate) mod visitor;

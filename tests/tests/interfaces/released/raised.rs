@@ -16,6 +16,7 @@ use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _};
 
+use crate::console::visitor::Visitor;
 use crate::released::both_versions::{Programs, STOP, decide, restart, todays};
 use crate::released::{Release, releases};
 use crate::support::{PATIENCE, Setup};
@@ -140,6 +141,13 @@ async fn a_federation_under_version_three_upgrades_names_its_old_recipient_and_a
     }
     setup.ballot("CA", &ballot, |ballot| ballot["state"] == "adopted").await;
     carried(&setup, &annul, &LEFT).await;
+    let shown = setup.ok("CA", Operator, &["list", "show", &entry]).await;
+    assert_eq!([&shown["first_ground"], &shown["ground"]], ["other", "court_annulment"]);
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("ca-operator-desk-1");
+    let page = visitor.get(&format!("/cases/{entry}")).text;
+    let (_, since_delisting) = page.split_once("Removed from the agreed list").unwrap();
+    assert!(!since_delisting.split_once("Listing annulled").unwrap().0.contains("court"), "{page}");
     setup.verified("FR").await;
     assert!(!fs::read_to_string(setup.export("FR", "after.json", &["--commands"]).await).unwrap().contains("ORLANTE"));
 }

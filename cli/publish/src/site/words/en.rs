@@ -149,6 +149,7 @@ pub(super) const WORDS: Words = Words {
     left_on: "Delisted on",
     left_why: "Why it was delisted",
     ground: "Ground",
+    annulled_on: "Annulled on",
     annulled: "Annulled: do not rely on this entry any more",
     annulled_note: "Its text is erased from this list. Whoever holds an older copy should delete it there, too, and look again at what was decided because of it.",
     withheld: "Withheld, not yet agreed: do not rely on this entry any more",

@@ -149,6 +149,7 @@ pub(super) const WORDS: Words = Words {
     left_on: "Radiée le",
     left_why: "Motifs de la radiation",
     ground: "Motif",
+    annulled_on: "Annulée le",
     annulled: "Annulée : ne vous fondez plus sur cette inscription",
     annulled_note: "Son texte est effacé de cette liste. Quiconque en détient une copie plus ancienne devrait l’y effacer aussi, et réexaminer ce qui a été décidé à cause d’elle.",
     withheld: "Retirée, en attente de confirmation : ne vous fondez plus sur cette inscription",

@@ -149,6 +149,7 @@ pub(crate) struct Words {
     pub(crate) left_on: &'static str,
     pub(crate) left_why: &'static str,
     pub(crate) ground: &'static str,
+    pub(crate) annulled_on: &'static str,
     pub(crate) annulled: &'static str,
     pub(crate) annulled_note: &'static str,
     pub(crate) withheld: &'static str,

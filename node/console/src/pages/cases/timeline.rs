@@ -30,6 +30,7 @@ texts! { struct Words {
     motion: "Motion tabled by {}", "Dépôt d’une motion par {}";
     listed: "Listed as {}", "Inscription sous le numéro {}";
     delisted: "Removed from the agreed list", "Radiation de la liste commune";
+    annulled: "Listing annulled", "Annulation de l’inscription";
     merged: "Merged into {}", "Fusion avec {}";
     request: "Delisting request received by {}", "Demande de radiation reçue par {}";
 } }
@@ -74,6 +75,7 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Event> {
     if let Some(entry) = &file.entry {
         events.extend(listed.is_none().then(|| (entry.list_time, listing(language, entry))));
         events.extend(end(language, entry).map(|event| (order.max(entry.end_time), event)));
+        events.extend(annulment(language, entry).map(|event| (order.max(entry.annul_time), event)));
     }
     events.sort_by_key(|(at, _)| *at);
     events.into_iter().map(|(_, event)| event).collect()
@@ -156,12 +158,18 @@ fn listing(language: Language, entry: &Entry) -> Event {
     Event::new(language.time(entry.list_time), text).tone(Tone::Calm)
 }
 
+/// The annulment of an entry that was delisted before.
+fn annulment(language: Language, entry: &Entry) -> Option<Event> {
+    let what = Cell::from(Words::of(language).annulled).note(language.term("ground", entry.ground?.as_str()));
+    Some(Event::new(language.time(Some(entry.annul_time?)), what).tone(Tone::Removed))
+}
+
 fn end(language: Language, entry: &Entry) -> Option<Event> {
     let words = Words::of(language);
     let what = match entry.status {
         EntryStatus::Listed | EntryStatus::Unknown => return None,
         EntryStatus::Delisted => {
-            let ground = entry.ground.map(|ground| language.term("ground", ground.as_str()));
+            let ground = entry.ground_at_end().map(|ground| language.term("ground", ground.as_str()));
             Cell::from(words.delisted).note(ground.unwrap_or_default())
         }
         EntryStatus::Merged => {

@@ -25,6 +25,7 @@ texts! { struct Words {
     number: "Reference", "Référence";
     status: "Status", "Statut";
     ended: "No longer listed since", "Ne figure plus sur la liste depuis le";
+    annulled: "Annulled on", "Annulée le";
     listed: "Listed", "Inscription";
     proposed_by: "Proposed by", "Proposée par";
     consents: "Voted yes", "Ont voté pour";
@@ -149,6 +150,7 @@ fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
         Some(Fact::new(words.number, entry.id.to_string())),
         Fact::several(words.status, [status(language, entry)]),
         entry.end_time.map(|_| Fact::new(words.ended, language.time(entry.end_time))),
+        entry.annul_time.map(|_| Fact::new(words.annulled, language.time(entry.annul_time))),
         Some(Fact::new(words.listed, language.time(entry.list_time))),
         review.and_then(|review| Fact::several(words.review, [review])),
         Some(Fact::new(words.proposed_by, language.member(entry.proposer.as_str()))),
