@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::console::browser::{act_as, axe, look};
 use crate::console::states::{approve, assert_shows, shown};
 use crate::console::visitor::Visitor;
-use crate::support::{PATIENCE, Setup};
+use crate::support::{Joined, PATIENCE, Setup};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
@@ -152,7 +152,7 @@ async fn a_link_shows_the_present_name_and_keeps_none_after_an_annulment() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow"]
-async fn a_cleared_name_leaves_the_earlier_text_of_a_front_also_on_a_node_that_was_down() {
+async fn a_cleared_name_leaves_the_earlier_text_of_a_front_also_on_a_node_that_was_down_or_joins() {
     let (mut setup, voters) = (Setup::start(&MEMBERS, "quorum(2/3)").await, ["FR", "DE"]);
     let (visitor, man) = (Visitor::at(&setup).await, setup.listed("FR", &voters, "ORLANTE, Mirko").await);
     let draft = setup.draft_of("FR", "Selda Trading", "It buys for ORLANTE, Mirko.").await;
@@ -179,8 +179,13 @@ async fn a_cleared_name_leaves_the_earlier_text_of_a_front_also_on_a_node_that_w
     let invitation = setup.file_at("invitation.json");
     setup.ok("FR", Admin, &["member", "invite", "-O", &invitation.display().to_string()]).await;
     setup.federation.spawn(down).unwrap();
+    let mut newcomer = Joined::start(&setup, "JP", &invitation.display().to_string(), "jp");
+    let admit = ["member", "admit", &newcomer.row().await, "--statement", "It has asked to take part."];
+    setup.federation.wait_serving(down, PATIENCE).await.unwrap();
+    adopt(&setup, &setup.moved("FR", &admit).await, &voters).await;
+    newcomer.until(&["list", "show", &front], |entry| entry["subject"] == "Selda Trading").await;
     let folders = setup.federation.hosts.iter().map(|host| host.folder.join("data"));
-    let paths = Vec::from_iter(folders.chain([published, invitation]));
+    let paths = Vec::from_iter(folders.chain([published, invitation, newcomer.folder.join("data")]));
     wait_until("no file with the name", async || {
         let found = Vec::from_iter(paths.iter().flat_map(|path| files_with(path, "ORLANTE")));
         if found.is_empty() { Ok(()) } else { Err(found) }
