@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use comity_client::{list_file, read_genesis};
+use comity_core::edtf::DateRange;
 use comity_core::export::Known;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
@@ -27,6 +28,9 @@ pub(crate) struct NetworkOptions {
     /// How many links to follow from it
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=20), value_name = "N")]
     steps: u8,
+    /// Only the links that held on this date, or may have: 2017-04-04, 2017-04, or 2017-03-24/2017-03-30
+    #[arg(long, value_name = "DATE")]
+    on: Option<DateRange>,
     /// Also follow the links of delisted entries, as their last texts have them
     #[arg(long)]
     former: bool,
@@ -44,7 +48,7 @@ pub(crate) struct NetworkOptions {
 }
 
 pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> Result<(), Failure> {
-    let NetworkOptions { entry, steps, former, dot, from, genesis, compared } = options;
+    let NetworkOptions { entry, steps, on, former, dot, from, genesis, compared } = options;
     if dot && session.output.format() != Format::Table {
         return Err(Failure::usage("--dot is a format of its own: leave out -o"));
     }
@@ -70,7 +74,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> R
     };
     let network = Network::of(&verified.list);
     let network = if former { network.including_delisted() } else { network };
-    let walk = Walk::new(&network, &entry, steps).ok_or_else(|| {
+    let walk = Walk::new(&network, &entry, steps, on).ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("entry {entry}: it is not in the agreed list"))
             .next("comity list list --all")
     })?;

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
-use comity_core::network::{End, EndStatus, Network, Tie};
+use comity_core::network::{End, EndStatus, Held, Network, Tie, ties_on};
 use serde::Serialize;
 
 use crate::links;
@@ -13,6 +14,8 @@ use crate::page::one_line;
 pub(super) struct Walk<'a> {
     #[serde(flatten)]
     start: End,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on: Option<DateRange>,
     /// Each once, the nearest first.
     links: Vec<Step<'a>>,
 }
@@ -24,6 +27,9 @@ struct Step<'a> {
     from: EntryId,
     #[serde(flatten)]
     tie: &'a Tie,
+    /// What its dates say about the date that was asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    held: Option<Held>,
     /// Whether no earlier link leads to its end.
     #[serde(skip)]
     is_first: bool,
@@ -31,34 +37,41 @@ struct Step<'a> {
 
 impl<'a> Walk<'a> {
     /// `None` if there is no such entry.
-    pub(super) fn new(network: &'a Network, entry: &EntryId, steps: u8) -> Option<Self> {
+    pub(super) fn new(network: &'a Network, entry: &EntryId, steps: u8, on: Option<DateRange>) -> Option<Self> {
         let start = network.end(entry)?;
         let mut next = VecDeque::from([(start.entry.clone()?, 1)]);
         let (mut reached, mut done, mut links) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
         while let Some((from, step)) = next.pop_front() {
+            let ties: Vec<_> = match on {
+                Some(date) => ties_on(network.ties(&from), date).map(|(tie, held)| (tie, Some(held))).collect(),
+                None => network.ties(&from).iter().map(|tie| (tie, None)).collect(),
+            };
             // The ties of an entry that is done were taken from its side.
-            for tie in
-                network.ties(&from).iter().filter(|tie| tie.end.entry.as_ref().is_none_or(|it| !done.contains(it)))
-            {
+            let is_new = |tie: &Tie| tie.end.entry.as_ref().is_none_or(|it| !done.contains(it));
+            for (tie, held) in ties.into_iter().filter(|(tie, _)| is_new(tie)) {
                 let is_first = tie.end.entry.as_ref().is_none_or(|end| reached.insert(end));
                 let goes_on = |end: &EntryId| is_first && step < steps && !network.ties(end).is_empty();
                 next.extend(tie.end.entry.clone().filter(goes_on).map(|end| (end, step + 1)));
-                links.push(Step { step, from: from.clone(), tie, is_first });
+                links.push(Step { step, from: from.clone(), tie, held, is_first });
             }
             done.insert(from);
         }
-        Some(Self { start, links })
+        Some(Self { start, on, links })
     }
 
     pub(super) fn tree(&self) -> String {
         let below: BTreeMap<_, _> =
             self.links.chunk_by(|a, b| a.from == b.from).map(|it| (it.first().map(|it| &it.from), it)).collect();
         let of = |end: &End| below.get(&end.entry.as_ref()).copied().unwrap_or_default().iter().rev();
-        let (mut lines, mut open) = (vec![one_line(&links::end(&self.start))], Vec::from_iter(of(&self.start)));
-        lines.extend(open.is_empty().then(|| "  no links".to_owned()));
-        while let Some(Step { step, tie, is_first, .. }) = open.pop() {
-            let again = if *is_first { "" } else { ", also reached another way" };
-            lines.push(format!("{}{}{again}", "  ".repeat(usize::from(*step)), one_line(&links::tie(tie))));
+        let on = self.on.map(|date| format!(" on {date}")).unwrap_or_default();
+        let (mut lines, mut open) = (vec![one_line(&links::end(&self.start)) + &on], Vec::from_iter(of(&self.start)));
+        lines.extend(open.is_empty().then(|| format!("  no links{on}")));
+        let mut shown = BTreeSet::new();
+        while let Some(Step { step, from, tie, held, is_first }) = open.pop() {
+            let is_other_period = !shown.insert((from, &tie.relation, &tie.end));
+            let again = if *is_first || is_other_period { "" } else { ", also reached another way" };
+            let (indent, doubt) = ("  ".repeat(usize::from(*step)), doubt(*held));
+            lines.push(format!("{indent}{}{doubt}{again}", one_line(&links::tie(tie))));
             open.extend(of(&tie.end).filter(|_| *is_first));
         }
         lines.join("\n")
@@ -77,18 +90,26 @@ impl<'a> Walk<'a> {
             format!("  {} [label={}, style={style}];", id(end, at), quoted(&links::end(end)))
         };
         let mut lines = vec!["digraph network {\n  rankdir=LR;\n  node [shape=box];".to_owned(), node(&self.start, 0)];
-        for (at, Step { from, tie: Tie { relation, end, period }, is_first, .. }) in self.links.iter().enumerate() {
+        for (at, step) in self.links.iter().enumerate() {
+            let Step { from, tie: Tie { relation, end, period }, held, is_first, .. } = step;
+            let style = if held.is_some_and(|held| held != Held::Yes) { ", style=dashed" } else { "" };
             lines.extend(is_first.then(|| node(end, at)));
             let (relation, direction) =
                 if relation.is_reversed { (relation.inverse(), ", dir=back") } else { (relation.clone(), "") };
             lines.push(format!(
-                "  \"{from}\" -> {} [label={}{direction}];",
+                "  \"{from}\" -> {} [label={}{direction}{style}];",
                 id(end, at),
-                quoted(&(links::relation(&relation) + &period.suffix()))
+                quoted(&(links::relation(&relation) + &period.suffix() + &doubt(*held)))
             ));
         }
         lines.join("\n") + "\n}"
     }
+}
+
+/// The remark after a link that may not have held on the date.
+fn doubt(held: Option<Held>) -> String {
+    let words = held.filter(|held| *held != Held::Yes).map(Held::words);
+    words.map(|[english, ..]| format!(" [{english}]")).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -112,7 +133,7 @@ mod tests {
                     LinkedText::of(&serde_json::from_value(subject).unwrap()),
                 )
             }));
-        let walk = |steps| Walk::new(&network, &id(1).parse().unwrap(), steps).unwrap();
+        let walk = |steps| Walk::new(&network, &id(1).parse().unwrap(), steps, None).unwrap();
         let tree = [
             "A (CW-2026-0001)",
             "  owned by: C\"];\\ (CW-2026-0003)",
@@ -139,12 +160,36 @@ mod tests {
             (id(number), standing, LinkedText::of(&serde_json::from_value(subject).unwrap()))
         }));
         let reached = |network: &Network, from| {
-            Vec::from_iter(Walk::new(network, &id(from), 20).unwrap().links.iter().map(|it| it.tie.end.name.clone()))
+            Vec::from_iter(
+                Walk::new(network, &id(from), 20, None).unwrap().links.iter().map(|it| it.tie.end.name.clone()),
+            )
         };
         assert_eq!(reached(&network, 1), ["Front 2"]);
         let network = network.including_delisted();
         assert_eq!(reached(&network, 1), ["Front 2", "Front 3", "CW-2026-0004"]);
         assert_eq!(reached(&network, 3), ["Front 2", "CW-2026-0004", "Front 1"]);
         assert_eq!(reached(&network, 4), [""; 0]);
+    }
+
+    #[test]
+    fn a_date_leaves_the_period_that_has_it_and_marks_an_undated_link() {
+        let links = json!([
+            { "relation": "commanded_by", "name": "Vek", "from": "2013", "until": "2015" },
+            { "relation": "commanded_by", "name": "Vek", "from": "2018", "until": "2020" },
+            { "relation": "part_of", "name": "Corps" },
+        ]);
+        let subject = json!({ "kind": "person", "names": [{ "full": "A", "kind": "primary" }], "links": links });
+        let (id, text) = ("CW-2026-0001".parse().unwrap(), LinkedText::of(&serde_json::from_value(subject).unwrap()));
+        let network = Network::new([(EntryId::clone(&id), Standing::Listed, text)]);
+        let on = |date: &str| Walk::new(&network, &id, 1, date.parse().ok()).unwrap();
+        assert_eq!(["", "2014-08-21", "2017"].map(|date| on(date).links.len()), [3, 2, 1]);
+        let tree = [
+            "A (CW-2026-0001) on 2019",
+            "  commanded by: Vek (no entry is linked), from 2018 until 2020",
+            "  part of: Corps (no entry is linked) [dates unknown]",
+        ];
+        assert_eq!(on("2019").tree(), tree.join("\n"));
+        assert!(on("2019").dot().contains("[label=\"part of [dates unknown]\", style=dashed]"));
+        assert_eq!([0, 1].map(|at| json!(on("2019"))["links"][at]["held"].take()), ["yes", "undated"]);
     }
 }
