@@ -6,10 +6,11 @@ import re
 import struct
 import zlib
 from datetime import datetime, timezone
+from typing import Any
 
 from published_links import Links
 
-EIGHTH_SCHEMA_SHA256 = "dd507f200f37f7c57aaa3b70e346e01a8dd435c6797db625a668bf2539c387a7"
+EIGHTH_SCHEMA_SHA256 = "d9722eddfff613d12f326bf823bb4d948f254db84a77b2e861588c506c82ae73"
 SCHEMA_SHA256 = "5feb48925ef55a9788f6553d826c2a1e57d6e2318bcc2d30dc3578aa42a5f3d1"
 OLDER_SCHEMA_SHA256 = "41012a5658eef81a10c82b0785c894df82c026fa3e72a5867f4b87dfdf77ab83"
 SEPARATORS = "\v\f\r\x1c\x1d\x1e\x85\u2028\u2029"
@@ -371,6 +372,7 @@ def entities(proven, links, entry):
             stub.add("name", edge.end.name[:384])
     made.append(decision(entry["id"], proven.genesis["name"], members, entry["listed"][:10], part))
     made += incidents(proven, entry["id"], part)
+    made += proceedings(made[0], part)
     made += [measure(entry["id"], one, status(proven, one, entry["changed"])) for one in entry["measures"]]
     return [entity.as_json(proven, entry) for entity in made] + [stub.as_json(proven, None) for stub in stubs.values()]
 
@@ -508,16 +510,23 @@ def decision(name, members_name, members, listed_on, part):
     if part["subject"]["kind"] in CRAFT:
         for one in part.get("incidents", []):
             made.add("summary", ": ".join([what_happened(one), *values(one, "finding")]))
+    made.add("summary", *(f"Language of the reasons: {one}" for one in values(part, "language")))
+    for one in part.get("translations", []):
+        made.add("summary", f"Translation ({one['language']}), not authentic: {one['statement_of_case']}")
     return made
 
 
 def incidents(proven, name, part):
     made = []
-    for serial, one in enumerate(part.get("incidents", []) if part["subject"]["kind"] in LEGAL else [], 1):
+    is_craft = part["subject"]["kind"] in CRAFT
+    for serial, one in enumerate(part.get("incidents", []), 1):
+        if is_craft and not (roles(one) or values(one, "attributed_by")):
+            continue
         event = Entity(f"{name}-incident-{serial}", "Event", what_happened(one))
         first, _, last = str(one["date"]).partition("/")
         event.add("name", event.caption[:384])
-        event.add("involved", name)
+        if not is_craft:
+            event.add("involved", name)
         event.add("startDate", first.rstrip("~"))
         event.add("endDate", (last or first).rstrip("~"))
         event.add("location", one["place"][:250])
@@ -526,8 +535,56 @@ def incidents(proven, name, part):
         event.add("description", *values(one, "finding"))
         if proven.edition >= 8:
             event.add("recordId", attack_key(one))
+        event.add("summary", *(f"Attributed by {body}" for body in values(one, "attributed_by")))
         made.append(event)
+        if is_craft or roles(one):
+            made.append(Entity(f"{event.id}-role", "UnknownLink"))
+            made[-1].add("subject", name)
+            made[-1].add("object", event.id)
+            made[-1].add("role", *roles(one))
     return made
+
+
+def roles(incident: dict[str, Any]) -> list[str]:
+    return sorted(set(incident.get("roles", [])))
+
+
+def events_in_order(part: dict[str, Any]) -> list[dict[str, str]]:
+    return sorted(part.get("events", []), key=lambda one: one["date"].rstrip("~"))
+
+
+def event_source(event: dict[str, str]) -> list[str]:
+    return [*values(event, "authority"), *values(event, "reference")]
+
+
+def event_line(event: dict[str, str]) -> str:
+    return f"{event['date']}: {', '.join([event['kind'], *event_source(event)])}"
+
+
+def proceedings(main: Entity, part: dict[str, Any]) -> list[Entity]:
+    """A subject's court cases, then their steps. Other events are added to its own entity."""
+    cases: dict[object, Entity] = {}
+    steps = []
+    for serial, one in enumerate(events_in_order(part), 1):
+        if one["kind"] not in ("warrant", "warrant_quashed", "indictment", "conviction", "acquittal"):
+            if one["kind"] == "death" and part["subject"]["kind"] == "person":
+                main.add("deathDate", one["date"].rstrip("~"))
+            main.add("notes", f"event: {event_line(one)}")
+            continue
+        caption = ", ".join(["Proceedings", *event_source(one)])
+        key = (one.get("authority"), one.get("reference") or serial)
+        case = cases.setdefault(key, Entity(f"{main.id}-case-{serial}", "CourtCase", caption))
+        case.add("name", caption[:384])
+        case.add("court", *values(one, "authority"))
+        case.add("caseNumber", *(text for text in values(one, "reference") if len(text) <= 64))
+        case.add("summary", event_line(one))
+        step = Entity(f"{main.id}-event-{serial}", "CourtCaseParty")
+        step.add("party", main.id)
+        step.add("case", case.id)
+        step.add("status", one["kind"])
+        step.add("date", one["date"].rstrip("~"))
+        steps.append(step)
+    return [*cases.values(), *steps]
 
 
 def attack_key(incident: dict[str, str]) -> str:
@@ -718,12 +775,22 @@ def document(proven):
         xml.open("entry", id=entry["id"], kind=of["kind"], **times, proposer=entry["proposer"])
         subject_elements(proven, xml, of)
         xml.text("reasons", part["statement_of_case"])
+        xml.optional(part, reasonsLanguage="language")
+        for one in part.get("translations", []):
+            xml.text("translation", one["statement_of_case"], language=one["language"])
         for one in involvement(part):
             xml.text("involvement", one)
         for one in part.get("incidents", []):
             xml.open("incident", date=str(one["date"]))
             xml.optional(one, place="place", country="country", agent="agent", finding="finding")
+            for role in roles(one):
+                xml.text("role", role)
+            xml.optional(one, attributedBy="attributed_by")
             xml.close("incident")
+        for one in events_in_order(part):
+            xml.open("event", kind=one["kind"], date=one["date"])
+            xml.optional(one, authority="authority", reference="reference")
+            xml.close("event")
         for one in part.get("measures", []):
             xml.text("sought", one.get("note", ""), kind=one["kind"])
         for member in entry["consents"]:
@@ -999,6 +1066,12 @@ def detail_rows(entry):
     for one in part.get("incidents", []):
         said = [one[field] for field in ("place", "country", "agent", "finding") if field in one]
         rows.append(("incident", f"{one['date']}: {', '.join(said)}"))
+        rows += [("role", f"{one['date']}, {one['place']}: {role}") for role in roles(one)]
+        rows += [("attributed by", f"{one['date']}, {one['place']}: {body}") for body in values(one, "attributed_by")]
+    rows += [("event", event_line(one)) for one in events_in_order(part)]
+    rows += [("language of the reasons", one) for one in values(part, "language")]
+    for one in part.get("translations", []):
+        rows.append((f"translation ({one['language']}), not authentic", one["statement_of_case"]))
     rows += [("asked of the members", ": ".join([one["kind"], *values(one, "note")])) for one in part.get("measures", [])]
     rows += [("note", text) for text in of.get("notes", [])]
     return [[entry["id"], *row] for row in rows]

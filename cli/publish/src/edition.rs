@@ -24,7 +24,8 @@ pub enum Edition {
     Sixth = 6,
     /// The site has the design of the console. Links are typed edges that end at entries, and are in `links.csv`.
     Seventh = 7,
-    /// The events of one attack have a common key, and a successor is a `Succession`.
+    /// The events of one attack have a common key, and a successor is a `Succession`. Files have the fields of
+    /// document version 4.
     Eighth = 8,
 }
 

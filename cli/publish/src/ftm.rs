@@ -2,8 +2,8 @@
 
 use std::io;
 
+use comity_core::Timestamp;
 use comity_core::ftm::{self, Entity, ForgedDocuments};
-use comity_core::{Timestamp, attack};
 
 use crate::agreement::not_objecting;
 use crate::edges;
@@ -39,12 +39,9 @@ pub(crate) fn entities(proven: &Proven, links: &Links<'_>, standing: &Standing<'
         stubs.extend(edge.stub.filter(|stub| !stubs.contains(stub)));
     }
     entities.push(ftm::decision(&id, proven.name(), &agreeing, &others, &day(standing.listed), &standing.part));
-    for (mut event, mention) in ftm::incidents(&id, &standing.part).into_iter().zip(&standing.part.incidents) {
-        if standing.edition >= Edition::Eighth {
-            event.add("recordId", attack::key(mention));
-        }
-        entities.push(event);
-    }
+    entities.extend(ftm::incidents(standing.edition.number(), &id, &standing.part));
+    let proceedings = entities.first_mut().map(|subject| ftm::events(subject, &standing.part));
+    entities.extend(proceedings.unwrap_or_default());
     entities.extend(standing.measures.iter().map(|one| {
         let (member, measure, ended) = one;
         ftm::measure(&id, *member, measure, *ended, standing.edition.status(one, standing.changed))

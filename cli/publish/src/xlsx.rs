@@ -4,6 +4,7 @@
 use std::io;
 
 use comity_core::export::PublicEntry;
+use comity_core::proposal::SubjectEvent;
 use comity_core::subject::{Name, NameKind, NameQuality};
 use comity_core::{MemberId, Timestamp};
 
@@ -256,6 +257,14 @@ fn details(standing: &Standing<'_>) -> Vec<Vec<String>> {
         let country = incident.country.map(|country| country.as_str());
         let parts = [Some(incident.place.as_str()), country, incident.agent.as_deref(), incident.finding.as_deref()];
         add("incident", format!("{}: {}", incident.date, listed(parts.into_iter().flatten())));
+        let in_attack = |text: &str| format!("{}, {}: {text}", incident.date, incident.place);
+        incident.roles.iter().for_each(|role| add("role", in_attack(role.as_str())));
+        incident.attributed_by.iter().for_each(|body| add("attributed by", in_attack(body)));
+    }
+    SubjectEvent::in_order(&part.events).into_iter().for_each(|event| add("event", event.one_line()));
+    part.language.iter().for_each(|language| add("language of the reasons", language.to_string()));
+    for it in &part.translations {
+        add(&format!("translation ({}), not authentic", it.language), it.statement_of_case.clone());
     }
     for sought in &part.measures {
         let note = sought.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();

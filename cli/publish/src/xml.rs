@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 
+use comity_core::proposal::SubjectEvent;
 use comity_core::subject::{Address, Name, NameKind, NameQuality, Subject};
 
 use crate::agreement::not_objecting;
@@ -53,6 +54,10 @@ fn entry(xml: &mut Elements<'_>, standing: &Standing<'_>) -> io::Result<()> {
     xml.open("entry", &attributes)?;
     subject(xml, &part.subject)?;
     xml.text("reasons", &[], &part.statement_of_case)?;
+    xml.optional("reasonsLanguage", part.language.as_ref().map(|language| language.as_str()))?;
+    for translation in &part.translations {
+        xml.text("translation", &[("language", translation.language.as_str())], &translation.statement_of_case)?;
+    }
     for involvement in &part.involvement {
         xml.text("involvement", &[], involvement.as_str())?;
     }
@@ -62,7 +67,15 @@ fn entry(xml: &mut Elements<'_>, standing: &Standing<'_>) -> io::Result<()> {
         xml.optional("country", incident.country.map(|country| country.as_str()))?;
         xml.optional("agent", incident.agent.as_deref())?;
         xml.optional("finding", incident.finding.as_deref())?;
+        incident.roles.iter().try_for_each(|role| xml.text("role", &[], role.as_str()))?;
+        xml.optional("attributedBy", incident.attributed_by.as_deref())?;
         xml.close("incident")?;
+    }
+    for event in SubjectEvent::in_order(&part.events) {
+        xml.open("event", &[("kind", event.kind.as_str()), ("date", &event.date.to_string())])?;
+        xml.optional("authority", event.authority.as_deref())?;
+        xml.optional("reference", event.reference.as_deref())?;
+        xml.close("event")?;
     }
     for sought in &part.measures {
         xml.text("sought", &[("kind", sought.kind.as_str())], sought.note.as_deref().unwrap_or_default())?;

@@ -87,7 +87,10 @@ impl Case {
         let reasons = [
             Fact::several(words.involvement, involvement),
             Fact::several(words.incidents, part.incidents.iter().map(|incident| incident_cell(language, incident))),
-            Fact::several(words.events, part.events.iter().map(|event| event_cell(language, event))),
+            Fact::several(
+                words.events,
+                SubjectEvent::in_order(&part.events).into_iter().map(|it| event_cell(language, it)),
+            ),
             Fact::several(words.measures, part.measures.iter().map(measure)),
         ];
         Self {
@@ -226,8 +229,7 @@ pub(crate) fn dated(language: Language, relation: &Relation, period: Period) -> 
 
 fn event_cell(language: Language, event: &SubjectEvent) -> Cell {
     let (date, kind) = (language.date(event.date), language.term("subject_event", event.kind.as_str()));
-    let source = Vec::from_iter(event.authority.iter().chain(&event.reference).map(String::as_str));
-    Cell::from(fill(Words::of(language).labelled, &[&date, &kind])).note(source.join(", "))
+    Cell::from(fill(Words::of(language).labelled, &[&date, &kind])).note(event.source().join(", "))
 }
 
 /// The fields of a subject that have a value.

@@ -6,6 +6,7 @@
 
 mod edge;
 mod entity;
+mod events;
 mod identifier;
 mod link;
 mod read;
@@ -13,9 +14,10 @@ mod write;
 
 pub use self::edge::{edge, implied_kind, stub};
 pub use self::entity::{Entity, kind_of, schema_of};
+pub use self::events::{events, incidents};
 pub use self::identifier::is_identifier;
 pub use self::read::{Described, NotASubject, Sanction, read};
-pub use self::write::{ForgedDocuments, dated, decision, incidents, measure, subject, subject_without_links};
+pub use self::write::{ForgedDocuments, dated, decision, measure, subject, subject_without_links};
 
 #[cfg(test)]
 mod tests;

@@ -113,6 +113,10 @@ pub struct IncidentMention {
 }
 
 impl IncidentMention {
+    /// The roles that have words in each language, in the order in which they are shown.
+    pub const ROLES: [&str; 7] =
+        ["ordered", "planned", "carried_out", "produced", "supplied", "transported", "concealed"];
+
     /// An attack, with nothing about who is responsible.
     pub const fn new(date: DateRange, place: String, country: Option<CountryCode>, agent: Option<String>) -> Self {
         Self { date, place, country, agent, finding: None, roles: BTreeSet::new(), attributed_by: None }

@@ -4,7 +4,7 @@ use comity_core::Timestamp;
 use comity_core::code::ToArgument;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::marking::Handling;
-use comity_core::proposal::{PublicPart, Reliability};
+use comity_core::proposal::{PublicPart, Reliability, SubjectEvent};
 use comity_core::subject::{NameKind, NameQuality, state_name};
 
 use crate::exhibit::Exhibit;
@@ -52,18 +52,29 @@ impl Facts {
         facts.add("On official lists", &subject.source_records);
         facts.add("Involvement", &text.involvement);
         facts.add("Statement of case", [&text.statement_of_case]);
+        facts.add("Its language", &text.language);
+        for it in &text.translations {
+            facts.add("Translation", [&format!("Into {}, not authentic:", it.language), &it.statement_of_case]);
+        }
         facts.lines(
             "Attacks",
             text.incidents.iter().map(|it| {
+                let roles = Vec::from_iter(it.roles.iter().map(|role| words(role))).join(", ");
                 [
                     Some(it.date.in_words()),
                     Some(it.place.clone()),
                     it.country.as_ref().map(state),
                     it.agent.clone(),
+                    (!roles.is_empty()).then(|| format!("role: {roles}")),
+                    it.attributed_by.as_ref().map(|body| format!("attributed by {body}")),
                     it.finding.clone(),
                 ]
             }),
         );
+        let event = |it: &SubjectEvent| {
+            [Some(it.date.in_words()), Some(words(&it.kind)), it.authority.clone(), it.reference.clone()]
+        };
+        facts.lines("Proceedings and other events", SubjectEvent::in_order(&text.events).into_iter().map(event));
         facts.add("Notes", &subject.notes);
         facts
     }

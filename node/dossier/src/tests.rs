@@ -155,3 +155,16 @@ fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
     ];
     assert_eq!(changes(&history), expected);
 }
+
+#[test]
+fn the_index_has_roles_events_in_order_and_translations() {
+    let mut part: serde_json::Value = serde_json::from_slice(&text("Vek", &[])).unwrap();
+    part["incidents"] = json!([{ "date": "2017", "place": "A", "roles": ["carried_out"], "attributed_by": "a panel" }]);
+    part["events"] = json!([{ "kind": "acquittal", "date": "2024" }, { "kind": "warrant", "date": "2023" }]);
+    part["translations"] = json!([{ "language": "fr", "statement_of_case": "Les motifs." }]);
+    let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
+    let entry = history.list_text(france(), comity_core::canonical::to_vec(&part));
+    let index = String::from_utf8(files(&history, &entry, false).remove("index.html").unwrap()).unwrap();
+    let words = ["not authentic", "Les motifs.", "role: carried out", "attributed by a panel", "warrant", "acquittal"];
+    assert!(words.map(|words| index.find(words).unwrap()).is_sorted(), "{index}");
+}

@@ -288,6 +288,11 @@ impl Reader<'_> {
                 let Some(relation) = said.or_else(|| relation.parse::<Slug>().ok()) else { return };
                 for end_id in other.values(end) {
                     match self.around.iter().find(|entity| entity.id == *end_id) {
+                        // A role in an attack is no link to a subject.
+                        Some(event) if event.schema == "Event" => {
+                            let name = event.first("name").unwrap_or(&event.caption);
+                            self.unread(other, end, &format!("{relation}: {name}"));
+                        }
                         Some(subject) => {
                             let record = subject.referents.iter().find_map(|referent| record(referent));
                             let name = subject.first("name").unwrap_or(&subject.caption).to_owned();

@@ -1,4 +1,4 @@
-//! Writes subjects, measures and attacks as entities.
+//! Writes subjects and measures as entities.
 
 use crate::edtf::{DateRange, PartialDate};
 use crate::ftm::entity::{Entity, schema_of};
@@ -12,9 +12,9 @@ use crate::subject::{
 };
 
 /// The longest values that FtM's tools accept, in characters. They cut or discard longer ones.
-const NAME_MAX_CHARS: usize = 384;
-const ADDRESS_MAX_CHARS: usize = 250;
-const IDENTIFIER_MAX_CHARS: usize = 64;
+pub(super) const NAME_MAX_CHARS: usize = 384;
+pub(super) const ADDRESS_MAX_CHARS: usize = 250;
+pub(super) const IDENTIFIER_MAX_CHARS: usize = 64;
 
 /// How forged documents are written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -127,36 +127,18 @@ pub fn decision(
         let finding = incident.finding.as_ref().map(|finding| format!(": {finding}")).unwrap_or_default();
         sanction.add("summary", format!("{}{finding}", what_happened(incident)));
     }
+    part.language.iter().for_each(|language| sanction.add("summary", format!("Language of the reasons: {language}")));
+    for it in &part.translations {
+        sanction.add("summary", format!("Translation ({}), not authentic: {}", it.language, it.statement_of_case));
+    }
     sanction
 }
 
-/// The attacks that a subject is held responsible for. In FtM, ships and aircraft cannot be `involved` in an event. Their attacks are in
-/// the summary of the [`decision`].
-pub fn incidents(subject: &str, part: &PublicPart) -> Vec<Entity> {
-    let incidents = part.incidents.iter().zip(1..).filter(|_| !is_craft(part.subject.kind));
-    incidents.map(|(incident, number)| event(subject, number, incident)).collect()
-}
-
-fn event(subject: &str, number: usize, incident: &IncidentMention) -> Entity {
-    let mut event = Entity::new(format!("{subject}-incident-{number}"), "Event");
-    event.caption = what_happened(incident);
-    let name = cut(&event.caption, NAME_MAX_CHARS).to_owned();
-    event.add("name", name);
-    event.add("involved", subject);
-    event.add("startDate", prefix(incident.date.from));
-    event.add("endDate", prefix(incident.date.to.unwrap_or(incident.date.from)));
-    event.add("location", cut(&incident.place, ADDRESS_MAX_CHARS));
-    incident.country.iter().for_each(|country| event.add("country", country.as_str().to_ascii_lowercase()));
-    incident.agent.iter().for_each(|agent| event.add("keywords", agent));
-    incident.finding.iter().for_each(|finding| event.add("description", finding));
-    event
-}
-
-fn what_happened(incident: &IncidentMention) -> String {
+pub(super) fn what_happened(incident: &IncidentMention) -> String {
     format!("Chemical attack, {}, {}", incident.place, incident.date)
 }
 
-const fn is_craft(kind: SubjectKind) -> bool {
+pub(super) const fn is_craft(kind: SubjectKind) -> bool {
     matches!(kind, SubjectKind::Vessel | SubjectKind::Aircraft)
 }
 
@@ -357,10 +339,10 @@ pub fn dated(mut edge: Entity, period: Period) -> Entity {
 }
 
 /// A date in the form of FtM: as precise as it is known, without "about".
-fn prefix(date: PartialDate) -> String {
+pub(super) fn prefix(date: PartialDate) -> String {
     date.to_string().trim_end_matches('~').to_owned()
 }
 
-fn cut(text: &str, max_chars: usize) -> &str {
+pub(super) fn cut(text: &str, max_chars: usize) -> &str {
     text.char_indices().nth(max_chars).and_then(|(end, _)| text.get(..end)).unwrap_or(text)
 }

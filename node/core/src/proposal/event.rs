@@ -27,6 +27,23 @@ pub struct SubjectEvent {
 }
 
 impl SubjectEvent {
+    /// The events of a text, the oldest first. Those of one date keep their order.
+    pub fn in_order(events: &[Self]) -> Vec<&Self> {
+        let mut sorted = Vec::from_iter(events);
+        sorted.sort_by_key(|event| (event.date.year(), event.date.month(), event.date.day()));
+        sorted
+    }
+
+    /// Its authority and its reference, as far as they are known.
+    pub fn source(&self) -> Vec<&str> {
+        self.authority.iter().chain(&self.reference).map(String::as_str).collect()
+    }
+
+    /// The event as published files have it: `2023-11-14: warrant, Court of Tellban, 23/114`.
+    pub fn one_line(&self) -> String {
+        format!("{}: {}", self.date, [vec![self.kind.as_str()], self.source()].concat().join(", "))
+    }
+
     /// Checks that events have happened. The rules of the list have no clock, so this is done when a draft is saved.
     pub fn check_past(events: &[Self], now: Timestamp, violations: &mut Violations) {
         let latest = Timestamp::from_micros(now.as_micros().saturating_add(AHEAD_MICROS)).unwrap_or(now);

@@ -36,8 +36,6 @@ texts! { struct Words {
 } }
 
 pub(crate) const PAGE: &str = "incidents";
-const USUAL_ROLES: [&str; 7] =
-    ["ordered", "planned", "carried_out", "produced", "supplied", "transported", "concealed"];
 const LISTED: &str = "listed";
 const RECORDED: &str = "recorded";
 /// How many of the newest incidents are searched for the ministry's own.
@@ -60,7 +58,8 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
     let mut groups = context.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
         let chosen = mention.iter().flat_map(|it| &it.roles).map(Slug::as_str);
-        let roles = USUAL_ROLES.into_iter().chain(chosen.clone().filter(|role| !USUAL_ROLES.contains(role)));
+        let usual = IncidentMention::ROLES;
+        let roles = usual.into_iter().chain(chosen.clone().filter(|role| !usual.contains(role)));
         let roles = roles.map(|role| Choice::new(role, capitalised(&language.term("attack_role", role)))).collect();
         let body = mention.and_then(|it| it.attributed_by.as_deref()).unwrap_or_default();
         let mut inputs = occurrence::cited(language, at, mention);
