@@ -6,6 +6,7 @@
 //! publications. Only one page names the position, so that a change rewrites few pages. A style sheet shows the list
 //! time on all of them.
 
+mod attribution;
 mod by_state;
 mod contact;
 mod dates;
@@ -23,6 +24,7 @@ mod lists;
 mod measures;
 mod other_lists;
 mod paths;
+mod reasons;
 mod search;
 mod since;
 mod single;

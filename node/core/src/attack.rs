@@ -1,7 +1,9 @@
 //! Recognises one attack in the texts of several entries.
 
+mod chain;
 mod key;
 mod known;
 
+pub use self::chain::{ChainOfCommand, ChainRow};
 pub use self::key::key;
 pub use self::known::{Attack, KnownAttacks};

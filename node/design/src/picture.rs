@@ -40,6 +40,8 @@ pub struct Picture<'a> {
 pub struct Branch {
     /// In words.
     pub relation: String,
+    /// Whether its lines are dashed, because its links may not have held on the date that is shown.
+    pub is_uncertain: bool,
     /// The address of their list.
     pub all: String,
     /// Each name, and its page if it has one.
@@ -50,19 +52,21 @@ impl Picture<'_> {
     /// The markup, with all texts escaped. Empty without ties.
     pub fn to_svg(&self) -> String {
         let branches = self.rows();
-        let rows: usize = branches.iter().map(|(_, ends)| ends.len()).sum();
+        let rows: usize = branches.iter().map(|(.., ends)| ends.len()).sum();
         if rows == 0 {
             return String::new();
         }
         let height = rows.max(2) * ROW;
         let (middle, mut top) = (height / 2, (height - rows * ROW) / 2);
-        let (mut lines, mut boxes) = (String::new(), self.framed("centre", CENTRE, middle, self.centre, 4));
-        for (relation, ends) in &branches {
+        let (mut solid, mut dashed) = (String::new(), String::new());
+        let mut boxes = self.framed("centre", CENTRE, middle, self.centre, 4);
+        for (relation, is_uncertain, ends) in &branches {
+            let lines = if *is_uncertain { &mut dashed } else { &mut solid };
             let y = top + ends.len() * ROW / 2;
-            lines += &self.curve((CENTRE[1], middle), (RELATION[0], y));
+            *lines += &self.curve((CENTRE[1], middle), (RELATION[0], y));
             boxes += &self.framed("relation", RELATION, y, relation, 2);
             for (class, name, to) in ends {
-                lines += &self.curve((RELATION[1], y), (NAME[0], top + ROW / 2));
+                *lines += &self.curve((RELATION[1], y), (NAME[0], top + ROW / 2));
                 let end = self.framed(class, NAME, top + ROW / 2, name, 2);
                 boxes += &match to {
                     Some(to) => format!("<a href=\"{}\">{end}</a>", escaped(to)),
@@ -71,32 +75,37 @@ impl Picture<'_> {
                 top += ROW;
             }
         }
+        if !dashed.is_empty() {
+            dashed = format!("<path class=\"uncertain\" d=\"{dashed}\"/>");
+        }
         format!(
             "<div class=\"picture\" role=\"group\" tabindex=\"0\" aria-label=\"{}\">\
-             <svg viewBox=\"0 0 {WIDTH} {height}\"><path d=\"{lines}\"/>{boxes}</svg></div>",
+             <svg viewBox=\"0 0 {WIDTH} {height}\"><path d=\"{solid}\"/>{dashed}{boxes}</svg></div>",
             escaped(self.label)
         )
     }
 
     /// Each relation with its boxes, the smallest first. The largest groups become counts until the rest has room.
-    fn rows(&self) -> Vec<(&str, Vec<Row<'_>>)> {
+    fn rows(&self) -> Vec<(&str, bool, Vec<Row<'_>>)> {
         let mut shown: Vec<&Branch> = self.branches.iter().filter(|it| !it.ends.is_empty()).collect();
         shown.sort_by_key(|branch| branch.ends.len());
         let rest = shown.split_off(shown.len().min(BRANCHES_MAX));
         let mut rows = shown.iter().map(|it| it.ends.len()).sum::<usize>() + rest.len().min(1);
         let count = |count: usize, to| vec![("count", format!("{count} {}", self.in_all), to)];
         let mut all = Vec::new();
-        for Branch { relation, all: to, ends } in shown.into_iter().rev() {
+        for Branch { relation, is_uncertain, all: to, ends } in shown.into_iter().rev() {
             let named = ends
                 .iter()
                 .map(|(name, to)| (if to.is_some() { "end" } else { "end unlisted" }, name.clone(), to.as_deref()));
             let is_group = rows > ROWS_MAX || ends.len() > NAMED_MAX;
             let boxes = if is_group { count(ends.len(), Some(to.as_str())) } else { named.collect() };
             rows -= ends.len() - boxes.len();
-            all.push((relation.as_str(), boxes));
+            all.push((relation.as_str(), *is_uncertain, boxes));
         }
         all.reverse();
-        all.extend(rest.first().map(|_| (self.others, count(rest.iter().map(|it| it.ends.len()).sum(), None))));
+        all.extend(rest.first().map(|_| {
+            (self.others, rest.iter().any(|it| it.is_uncertain), count(rest.iter().map(|it| it.ends.len()).sum(), None))
+        }));
         all
     }
 
@@ -153,6 +162,7 @@ mod tests {
 
     fn svg(name: &str, sizes: &[usize]) -> String {
         let branch = |size: &usize| Branch {
+            is_uncertain: false,
             relation: name.into(),
             all: "all".into(),
             ends: vec![(name.into(), Some("one".into())); *size],

@@ -2,11 +2,17 @@
 
 use comity_core::Timestamp;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::network::Period;
 
 use super::words::Language;
 use crate::ftm;
 
 impl Language {
+    /// The dates of a link. `None` if it has none.
+    pub(crate) fn period(self, period: Period) -> Option<String> {
+        period.words(|date| self.date(date)).into_iter().nth(self as usize).filter(|words| !words.is_empty())
+    }
+
     /// `about 4 April 2017`, `April 2017`, `2017`.
     pub(crate) fn date(self, date: PartialDate) -> String {
         let words = self.words();

@@ -1,7 +1,6 @@
 //! The page of a listed entry: its status, the reasons, who it is, the measures, who decided, and where to write.
 
 use askama::Template;
-use comity_core::attack;
 use comity_core::edtf::DateRange;
 use comity_core::export::PublicEntry;
 use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
@@ -12,11 +11,12 @@ use super::facts::{Fact, Facts, Value};
 use super::frame::Frame;
 use super::history::{Event, events};
 use super::measures::{Overall, StateMeasures, by_state, last_change_day};
+use super::other_lists;
 use super::paths::country_path;
+use super::reasons::Reasons;
 use super::sorted::Site;
 use super::ties::Ties;
 use super::words::Language;
-use super::{incidents, other_lists};
 use crate::agreement::not_objecting;
 use crate::proven::Standing;
 
@@ -38,8 +38,7 @@ pub(crate) struct EntryPage<'a> {
     who: Vec<Fact<'a>>,
     other_lists: Vec<Fact<'a>>,
     ties: Option<Ties<'a>>,
-    statement: &'a str,
-    why: Vec<Fact<'a>>,
+    reasons: Reasons<'a>,
     decided: Vec<Fact<'a>>,
     events: Vec<Event>,
     can_be_compared: bool,
@@ -115,12 +114,6 @@ impl<'a> EntryPage<'a> {
         };
 
         let states = by_state(entry, site.now, language);
-        let mut why = Facts::default();
-        why.add(
-            words.involvement,
-            part.involvement.iter().map(|i| Value::own(language.term("involvement", i.as_str()))),
-        );
-        why.add(words.incidents, part.incidents.iter().map(|mention| incident(mention, language)));
         let mut decided = Facts::default();
         decided.add(words.proposed_by, [Value::own(language.member(entry.proposer))]);
         decided.add(words.consented, members(&entry.consents));
@@ -147,8 +140,7 @@ impl<'a> EntryPage<'a> {
             who: who(subject, language),
             other_lists: other_lists::lines(site.proven, entry, language),
             ties: Ties::new(&frame, &entry.id, &heading.full, site.network.ties(&entry.id)),
-            statement: &part.statement_of_case,
-            why: why.0,
+            reasons: Reasons::new(part, language),
             decided: decided.0,
             events: events(site, entry.history.iter(), language, Some(&entry.id)),
             can_be_compared: can_be_compared(subject),
@@ -156,12 +148,6 @@ impl<'a> EntryPage<'a> {
             frame: Frame { title: format!("{} – {}", heading.full, entry.id), ..frame },
         })
     }
-}
-
-fn incident(mention: &comity_core::proposal::IncidentMention, language: Language) -> Value<'_> {
-    let path = format!("incident/{}/index.html", attack::key(mention));
-    let when = incidents::day_and_country(&mention.date, mention.country, language);
-    Value::record(mention.place.as_str()).leading_to(path).noted(when)
 }
 
 /// Whether anything distinguishes the subject from others with the same name. The number of a forged document does not.

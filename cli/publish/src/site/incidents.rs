@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::attack;
 use comity_core::edtf::DateRange;
 use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::EntryId;
 use comity_core::proposal::IncidentMention;
 use comity_core::subject::CountryCode;
 
@@ -18,6 +19,9 @@ pub(crate) struct Incident<'a> {
     /// The agents that listed entries name, each text once.
     pub(crate) agents: BTreeSet<&'a str>,
     pub(crate) findings: BTreeSet<&'a str>,
+    pub(crate) attributed_by: BTreeSet<&'a str>,
+    /// The listed entries that have each role.
+    pub(crate) roles: BTreeMap<&'a str, BTreeSet<&'a EntryId>>,
     /// The entries that are listed for this incident.
     pub(crate) listed: Vec<&'a PublicEntry>,
     /// The listed entries, and all others that ever named it.
@@ -46,6 +50,10 @@ pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
             if entry.status == PublishedStatus::Listed {
                 incident.agents.extend(mention.agent.as_deref());
                 incident.findings.extend(mention.finding.as_deref());
+                incident.attributed_by.extend(mention.attributed_by.as_deref());
+                for role in &mention.roles {
+                    incident.roles.entry(role.as_str()).or_default().insert(&entry.id);
+                }
                 add(&mut incident.listed, entry);
             }
             add(&mut incident.named, entry);
@@ -71,6 +79,8 @@ fn incident<'i, 'a>(
         country: mention.country,
         agents: BTreeSet::new(),
         findings: BTreeSet::new(),
+        attributed_by: BTreeSet::new(),
+        roles: BTreeMap::new(),
         listed: Vec::new(),
         named: Vec::new(),
     })

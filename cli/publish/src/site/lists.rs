@@ -6,6 +6,7 @@ use askama::Template;
 use comity_core::MemberId;
 use comity_core::export::PublicEntry;
 
+use super::attribution::Attribution;
 use super::facts::{Fact, Facts, Value};
 use super::frame::{Frame, Link};
 use super::incidents::{Incident, day_and_country};
@@ -25,6 +26,7 @@ pub(crate) struct ListPage<'a> {
     /// Whether it shows measures in force, which depends on list time.
     is_judged: bool,
     facts: Vec<Fact<'a>>,
+    attribution: Attribution<'a>,
     heading: &'static str,
     nobody: &'static str,
     rows: Vec<Row<'a>>,
@@ -51,6 +53,7 @@ impl<'a> ListPage<'a> {
             note: "",
             is_judged: false,
             facts: Vec::new(),
+            attribution: Attribution::default(),
             heading: "",
             nobody,
             rows: Vec::new(),
@@ -160,6 +163,7 @@ pub(crate) fn incident<'a>(
     // In a long list, the pages below the first one have only entries.
     let is_first = letter_page.prefix.is_empty();
     let facts = if is_first { about(site, incident, language) } else { Vec::new() };
+    let attribution = if is_first { Attribution::new(site, incident, language) } else { Attribution::default() };
     let back = if is_first {
         Link::new(words.incidents, "incidents.html")
     } else {
@@ -168,7 +172,15 @@ pub(crate) fn incident<'a>(
     let is_hidden = incident.listed.is_empty();
     let page = ListPage::new(Frame { is_hidden, ..frame }).letter_page(&folder, letter_page, back);
     let is_judged = is_first && !is_hidden;
-    ListPage { is_record: true, is_judged, facts, heading: words.listed_for_it, nobody: words.nobody_for_it, ..page }
+    ListPage {
+        is_record: true,
+        is_judged,
+        facts,
+        attribution,
+        heading: words.listed_for_it,
+        nobody: words.nobody_for_it,
+        ..page
+    }
 }
 
 fn about<'a>(site: &Site<'a>, incident: &'a Incident<'a>, language: Language) -> Vec<Fact<'a>> {
@@ -181,6 +193,7 @@ fn about<'a>(site: &Site<'a>, incident: &'a Incident<'a>, language: Language) ->
             .noted(incident.country.map(|c| language.country(c)).unwrap_or_default())],
     );
     facts.add(words.agent, incident.agents.iter().map(|agent| Value::record(*agent)));
+    facts.add(words.attributed_by, incident.attributed_by.iter().map(|body| Value::record(*body)));
     facts.add(words.finding, incident.findings.iter().map(|finding| Value::record(*finding)));
     let states: BTreeSet<MemberId> =
         incident.listed.iter().flat_map(|entry| states_in_force(entry, site.now)).collect();

@@ -91,7 +91,9 @@ pub(crate) fn index(site: &Site<'_>) -> String {
 fn reasons<'a>(site: &Site<'a>) -> BTreeMap<&'a str, BTreeSet<&'a EntryId>> {
     let mut reasons: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
     for entry in site.entries.iter().filter(|entry| entry.status == PublishedStatus::Listed) {
-        for paragraph in entry.public_part.iter().flat_map(|part| part.statement_of_case.split("\n\n")) {
+        let Some(part) = &entry.public_part else { continue };
+        let texts = part.translations.iter().map(|it| &it.statement_of_case).chain([&part.statement_of_case]);
+        for paragraph in texts.flat_map(|text| text.split("\n\n")) {
             reasons.entry(paragraph).or_default().insert(&entry.id);
         }
     }

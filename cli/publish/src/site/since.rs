@@ -128,6 +128,8 @@ impl Since {
             Page::Names(letter_page) => !self.is_on(letter_page),
             Page::Country(country, letter_page) => !self.countries.contains(country) || !self.is_on(letter_page),
             Page::State(member, letter_page) => !self.states.contains(member) || !self.is_on(letter_page),
+            // The chain of command can lead to any entry.
+            Page::Incident(_, letter_page) if letter_page.prefix.is_empty() && !self.tied.is_empty() => false,
             Page::Incident(_, letter_page) => {
                 let name = path.split('/').nth(1).unwrap_or_default();
                 !self.incidents.contains(name) || (!self.renamed.contains(name) && !self.is_on(letter_page))

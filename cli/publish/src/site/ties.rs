@@ -36,7 +36,7 @@ impl<'a> Ties<'a> {
             let ends = ties.iter().filter(|tie| !tie.end.is_former());
             let ends = ends.map(|tie| (tie.caption(language as usize), page_of(tie)));
             let all = page.map_or_else(|| "#all-ties".to_owned(), |page| format!("{up}{page}"));
-            branches.push(Branch { relation, all, ends: ends.collect() });
+            branches.push(Branch { relation, is_uncertain: false, all, ends: ends.collect() });
             before += ties.len();
         }
         let (label, others, in_all, is_mirrored) =
@@ -85,10 +85,7 @@ impl<'a> TiesPage<'a> {
 
 fn value(tie: &Tie, language: Language) -> Value<'_> {
     let (name, words) = (Value::record(tie.end.name.as_str()), language.words());
-    let period = tie.period.words(|date| language.date(date)).into_iter().nth(language as usize);
-    let note = |status: String| {
-        language.listed(&Vec::from_iter(period.into_iter().filter(|it| !it.is_empty()).chain([status])))
-    };
+    let note = |status| language.listed(&Vec::from_iter(language.period(tie.period).into_iter().chain([status])));
     let Some(id) = &tie.end.entry else { return name.noted(note(words.name_only.to_owned())) };
     name.leading_to(entry_path(id)).noted(note(match tie.end.status {
         EndStatus::Listed | EndStatus::NameOnly => id.to_string(),

@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::independent::assert_accepted;
 use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed, text};
 
-fn coalition() -> Coalition {
+pub(crate) fn coalition() -> Coalition {
     Coalition { history: History::new(Federation::with(3, |document| document.rules_version = 4)) }
 }
 

@@ -4,6 +4,7 @@
 mod addresses;
 mod agreement;
 mod attacks;
+mod attribution;
 mod edges;
 mod entry_page;
 mod folder;

@@ -112,7 +112,8 @@ pub(super) const WORDS: Words = Words {
     remarks: "Remarks",
 
     network: "Network",
-    network_note: "A link by itself lists nobody: only a subject with an entry of its own is on this list.",
+    network_note: "A link by itself lists nobody: only a subject with an entry of its own is on this list. \
+        A date that a link lacks is unknown.",
     picture: "Picture of the links that are listed below",
     all_links: "See all",
     other_links: "Other links",
@@ -163,6 +164,22 @@ pub(super) const WORDS: Words = Words {
     agent: "Agent",
     finding: "Who found what",
     listed_for_it: "Who is listed for it",
+    attributed_by: "Attributed by",
+    roles: "Who did what",
+    roles_note: "These are the roles that the members agreed. A listing is a decision of governments, not a finding \
+        of guilt.",
+    role: "Role",
+    no_role: "No role in this attack is stated",
+    chain: "Chain of command on that date",
+    chain_note: "A place in this chain does not mean a part in the attack. A dashed link may not have held on that \
+        date. The chain has only what the list states, and no former entries.",
+    chain_is_cut: "There is no room for the whole chain. Each entry’s page has all its links.",
+    proceedings: "Proceedings and other events",
+    proceedings_note: "These are the events that the members recorded, and there may be later ones. None is a \
+        sanction, or says that somebody is wanted today.",
+    translation: "Translation",
+    translation_note: "This is a translation. Only the original text is authentic.",
+    original: "Original text",
     nobody_for_it: "No entry names this attack in this way at present. It may be among the incidents with another \
         spelling or date.",
     sanction_them: "States that have measures in force against them",
@@ -253,6 +270,23 @@ pub(super) const WORDS: Words = Words {
             ("mistaken_identity", "somebody else was meant"),
             ("criteria_no_longer_met", "the reasons no longer hold"),
             ("other", "another reason, given in the decision"),
+        ]),
+        ("attack_role", &[
+            ("ordered", "Ordered it"),
+            ("planned", "Planned it"),
+            ("carried_out", "Carried it out"),
+            ("produced", "Produced the weapon"),
+            ("supplied", "Supplied the means"),
+            ("transported", "Transported the weapon"),
+            ("concealed", "Concealed it"),
+        ]),
+        ("subject_event", &[
+            ("warrant", "Arrest warrant issued"),
+            ("warrant_quashed", "Arrest warrant quashed"),
+            ("indictment", "Indictment"),
+            ("conviction", "Conviction"),
+            ("acquittal", "Acquittal"),
+            ("death", "Death"),
         ]),
         ("involvement", &[
             ("develops", "develops them"),

@@ -112,7 +112,8 @@ pub(super) const WORDS: Words = Words {
     remarks: "Remarques",
 
     network: "Réseau",
-    network_note: "Un lien ne vaut pas inscription : seule une personne ou entité ayant sa propre inscription figure sur cette liste.",
+    network_note: "Un lien ne vaut pas inscription : seule une personne ou entité ayant sa propre inscription figure sur cette liste. \
+        Une date qui manque à un lien est inconnue.",
     picture: "Schéma des liens énumérés ci-dessous",
     all_links: "Voir tous les liens",
     other_links: "Autres liens",
@@ -163,6 +164,24 @@ pub(super) const WORDS: Words = Words {
     agent: "Agent",
     finding: "Qui a constaté quoi",
     listed_for_it: "Qui est inscrit pour cet incident",
+    attributed_by: "Attribuée par",
+    roles: "Qui a fait quoi",
+    roles_note: "Ces rôles sont ceux dont les membres sont convenus. Une inscription est une décision de \
+        gouvernements, non une déclaration de culpabilité.",
+    role: "Rôle",
+    no_role: "Aucun rôle dans cette attaque n’est indiqué",
+    chain: "Chaîne de commandement à cette date",
+    chain_note: "Figurer dans cette chaîne ne signifie pas avoir pris part à l’attaque. Un lien en pointillé n’est \
+        pas établi à cette date. La chaîne ne reprend que ce que la liste indique, sans les anciennes \
+        inscriptions.",
+    chain_is_cut: "La chaîne est trop longue pour figurer ici en entier. La page de chaque inscription donne tous \
+        ses liens.",
+    proceedings: "Procédures et autres événements",
+    proceedings_note: "Ces événements sont ceux que les membres ont consignés ; d’autres ont pu suivre. Aucun ne \
+        constitue une sanction ni n’indique qu’une personne est actuellement recherchée.",
+    translation: "Traduction",
+    translation_note: "Ceci est une traduction. Seul le texte original fait foi.",
+    original: "Texte original",
     nobody_for_it: "Aucune inscription ne désigne actuellement cette attaque ainsi. Elle figure peut-être parmi les \
         incidents sous une autre orthographe ou une autre date.",
     sanction_them: "États ayant des mesures en vigueur à leur encontre",
@@ -254,6 +273,23 @@ pub(super) const WORDS: Words = Words {
             ("mistaken_identity", "quelqu’un d’autre était visé"),
             ("criteria_no_longer_met", "les motifs ne sont plus valables"),
             ("other", "un autre motif, indiqué dans la décision"),
+        ]),
+        ("attack_role", &[
+            ("ordered", "L’a ordonnée"),
+            ("planned", "L’a planifiée"),
+            ("carried_out", "L’a exécutée"),
+            ("produced", "A fabriqué l’arme"),
+            ("supplied", "A fourni les moyens"),
+            ("transported", "A transporté l’arme"),
+            ("concealed", "L’a dissimulée"),
+        ]),
+        ("subject_event", &[
+            ("warrant", "Mandat d’arrêt délivré"),
+            ("warrant_quashed", "Mandat d’arrêt annulé"),
+            ("indictment", "Mise en accusation"),
+            ("conviction", "Condamnation"),
+            ("acquittal", "Acquittement ou relaxe"),
+            ("death", "Décès"),
         ]),
         ("involvement", &[
             ("develops", "en met au point"),

@@ -1,13 +1,15 @@
 //! An entry's links in both directions: a picture, and the list. `list/ties.html`.
 
 use comity_client::answer::Entry;
-use comity_core::network::{Network, Tie};
+use comity_core::edtf::DateRange;
+use comity_core::list::EntryId;
+use comity_core::network::{Held, Network, Tie, ties_on};
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;
 use crate::links::end_cell;
-use crate::parts::{Listing, Table};
-use crate::texts::texts;
+use crate::parts::{Cell, Field, Listing, Table};
+use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
@@ -19,10 +21,20 @@ texts! { pub(super) struct Words {
     name: "Name", "Nom";
     others: "Other links", "Autres liens";
     in_all: "in all", "au total";
+    on: "Show the links on a date", "Afficher les liens à une date";
+    on_hint: "For example 4 April 2017. Leave it empty to see all links. A date that a link lacks is unknown.",
+        "Par exemple 4 avril 2017. Laissez vide pour voir tous les liens. Une date qui manque à un lien est \
+        inconnue.";
+    show: "Show", "Afficher";
+    caption_on: "Links that held, or may have held: {}", "Liens établis ou possibles : {}";
+    uncertain: "{} (uncertain)", "{} (incertain)";
 } }
 
 pub(super) struct Ties {
     pub(super) words: &'static Words,
+    /// The page's own address, and the date to ask it for.
+    pub(super) action: String,
+    pub(super) on: Field,
     /// Markup.
     pub(super) picture: String,
     pub(super) listing: Listing,
@@ -31,19 +43,38 @@ pub(super) struct Ties {
 impl Ties {
     pub(super) fn of(visit: &Visit, entry: &Entry) -> Option<Box<Self>> {
         entry.ties.first()?;
-        let (language, words) = (visit.language, Words::of(visit.language));
-        let branches = Network::by_relation(&entry.ties).map(|(relation, ties)| {
-            let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| format!("/list/{id}"));
-            let ends = ties.iter().filter(|tie| !tie.end.is_former());
-            let ends = ends.map(|tie| (tie.caption(language as usize), page_of(tie))).collect();
-            Branch { relation: language.relation(relation), all: "#all-ties".to_owned(), ends }
-        });
+        let (language, words, typed) = (visit.language, Words::of(visit.language), visit.asked("on").trim());
+        let date = (!typed.is_empty()).then(|| language.read_dates(typed)).transpose();
+        let on = Field::new(language, "on", words.on, Some(typed), date.err().unwrap_or_default().to_owned());
+        let (date, mut branches, mut rows) = (date.unwrap_or_default(), Vec::new(), Vec::new());
+        for (relation, ties) in Network::by_relation(&entry.ties) {
+            let ties: Vec<_> = match date {
+                Some(date) => ties_on(ties, date).collect(),
+                None => ties.iter().map(|tie| (tie, Held::Yes)).collect(),
+            };
+            for is_uncertain in [false, true] {
+                let ties = ties.iter().filter(|(_, held)| (*held != Held::Yes) == is_uncertain);
+                rows.extend(ties.clone().map(|(tie, held)| {
+                    let remark = date.and(held.words().into_iter().nth(language as usize)).unwrap_or_default();
+                    vec![Cell::from(dated(language, relation, tie.period)).note(remark), end_cell(language, &tie.end)]
+                }));
+                let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| page(id, date));
+                let ends = ties.filter(|(tie, _)| !tie.end.is_former());
+                let ends = ends.map(|(tie, _)| (tie.caption(language as usize), page_of(tie))).collect();
+                let relation = language.relation(relation);
+                let relation = if is_uncertain { fill(words.uncertain, &[&relation]) } else { relation };
+                branches.push(Branch { relation, is_uncertain, all: "#all-ties".to_owned(), ends });
+            }
+        }
         let Words { picture: label, others, in_all, .. } = words;
-        let picture =
-            Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches: branches.collect() };
-        let row = |tie: &Tie| vec![dated(language, &tie.relation, tie.period).into(), end_cell(language, &tie.end)];
-        let rows = Network::by_relation(&entry.ties).flat_map(|(_, ties)| ties).map(row);
-        let table = Table::new(language, words.caption, &[words.relation, words.name], rows.collect());
-        Some(Box::new(Self { words, picture: picture.to_svg(), listing: visit.named_listing("ties", table) }))
+        let picture = Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches }.to_svg();
+        let caption = date.map_or_else(|| words.caption.into(), |it| fill(words.caption_on, &[&language.dates(it)]));
+        let listing = visit.named_listing("ties", Table::new(language, &caption, &[words.relation, words.name], rows));
+        Some(Box::new(Self { words, action: visit.path.clone(), on: on.hint(words.on_hint), picture, listing }))
     }
+}
+
+/// The page of a linked entry. It keeps the date, so that a chain can be followed.
+fn page(entry: &EntryId, date: Option<DateRange>) -> String {
+    format!("/list/{entry}{}", date.map(|date| format!("?on={date}#network")).unwrap_or_default())
 }

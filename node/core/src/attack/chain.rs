@@ -1,0 +1,125 @@
+//! The chain of command above those who are listed for an attack, on its date.
+
+use std::collections::BTreeSet;
+
+use crate::edtf::DateRange;
+use crate::list::EntryId;
+use crate::network::{End, Held, Network, Tie, ties_on};
+
+/// The most rows of a chain.
+const ROWS_MAX: usize = 200;
+
+/// Trees that lead from a unit or a person up to those in command. A place in one says nothing about guilt.
+#[derive(Debug, Default)]
+pub struct ChainOfCommand<'a> {
+    /// The nodes of all trees, each before those that are reached from it.
+    pub rows: Vec<ChainRow<'a>>,
+    /// Whether there was no room for all rows.
+    pub is_cut: bool,
+}
+
+/// A node of a tree.
+#[derive(Debug)]
+pub struct ChainRow<'a> {
+    /// The number of links from the root.
+    pub depth: usize,
+    /// The unit or person.
+    pub who: End,
+    /// The link from its parent. A root has none.
+    pub link: Option<(&'a Tie, Held)>,
+}
+
+impl<'a> ChainOfCommand<'a> {
+    /// The chain above the entries that are `listed` for an attack. Former entries are left out.
+    pub fn new(network: &'a Network, listed: &[&'a EntryId], date: DateRange) -> Self {
+        let (mut superiors, mut open) = (BTreeSet::new(), listed.to_vec());
+        while let Some(entry) = open.pop() {
+            let above = links(network, entry, date, false).filter_map(|(tie, _)| tie.end.entry.as_ref());
+            open.extend(above.filter(|entry| superiors.insert(*entry)));
+        }
+        // A superior is a root only if no tree has it, as in a cycle.
+        let mut roots = listed.to_vec();
+        roots.sort_by_key(|entry| superiors.contains(entry));
+        let mut rows: Vec<ChainRow<'a>> = Vec::new();
+        for root in roots {
+            let is_drawn = || rows.iter().any(|row| row.who.entry.as_ref() == Some(root));
+            if rows.len() > ROWS_MAX || (superiors.contains(root) && is_drawn()) {
+                continue;
+            }
+            let tree = tree(network, root, date);
+            if tree.iter().filter_map(|row| row.link).any(|(tie, _)| tie.relation.code != "part_of") {
+                rows.extend(tree);
+            }
+        }
+        let is_cut = rows.len() > ROWS_MAX;
+        rows.truncate(ROWS_MAX);
+        Self { rows, is_cut }
+    }
+}
+
+/// The links to those above an entry. A root also has those to what it commands.
+fn links<'a>(
+    network: &'a Network,
+    entry: &EntryId,
+    date: DateRange,
+    is_root: bool,
+) -> impl Iterator<Item = (&'a Tie, Held)> + use<'a> {
+    let counts = move |code: &str| matches!(code, "commanded_by" | "part_of") || (is_root && code == "commands");
+    ties_on(network.ties(entry), date).filter(move |(tie, _)| counts(&tie.relation.code) && !tie.end.is_former())
+}
+
+fn tree<'a>(network: &'a Network, root: &EntryId, date: DateRange) -> Vec<ChainRow<'a>> {
+    let mut open = Vec::from_iter(network.end(root).map(|who| ChainRow { depth: 0, who, link: None }));
+    let (mut rows, mut followed) = (Vec::new(), BTreeSet::new());
+    while let Some(row) = open.pop().filter(|_| rows.len() <= ROWS_MAX) {
+        // A unit below the root is not listed for the attack, so its other superiors do not belong here.
+        let leads_up = row.link.is_none_or(|(tie, _)| tie.relation.code != "commands");
+        if let Some(entry) = row.who.entry.as_ref().filter(|entry| leads_up && followed.insert((*entry).clone())) {
+            let mut next = Vec::from_iter(links(network, entry, date, row.depth == 0));
+            next.sort_by_key(|(tie, held)| (&tie.relation, *held));
+            let child =
+                |link: (&'a Tie, _)| ChainRow { depth: row.depth + 1, who: link.0.end.clone(), link: Some(link) };
+            open.extend(next.into_iter().rev().map(child));
+        }
+        rows.push(row);
+    }
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::network::{LinkedText, Standing};
+
+    /// The rows as depth and number, and whether they are cut. Entry 9 is delisted.
+    fn chain(links: &[(usize, &str, usize)], listed: &[usize]) -> (String, bool) {
+        let id = |number: &usize| format!("CW-2026-{number:04}").parse::<EntryId>().unwrap();
+        let network = Network::new((1..400).map(|number| {
+            let own = links.iter().filter(|(from, ..)| *from == number);
+            let links = Vec::from_iter(own.map(|(_, relation, to)| json!({ "relation": relation, "name": id(to) })));
+            let names = json!([{ "full": number.to_string(), "kind": "primary" }]);
+            let subject = serde_json::from_value(json!({ "kind": "person", "names": names, "links": links })).unwrap();
+            (id(&number), if number == 9 { Standing::Delisted } else { Standing::Listed }, LinkedText::of(&subject))
+        }));
+        let listed = Vec::from_iter(listed.iter().map(id));
+        let chain = ChainOfCommand::new(&network, &Vec::from_iter(&listed), "2017".parse().unwrap());
+        (Vec::from_iter(chain.rows.iter().map(|row| format!("{}:{}", row.depth, row.who.name))).join(" "), chain.is_cut)
+    }
+
+    #[test]
+    fn a_chain_leads_upwards_and_never_to_a_neighbouring_unit_or_a_former_entry() {
+        let army =
+            [(1, "commands", 2), (2, "part_of", 3), (4, "commands", 3), (5, "part_of", 3), (2, "commanded_by", 9)];
+        assert_eq!(chain(&army, &[1, 2]).0, "0:2 1:1 1:3 2:4");
+        assert_eq!(chain(&army, &[1]).0, "0:1 1:2");
+        assert_eq!(chain(&[(1, "part_of", 2), (3, "owns", 1)], &[1]).0, "");
+    }
+
+    #[test]
+    fn a_cycle_ends_and_a_long_chain_says_that_it_is_cut() {
+        assert_eq!(chain(&[(1, "part_of", 2), (1, "commands", 2)], &[1, 2]), ("0:1 1:2 1:2 2:1".into(), false));
+        assert!(chain(&Vec::from_iter((10..300).map(|number| (number, "commanded_by", number + 1))), &[10]).1);
+    }
+}
