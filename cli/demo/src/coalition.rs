@@ -7,9 +7,8 @@ mod tasks;
 
 use std::time::Duration;
 
-use comity_console::Records;
-use comity_core::list::EntryId;
-use comity_core::{RecordId, Tier, Timestamp};
+use comity_console::{Records, Tour};
+use comity_core::{Tier, Timestamp};
 use futures::future::try_join_all;
 
 use self::ministry::Ministry;
@@ -29,7 +28,7 @@ const TOUR_ENTRY: &str = "HADREN, Sulim Torak";
 /// Soon enough for a task on the policy officer's start page.
 const POLICY_EXPIRES_IN: Duration = Duration::from_secs(10 * 24 * 3600);
 
-/// Returns what the tour shows: a proposal that only Germany has got, and an entry.
+/// Returns what the tour shows, without the address of the public site.
 ///
 /// # Errors
 /// A command failed.
@@ -37,7 +36,7 @@ pub(crate) async fn fill(
     federation: &Federation,
     story: &Created,
     printer: &mut StepPrinter<'_>,
-) -> Result<(RecordId, EntryId), StepError> {
+) -> Result<Tour, StepError> {
     let runner = CommandRunner::new(&federation.folder);
     let ministries: Vec<Ministry> = federation.hosts.iter().map(|host| Ministry::new(&runner, host)).collect();
     let all: &[Ministry; 4] =
@@ -52,8 +51,17 @@ pub(crate) async fn fill(
     printer.say("each state imposed its own measures, none of them on all entries");
     let proposal = Box::pin(tasks::leave(all, story, &entries, &federation.folder)).await?;
     printer.say("one task of each kind is waiting");
-    let ids = proposal.parse().ok().zip(entries::id_of(&entries, TOUR_ENTRY)?.parse().ok());
-    ids.ok_or(StepError::Broken("a command gave an invalid id"))
+    let invalid = || StepError::Broken("a command gave an invalid id");
+    let entry = |name| entries::id_of(&entries, name)?.parse().map_err(|_| invalid());
+    let [tellban, _] = &subjects::ATTACKS;
+    Ok(Tour {
+        proposal: proposal.parse().map_err(|_| invalid())?,
+        entry: entry(TOUR_ENTRY)?,
+        attack: serde_json::from_value(tellban.mention()).map_err(|_| StepError::Broken("an attack is invalid"))?,
+        unit: entry(subjects::UNIT)?,
+        commander: entry(subjects::COMMANDER)?,
+        public_site: String::new(),
+    })
 }
 
 async fn set_up(ministry: &Ministry<'_>, names: [&str; 5], all: &[Ministry<'_>; 4]) -> Result<(), StepError> {

@@ -161,7 +161,7 @@ async fn run_steps(
         tour = Some(Box::pin(coalition::fill(federation, &created, &mut printer)).await.map_err(Failure::error)?);
     }
     let site = Box::pin(Site::publish(federation)).await.map_err(Failure::error)?;
-    let tour = tour.map(|(proposal, entry)| Tour { proposal, entry, public_site: site.address() });
+    let tour = tour.map(|tour| Tour { public_site: site.address(), ..tour });
     Ok((created, Some(site), tour))
 }
 

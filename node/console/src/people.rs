@@ -45,7 +45,7 @@ struct Page {
     form: Form,
     /// Set if there is a tour.
     public_site: Option<String>,
-    stops: [&'static str; 6],
+    stops: [&'static str; 7],
     /// Each ministry with its people.
     ministries: Vec<(String, Vec<Entry>)>,
 }

@@ -6,8 +6,8 @@ use askama::Template;
 use axum::extract::{Extension, State};
 use axum::response::Response;
 use comity_client::answer::{CaseOutline, Record, RecordFilter};
-use comity_core::Role;
 use comity_core::list::CaseId;
+use comity_core::{Role, attack};
 
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
@@ -64,6 +64,16 @@ texts! { struct Words {
     publish_text: "An adopted entry is published with its reasons and each state’s measures. Anybody can verify the list from one file. The assessment and the sources are never published.", "Une inscription adoptée est publiée avec ses motifs et les mesures de chaque État. Chacun peut vérifier la liste à partir d’un seul fichier. L’évaluation et les sources ne sont jamais publiées.";
     publish_button: "Open the entry as Canada", "Ouvrir l’inscription au nom du Canada";
     site: "Open the public site", "Ouvrir le site public";
+    attack: "Who commanded on the day of the attack?", "Qui commandait le jour de l’attaque ?";
+    attack_text: "The squadron that attacked Tellban has had two commanders. The attack’s public page names the one \
+        of that day, and the roles that the members agreed. His own page has a court’s warrant, and the reasons in \
+        three languages.",
+        "L’escadron qui a attaqué Tellban a eu deux commandants. La page publique de l’attaque nomme celui de ce \
+        jour-là et les rôles dont les membres sont convenus. Sa propre page mentionne un mandat d’arrêt et donne les \
+        motifs en trois langues.";
+    unit_button: "See the squadron on that day as Canada", "Voir l’escadron ce jour-là au nom du Canada";
+    attack_page: "Open the attack’s page", "Ouvrir la page de l’attaque";
+    commander_page: "Read about the commander in French", "Lire la page du commandant en français";
     audit: "An auditor sees who read what", "Un auditeur voit qui a lu quoi";
     audit_text: "Every access is logged before it is answered, and the other states cosign the log. Not even the ministry’s own administrator can alter it unnoticed.", "Chaque accès est journalisé avant la réponse, et les autres États cosignent le journal. Même l’administrateur du ministère ne peut le modifier sans que cela se voie.";
     audit_button: "Ask who saw the case, as France’s auditor",
@@ -79,14 +89,14 @@ const RECORDS_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "tour.html")]
-struct Page<'a> {
+struct Page {
     words: &'static Words,
     form: Form,
-    stops: Vec<Stop<'a>>,
+    stops: Vec<Stop>,
 }
 
 #[derive(Default)]
-struct Stop<'a> {
+struct Stop {
     title: &'static str,
     text: &'static str,
     /// What follows the views.
@@ -94,7 +104,8 @@ struct Stop<'a> {
     /// What two states see, side by side.
     views: Vec<View>,
     buttons: Vec<Button>,
-    public_site: Option<&'a str>,
+    /// The text and the address of each link to the public site.
+    links: Vec<(&'static str, String)>,
 }
 
 /// France's records at one partner's node.
@@ -113,9 +124,9 @@ struct Button {
 }
 
 /// The stops that the first page links to.
-pub(crate) fn titles(language: Language) -> [&'static str; 6] {
+pub(crate) fn titles(language: Language) -> [&'static str; 7] {
     let words = Words::of(language);
-    [words.write, words.share, words.vote, words.publish, words.follow, words.audit]
+    [words.write, words.share, words.vote, words.publish, words.attack, words.follow, words.audit]
 }
 
 pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
@@ -169,6 +180,12 @@ async fn content(shared: &Shared, tour: &Tour, language: Language, form: Form) -
         auditor(words.audit_button, format!("/audit/record?record={}", tour.proposal))?,
         auditor(words.report_button, "/audit/report".to_owned())?,
     ];
+    let unit = operator(words.unit_button, "CA", &format!("/list/{}?on={}#network", tour.unit, tour.attack.date))?;
+    let site = &tour.public_site;
+    let attack = vec![
+        (words.attack_page, format!("{site}{}/incident/{}/index.html", language.code(), attack::key(&tour.attack))),
+        (words.commander_page, format!("{site}fr/entry/{}.html", tour.commander)),
+    ];
     let stops = vec![
         stop(words.write, words.write_text, vec![operator(words.write_button, "FR", &case)?]),
         Stop {
@@ -177,7 +194,8 @@ async fn content(shared: &Shared, tour: &Tour, language: Language, form: Form) -
             ..stop(words.share, words.share_text, Vec::new())
         },
         Stop { then: words.hold_text, ..stop(words.vote, words.vote_text, ballots) },
-        Stop { public_site: Some(&tour.public_site), ..stop(words.publish, words.publish_text, entry) },
+        Stop { links: vec![(words.site, site.clone())], ..stop(words.publish, words.publish_text, entry) },
+        Stop { links: attack, ..stop(words.attack, words.attack_text, vec![unit]) },
         stop(words.follow, words.follow_text, follow),
         stop(words.audit, words.audit_text, audit),
         stop(words.work, words.work_text, vec![operator(words.work_button, "FR", "/")?]),

@@ -4,6 +4,9 @@ use comity_import::ofac_csv::sample;
 use serde_json::{Value, json};
 
 const SUBJECTS: &str = include_str!("subjects.tsv");
+/// The unit that carried out both attacks, and the man who commanded it during the first.
+pub(super) const UNIT: &str = "77TH SUPPORT SQUADRON";
+pub(super) const COMMANDER: &str = "DURMAKH, Anwel";
 /// The parts of each proposal that are never published.
 const ASSESSMENT: &str = "Two independent accounts agree, and we hold the case to be proven.";
 const SOURCE: &str = "A former employee of the Meridan Center, interviewed abroad";
@@ -76,8 +79,7 @@ pub(super) fn proposals_of(member: &str) -> Vec<Value> {
         let mut subject = json!({
             "kind": kind,
             "names": [{ "full": name, "kind": "primary" }],
-            "links": links.split(';').filter_map(|link| link.split_once(':'))
-                .map(|(relation, name)| json!({ "relation": relation, "name": name, "record": record(name) })).collect::<Vec<_>>(),
+            "links": links.split(';').filter_map(link).collect::<Vec<_>>(),
             "source_records": [record(name)],
         });
         let details = match kind {
@@ -85,22 +87,54 @@ pub(super) fn proposals_of(member: &str) -> Vec<Value> {
             _ => json!({ "addresses": [{ "country": country }] }),
         };
         subject.as_object_mut()?.extend(details.as_object()?.clone());
-        let attacks = ATTACKS.iter().filter(|attack| attacks.split(',').any(|key| key == attack.key));
-        (proposer == member).then(|| {
-            json!({
-                "title": name,
-                "marking": { "tier": "restricted" },
-                "subject": subject,
-                "statement_of_case": reasons,
-                "assessment": ASSESSMENT,
-                "sources": [{ "description": SOURCE }],
-                "involvement": involvement.split(',').collect::<Vec<_>>(),
-                "incidents": attacks.map(Attack::mention).collect::<Vec<_>>(),
-                "measures": [{ "kind": "asset_freeze" }],
-            })
-        })
+        let mut proposal = json!({
+            "title": name,
+            "marking": { "tier": "restricted" },
+            "subject": subject,
+            "statement_of_case": reasons,
+            "assessment": ASSESSMENT,
+            "sources": [{ "description": SOURCE }],
+            "involvement": involvement.split(',').collect::<Vec<_>>(),
+            "incidents": attacks.split(',').filter_map(incident).collect::<Vec<_>>(),
+            "measures": [{ "kind": "asset_freeze" }],
+        });
+        if name == COMMANDER {
+            proposal.as_object_mut()?.extend(warrant_and_translations().as_object()?.clone());
+        }
+        (proposer == member).then_some(proposal)
     });
     rows.collect()
+}
+
+/// A link from `relation:name`, or from `relation:name:from:until`.
+fn link(cell: &str) -> Option<Value> {
+    let mut parts = cell.split(':');
+    let (relation, name, from, until) = (parts.next()?, parts.next()?, parts.next(), parts.next());
+    Some(json!({ "relation": relation, "name": name, "record": record(name), "from": from, "until": until }))
+}
+
+/// An attack from its name, or from `name:role`.
+fn incident(cell: &str) -> Option<Value> {
+    let mut parts = cell.split(':');
+    let key = parts.next()?;
+    let mut mention = ATTACKS.iter().find(|attack| attack.key == key)?.mention();
+    if let Some(role) = parts.next() {
+        let more = json!({ "roles": [role], "attributed_by": "Commission of Inquiry (invented)" });
+        mention.as_object_mut()?.extend(more.as_object()?.clone());
+    }
+    Some(mention)
+}
+
+fn warrant_and_translations() -> Value {
+    let court = "War Crimes Chamber (invented)";
+    json!({
+        "events": [{ "kind": "warrant", "date": "2023-11-14", "authority": court, "reference": "23/114" }],
+        "language": "en",
+        "translations": [
+            { "language": "fr", "statement_of_case": "Il a ordonné l’attaque de Tellban." },
+            { "language": "ar", "statement_of_case": "أمر بالهجوم على تلبان." },
+        ],
+    })
 }
 
 /// A proposal about a person, for one of the tasks that are left waiting.

@@ -33,7 +33,7 @@ pub(super) async fn leave(
         Box::pin(questions(all)).await?;
         Box::pin(evidence(france, germany, &story.proposal)).await?;
         Box::pin(delisting_request(germany, id_of(entries, "NAVRUZEL, Dalia")?)).await?;
-        Box::pin(assistance(canada, id_of(entries, "DURMAKH, Anwel")?)).await?;
+        Box::pin(assistance(canada, id_of(entries, subjects::COMMANDER)?)).await?;
         Box::pin(own_work(france)).await?;
         let suspect = france.store(&DRAFT, &subjects::suspect()).await?;
         france.approved(&["proposal", "share", &suspect, "--with", "DE"]).await?;

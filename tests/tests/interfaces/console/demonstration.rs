@@ -52,7 +52,7 @@ fn press(visitor: &Visitor, text: &str, words: &[&str]) -> String {
         .goes_on
         .unwrap();
     wait_until_blocking(&format!("{words:?} after “{text}”"), || {
-        let page = visitor.get(&to).text;
+        let page = visitor.get(to.split('#').next().unwrap()).text;
         if words.iter().all(|words| page.contains(words)) { Ok(page) } else { Err(page) }
     })
 }
@@ -61,7 +61,7 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
     let (assessment, source) = ("Two independent accounts", "A former employee");
     let (tour, first) = (visitor.get("/tour").text, visitor.get("/people").text);
     let has_stop = |n| first.contains(&format!("/tour#stop-{n}")) && tour.contains(&format!("id=\"stop-{n}"));
-    assert!((1..=6).all(has_stop), "{first}");
+    assert!((1..=7).all(has_stop), "{first}");
     let (germany, canada) = tour.split_once("What Germany sees").unwrap().1.split_once("What Canada sees").unwrap();
     assert!(germany.contains("KESSARIN") && !canada.contains("KESSARIN"), "{tour}");
 
@@ -81,6 +81,20 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
     let published = Visitor::anonymous(site).get(&format!("/en/entry/CW-{page}.html")).text;
     assert!(published.contains("He has directed"), "{published}");
     assert!([entry, published].iter().all(|text| !text.contains(assessment) && !text.contains(source)));
+
+    let unit = "See the squadron on that day as Canada";
+    assert!(!press(visitor, unit, &["DURMAKH", "held on that date", "dates unknown"]).contains("YARMELEK"));
+    let on = |date| visitor.get(&format!("{}?on={date}", button(&tour, unit)[1].split('?').next().unwrap())).text;
+    assert!(on("12+September+2018").contains("YARMELEK") && !on("2018-09-12/2019").contains("DURMAKH"));
+    assert!(on("soon").contains("aria-invalid") && !on("2018~").contains("aria-invalid"));
+    for (link, words) in [
+        ("Open the attack’s page", ["Commanded by", "DURMAKH", "Role: Ordered it"]),
+        ("Read about the commander in French", ["Il a ordonné", "Mandat d’arrêt délivré", "أمر بالهجوم"]),
+    ] {
+        let path = tour.split_once(&format!("\">{link}")).unwrap().0.rsplit_once(site).unwrap().1;
+        let page = Visitor::anonymous(site).get(&format!("/{path}")).text;
+        assert!(words.iter().all(|words| page.contains(words)) && !page.contains("YARMELEK"), "{page}");
+    }
 
     press(visitor, "See the correction as France", &["QASRELI", "Homs"]);
     // Only one subject of the official list has no entry, and the links of its others lead to theirs.
