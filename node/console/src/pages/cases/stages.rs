@@ -90,7 +90,7 @@ fn of_entry(language: Language, entry: &Entry) -> Vec<Stage> {
         EntryStatus::Listed | EntryStatus::Unknown if states == 0 => return vec![listing(Current), measures(Ahead)],
         EntryStatus::Listed | EntryStatus::Unknown => return vec![listing(Done), measures(Current)],
         EntryStatus::Delisted => {
-            let ground = entry.ground.map(|ground| language.term("ground", ground.as_str()));
+            let ground = entry.ground_at_end().map(|ground| language.term("ground", ground.as_str()));
             Stage::new(words.delisting, Stopped).note(ground.unwrap_or_default())
         }
         EntryStatus::Merged => Stage::new(words.merger, Stopped),
