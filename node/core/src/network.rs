@@ -10,10 +10,10 @@ mod tie;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-pub use self::on_date::{Held, ties_on};
+pub use self::on_date::{Held, ties_on, ties_on_or_all};
 pub use self::period::Period;
 pub use self::relation::{Relation, VOCABULARY};
-use self::tie::most_precise;
+use self::tie::StatedTies;
 pub use self::tie::{End, EndStatus, Tie};
 use crate::export::{PublicEntry, PublicList, PublishedStatus};
 use crate::list::EntryId;
@@ -105,21 +105,21 @@ impl Network {
 
     /// Makes the ties of the entries that have one of these statuses. A merged entry has none.
     fn with_ties_of(self, statuses: &[EndStatus]) -> Self {
-        let mut ties: BTreeMap<EntryId, BTreeSet<Tie>> = BTreeMap::new();
+        let mut ties: BTreeMap<EntryId, StatedTies> = BTreeMap::new();
         for (id, (_, text)) in self.entries.iter().filter(|(id, _)| self.after_merges(id) == Some(id)) {
             let Some(own) = self.end(id).filter(|own| statuses.contains(&own.status)) else { continue };
             for tie in text.links.iter().map(|link| self.tie_of(link)) {
                 match &tie.end.entry {
                     Some(other) if other == id => continue,
                     Some(other) if statuses.contains(&tie.end.status) => {
-                        ties.entry(other.clone()).or_default().insert(tie.back_to(own.clone()));
+                        ties.entry(other.clone()).or_default().of_others.push(tie.back_to(own.clone()));
                     }
                     _ => {}
                 }
-                ties.entry(id.clone()).or_default().insert(tie);
+                ties.entry(id.clone()).or_default().own.push(tie);
             }
         }
-        Self { ties: ties.into_iter().map(|(id, ties)| (id, most_precise(ties))).collect(), ..self }
+        Self { ties: ties.into_iter().map(|(id, ties)| (id, ties.joined())).collect(), ..self }
     }
 
     /// A link, as the entry that has it sees it.
@@ -153,13 +153,14 @@ impl Network {
     pub fn ties_also_if_delisted(&self, entry: &EntryId) -> Vec<Tie> {
         let Some((Standing::Delisted, text)) = self.entries.get(entry) else { return self.ties(entry).to_vec() };
         let own = text.links.iter().map(|link| self.tie_of(link));
-        let mut ties: BTreeSet<Tie> = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
+        let own = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
+        let mut ties = StatedTies { own, of_others: Vec::new() };
         for (other, theirs) in &self.ties {
             for tie in theirs.iter().filter(|tie| tie.end.entry.as_ref() == Some(entry)) {
-                ties.extend(self.end(other).map(|end| tie.back_to(end)));
+                ties.of_others.extend(self.end(other).map(|end| tie.back_to(end)));
             }
         }
-        most_precise(ties)
+        ties.joined()
     }
 
     /// The ties of each relation, the fewest first, so that a director is not lost behind the staff.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
-use comity_core::network::{End, EndStatus, Held, Network, Tie, ties_on};
+use comity_core::network::{End, EndStatus, Held, Network, Tie, ties_on_or_all};
 use serde::Serialize;
 
 use crate::links;
@@ -42,10 +42,7 @@ impl<'a> Walk<'a> {
         let mut next = VecDeque::from([(start.entry.clone()?, 1)]);
         let (mut reached, mut done, mut links) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
         while let Some((from, step)) = next.pop_front() {
-            let ties: Vec<_> = match on {
-                Some(date) => ties_on(network.ties(&from), date).map(|(tie, held)| (tie, Some(held))).collect(),
-                None => network.ties(&from).iter().map(|tie| (tie, None)).collect(),
-            };
+            let ties = ties_on_or_all(network.ties(&from), on);
             // The ties of an entry that is done were taken from its side.
             let is_new = |tie: &Tie| tie.end.entry.as_ref().is_none_or(|it| !done.contains(it));
             for (tie, held) in ties.into_iter().filter(|(tie, _)| is_new(tie)) {

@@ -35,7 +35,7 @@ impl Held {
 /// The ties of one entry that held on a date, or may have. `ties` are sorted, as a network has them.
 pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, Held)> {
     ties.chunk_by(Tie::is_same_link).flat_map(move |periods| {
-        // One end of a link may state its beginning, and the other its end.
+        // A period without an end is over once a later end is stated.
         let has_ended = move |from: PartialDate| {
             let mut ends = periods.iter().filter_map(|tie| tie.period.until);
             ends.any(|until| latest(from) < earliest(until) && latest(until) < earliest(date.from))
@@ -43,6 +43,14 @@ pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, Hel
         let is_over = move |period: Period| period.until.is_none() && period.from.is_some_and(has_ended);
         periods.iter().filter(move |tie| !is_over(tie.period)).filter_map(move |it| Some((it, held(it.period, date)?)))
     })
+}
+
+/// As [`ties_on`] if there is a date, and otherwise all ties.
+pub fn ties_on_or_all(ties: &[Tie], date: Option<DateRange>) -> Vec<(&Tie, Option<Held>)> {
+    match date {
+        Some(date) => ties_on(ties, date).map(|(tie, held)| (tie, Some(held))).collect(),
+        None => ties.iter().map(|tie| (tie, None)).collect(),
+    }
 }
 
 /// `None` if the link had ended, or had not begun. Its first and its last day belong to it.
@@ -59,17 +67,22 @@ fn held(period: Period, date: DateRange) -> Option<Held> {
     })
 }
 
-/// The first day that a date can mean. An approximate one may be wrong by a year.
-fn earliest(date: PartialDate) -> (i16, i8, i8) {
+/// The first day that a date can mean, as a count of months and a day.
+fn earliest(date: PartialDate) -> (i32, i8) {
     let ((year, month, day), _) = DateRange::single(date).span();
-    (year - i16::from(date.is_approximate()), month, day)
+    (i32::from(year) * 12 + i32::from(month) - margin_months(date), day)
 }
 
 /// The last day that a date can mean.
-fn latest(date: PartialDate) -> (i16, i8, i8) {
+fn latest(date: PartialDate) -> (i32, i8) {
     let (_, (year, month, day)) = DateRange::single(date).span();
     let days = jiff::civil::Date::new(year, month, 1).map_or(day, |first| first.days_in_month());
-    (year + i16::from(date.is_approximate()), month, day.min(days))
+    (i32::from(year) * 12 + i32::from(month) + margin_months(date), day.min(days))
+}
+
+/// How far an approximate date may be wrong.
+fn margin_months(date: PartialDate) -> i32 {
+    i32::from(date.is_approximate()) * if date.day().is_some() { 1 } else { 12 }
 }
 
 #[cfg(test)]
@@ -90,6 +103,7 @@ mod tests {
             ("2013..2016~", "2017-04-04", &[Possibly]),
             ("2013..2015~", "2017-04-04", &[]),
             ("2013..2017-04-04", "2017-04-04/2017-04-06", &[Possibly]),
+            ("2013..2016-06 2016-07..2018", "2017-04-04~", &[Yes]),
             ("..2018", "2017-04-04", &[Possibly]),
             ("..", "2017-04-04", &[Undated]),
             ("..2015 2013..", "2017-04-04", &[]),

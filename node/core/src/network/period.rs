@@ -21,6 +21,14 @@ impl Period {
         self.from.is_none() && self.until.is_none()
     }
 
+    /// One period with the more precise dates of two. `None` if they contradict each other.
+    pub(super) fn joined(self, other: Self) -> Option<Self> {
+        let is_earlier = |a: Option<PartialDate>, b| a.zip(b).is_some_and(|(a, b)| a.is_earlier(b));
+        let precise = |a, b| (!is_earlier(a, b) && !is_earlier(b, a)).then(|| Ord::max(a, b));
+        let (from, until) = (precise(self.from, other.from)?, precise(self.until, other.until)?);
+        (!is_earlier(until, from)).then_some(Self { from, until })
+    }
+
     /// In English, French and Arabic, with each date as `date` writes it. Empty if it is unknown.
     pub fn words(self, date: impl Fn(PartialDate) -> String) -> [String; 3] {
         match (self.from.map(&date), self.until.map(&date)) {

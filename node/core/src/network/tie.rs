@@ -63,14 +63,31 @@ impl Tie {
     }
 }
 
-/// In order, and without those that say less than another. Each end can state a link, and one that lacks the last day
-/// would make an ended relation look current.
-pub(super) fn most_precise(ties: BTreeSet<Tie>) -> Vec<Tie> {
-    let says_less =
-        |a: Period, b: Period| a != b && a.until.is_none() && a.from.is_none_or(|from| b.from == Some(from));
-    let ties = Vec::from_iter(ties);
-    let same = ties.chunk_by(Tie::is_same_link);
-    same.flat_map(|all| all.iter().filter(|a| !all.iter().any(|b| says_less(a.period, b.period)))).cloned().collect()
+/// The ties of one entry, by the text that states them.
+#[derive(Default)]
+pub(super) struct StatedTies {
+    pub(super) own: Vec<Tie>,
+    pub(super) of_others: Vec<Tie>,
+}
+
+impl StatedTies {
+    /// All ties in order. A period that both ends state is one tie with the dates of both, so that an end which lacks
+    /// the last day does not make it look current. Two periods in one text are never joined.
+    pub(super) fn joined(self) -> Vec<Tie> {
+        let own = self.own.into_iter().map(|tie| (tie, true));
+        let mut all = Vec::from_iter(own.chain(self.of_others.into_iter().map(|tie| (tie, false))));
+        all.sort();
+        let mut joined = BTreeSet::new();
+        for same in all.chunk_by(|(a, _), (b, _)| a.is_same_link(b)) {
+            for (tie, is_own) in same {
+                let opposite = same.iter().filter(|(_, side)| side != is_own);
+                let mut periods = opposite.filter_map(|(other, _)| tie.period.joined(other.period)).peekable();
+                let alone = periods.peek().is_none().then_some(tie.period);
+                joined.extend(periods.chain(alone).map(|period| Tie { period, ..tie.clone() }));
+            }
+        }
+        joined.into_iter().collect()
+    }
 }
 
 impl End {

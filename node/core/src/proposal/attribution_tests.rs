@@ -96,6 +96,27 @@ fn both_ends_have_each_period_of_a_link_and_numbering_keeps_them() {
 }
 
 #[test]
+fn dates_are_joined_across_the_two_ends_of_a_link_and_never_within_one_text() {
+    for (own, theirs, expected) in [
+        ("2015-03..", "..2015", "(2015) Vek"),
+        ("2016..", "..2019", "(2016 – 2019) Vek"),
+        ("2018..2020", "..2020", "(2018 – 2020) Vek"),
+        ("2018..", "..2015", "(until 2015) Vek, (from 2018) Vek"),
+        ("2013..2014 ..", "", "Vek, (2013 – 2014) Vek"),
+    ] {
+        let id = |number: u8| format!("CW-2026-000{number}").parse().unwrap();
+        let network =
+            Network::new([(own, "commands", 2), (theirs, "commanded_by", 1)].map(|(periods, relation, to)| {
+                let date = |text: &'static str| Some(text).filter(|text| !text.is_empty());
+                let periods = periods.split(' ').filter_map(|period| period.split_once(".."));
+                let links = Vec::from_iter(periods.map(|(from, until)| link(relation, to, date(from), date(until))));
+                (id(3 - to), Standing::Listed, LinkedText::of(&read(&json!(links), json!({})).unwrap().subject))
+            }));
+        assert_eq!(Vec::from_iter(network.ties(&id(1)).iter().map(|tie| tie.caption(0))).join(", "), expected);
+    }
+}
+
+#[test]
 fn a_request_for_assistance_cannot_have_a_role() {
     let request = json!({
         "marking": { "tier": "official" }, "case": "1", "wanted": "All.", "use": "lead", "due": "2030-01-01",

@@ -3,7 +3,7 @@
 use comity_client::answer::Entry;
 use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
-use comity_core::network::{Held, Network, Tie, ties_on};
+use comity_core::network::{Held, Network, Tie, ties_on_or_all};
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;
@@ -48,17 +48,16 @@ impl Ties {
         let on = Field::new(language, "on", words.on, Some(typed), date.err().unwrap_or_default().to_owned());
         let (date, mut branches, mut rows) = (date.unwrap_or_default(), Vec::new(), Vec::new());
         for (relation, ties) in Network::by_relation(&entry.ties) {
-            let ties: Vec<_> = match date {
-                Some(date) => ties_on(ties, date).collect(),
-                None => ties.iter().map(|tie| (tie, Held::Yes)).collect(),
-            };
+            let ties = ties_on_or_all(ties, date);
+            let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| page(id, date));
             for is_uncertain in [false, true] {
-                let ties = ties.iter().filter(|(_, held)| (*held != Held::Yes) == is_uncertain);
+                let ties = ties.iter().filter(|(_, held)| held.is_some_and(|it| it != Held::Yes) == is_uncertain);
                 rows.extend(ties.clone().map(|(tie, held)| {
-                    let remark = date.and(held.words().into_iter().nth(language as usize)).unwrap_or_default();
-                    vec![Cell::from(dated(language, relation, tie.period)).note(remark), end_cell(language, &tie.end)]
+                    let remark = held.and_then(|it| it.words().into_iter().nth(language as usize)).unwrap_or_default();
+                    let end = Cell { to: page_of(tie).unwrap_or_default(), ..end_cell(language, &tie.end) };
+                    vec![Cell::from(dated(language, relation, tie.period)).note(remark), end]
                 }));
-                let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| page(id, date));
+
                 let ends = ties.filter(|(tie, _)| !tie.end.is_former());
                 let ends = ends.map(|(tie, _)| (tie.caption(language as usize), page_of(tie))).collect();
                 let relation = language.relation(relation);
