@@ -5,7 +5,7 @@ use comity_core::designation::Designation;
 use comity_core::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::marking::Marking;
-use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source};
+use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Subject};
 use serde_json::Value;
 
@@ -294,7 +294,7 @@ fn case(page: &mut Page, part: &PublicPart) {
     let involvement: Vec<String> = involvement.iter().map(ToString::to_string).collect();
     page.field("chemical weapons", involvement.join(", "));
     for translation in translations {
-        page.heading(&format!("Translation ({})", translation.language));
+        page.heading(&format!("Translation ({}), not authentic", translation.language));
         page.prose(&translation.statement_of_case);
     }
     if !measures.is_empty() {
@@ -307,8 +307,8 @@ fn case(page: &mut Page, part: &PublicPart) {
     mentions(page, incidents);
     if !events.is_empty() {
         page.heading("Events");
-        for event in events {
-            let more = String::from_iter(event.authority.iter().chain(&event.reference).flat_map(|it| [", ", it]));
+        for event in SubjectEvent::in_order(events) {
+            let more = String::from_iter(event.source().into_iter().flat_map(|it| [", ", it]));
             page.prose(&format!("{}: {}{more}", event.date.in_words(), event.kind.as_str().replace('_', " ")));
         }
     }

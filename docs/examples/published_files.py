@@ -550,7 +550,13 @@ def roles(incident: dict[str, Any]) -> list[str]:
 
 
 def events_in_order(part: dict[str, Any]) -> list[dict[str, str]]:
-    return sorted(part.get("events", []), key=lambda one: one["date"].rstrip("~"))
+    rest, found = list(part.get("events", [])), []
+    while rest:
+        # A colon sorts after the month and the day of any more precise date.
+        first_end = min(one["date"].rstrip("~") + ":" for one in rest)
+        found.append(next(one for one in rest if one["date"].rstrip("~") < first_end))
+        rest.remove(found[-1])
+    return found
 
 
 def event_source(event: dict[str, str]) -> list[str]:

@@ -44,7 +44,7 @@ texts! { pub(crate) struct Words {
     labelled: "{}: {}", "{} : {}";
     record: "{}, no. {}", "{}, nº {}";
     language: "Language of the statement", "Langue de l’exposé des motifs";
-    translation: "Translation ({})", "Traduction ({})";
+    translation: "Translation ({}), not authentic", "Traduction ({}), ne faisant pas foi";
     events: "Proceedings and other events", "Procédures et autres événements";
     role: "Role: {}", "Rôle : {}";
     attributed: "Attributed by: {}", "Attribution : {}";

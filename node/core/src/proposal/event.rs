@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Timestamp;
-use crate::edtf::PartialDate;
+use crate::edtf::{DateRange, PartialDate};
 use crate::subject::{Slug, Subject, check_text};
 use crate::violation::{FieldProblem, Violations};
 
@@ -27,10 +27,14 @@ pub struct SubjectEvent {
 }
 
 impl SubjectEvent {
-    /// The events of a text, the oldest first. Those of one date keep their order.
+    /// The events of a text, the oldest first. Those whose dates overlap keep their order, so that
+    /// a warrant of March 2023 stays before its quashing in 2023.
     pub fn in_order(events: &[Self]) -> Vec<&Self> {
-        let mut sorted = Vec::from_iter(events);
-        sorted.sort_by_key(|event| (event.date.year(), event.date.month(), event.date.day()));
+        let (mut rest, mut sorted) = (Vec::from_iter(events), Vec::new());
+        while let Some(ends_first) = rest.iter().map(|it| it.date).min_by_key(|it| DateRange::single(*it).span().1) {
+            let next = rest.iter().position(|event| !ends_first.is_earlier(event.date));
+            sorted.push(rest.remove(next.unwrap_or_default()));
+        }
         sorted
     }
 
