@@ -305,7 +305,7 @@ mod tests {
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
         let home = tempfile::tempdir().unwrap();
         let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "4c39450953d09de98ad1573e064228421bda21edbb52ae88380cade0d40e4c2b");
+        let pinned = (Edition::Eighth, "d94dfd5c6fa2fe490b19d648c26a4711b3b09883eeb4cae2e47f789698fda9ce");
         assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
     }
 }

@@ -19,7 +19,8 @@ pub(crate) struct Incident<'a> {
     /// The agents that listed entries name, each text once.
     pub(crate) agents: BTreeSet<&'a str>,
     pub(crate) findings: BTreeSet<&'a str>,
-    pub(crate) attributed_by: BTreeSet<&'a str>,
+    /// The bodies that attributed it, each with the listed entries that cite it.
+    pub(crate) attributed_by: BTreeMap<&'a str, BTreeSet<&'a EntryId>>,
     /// The listed entries that have each role.
     pub(crate) roles: BTreeMap<&'a str, BTreeSet<&'a EntryId>>,
     /// The entries that are listed for this incident.
@@ -50,7 +51,11 @@ pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
             if entry.status == PublishedStatus::Listed {
                 incident.agents.extend(mention.agent.as_deref());
                 incident.findings.extend(mention.finding.as_deref());
-                incident.attributed_by.extend(mention.attributed_by.as_deref());
+                // Mentions can differ in whether the date is approximate. It is if a listed entry says so.
+                incident.date = if incident.listed.is_empty() { mention.date } else { incident.date.max(mention.date) };
+                if let Some(body) = &mention.attributed_by {
+                    incident.attributed_by.entry(body).or_default().insert(&entry.id);
+                }
                 for role in &mention.roles {
                     incident.roles.entry(role.as_str()).or_default().insert(&entry.id);
                 }
@@ -79,7 +84,7 @@ fn incident<'i, 'a>(
         country: mention.country,
         agents: BTreeSet::new(),
         findings: BTreeSet::new(),
-        attributed_by: BTreeSet::new(),
+        attributed_by: BTreeMap::new(),
         roles: BTreeMap::new(),
         listed: Vec::new(),
         named: Vec::new(),

@@ -193,7 +193,8 @@ fn about<'a>(site: &Site<'a>, incident: &'a Incident<'a>, language: Language) ->
             .noted(incident.country.map(|c| language.country(c)).unwrap_or_default())],
     );
     facts.add(words.agent, incident.agents.iter().map(|agent| Value::record(*agent)));
-    facts.add(words.attributed_by, incident.attributed_by.iter().map(|body| Value::record(*body)));
+    let bodies = incident.attributed_by.keys().map(|body| Value::record(*body).noted(words.attributed_note));
+    facts.add(words.attributed_by, bodies);
     facts.add(words.finding, incident.findings.iter().map(|finding| Value::record(*finding)));
     let states: BTreeSet<MemberId> =
         incident.listed.iter().flat_map(|entry| states_in_force(entry, site.now)).collect();

@@ -33,7 +33,7 @@ fn brigade() -> (Coalition, [EntryId; 3]) {
         { "kind": "death", "date": "2025~" },
         { "kind": "acquittal", "date": "2024-05", "authority": "A court", "reference": "23/114" },
         { "kind": "warrant", "date": "2023-11-14", "authority": "A court", "reference": "23/114" },
-        { "kind": "indictment", "date": "2024" },
+        { "kind": "warrant_quashed", "date": "2023" },
         { "kind": "retired", "date": "2016" },
     ]);
     first["language"] = "en".into();
@@ -63,10 +63,27 @@ fn each_attack_shows_the_commander_of_its_day_and_follows_what_becomes_of_him() 
 
     coalition.amend(&second, &commander("Orlo", &unit, None, None));
     assert_in_order(&pages(&coalition)[0], &["Commanded by", "Vek", "class=\"uncertain\"", "dates unknown", "Orlo"]);
+    let mut pilot = person("Pilot");
+    pilot["incidents"] = json!([{ "date": "2014-08-21", "place": "Orvan", "roles": ["planned"] }]);
+    pilot["subject"]["links"] = json!([{ "relation": "commanded_by", "name": "Vek" }]);
+    let pilot = coalition.list(&pilot);
+    assert_in_order(&pages(&coalition)[0], &["Planned it", &format!("<bdi>{pilot}</bdi>"), "Carried", "Not named"]);
+
     for (entry, ground, name) in [(second, Ground::Death, "Orlo"), (first, Ground::MistakenIdentity, "Vek")] {
         coalition.delist(&entry, ground);
         assert!(!pages(&coalition).concat().contains(name));
     }
+}
+
+#[test]
+fn an_attack_has_the_date_of_the_texts_in_force() {
+    let (home, mut coalition, mut vague) = (tempfile::tempdir().unwrap(), coalition(), person("Vek"));
+    vague["incidents"][0]["date"] = "2017-04-04~".into();
+    let entry = coalition.list(&vague);
+    coalition.amend(&entry, &person("Vek"));
+    coalition.publish_site(&home.path().join("list"));
+    let page = text(&contents(&home.path().join("list")), "en/incident/2017-04-04-sy-khan-shaykhun/index.html");
+    assert!(page.contains(">4 April 2017<"), "{page}");
 }
 
 #[test]
@@ -75,7 +92,10 @@ fn an_entry_has_its_events_in_order_and_its_reasons_in_the_language_of_the_page(
     coalition.publish_site(&home.path().join("list"));
     let files = contents(&home.path().join("list"));
     let [english, french, arabic] = ["en", "fr", "ar"].map(|code| text(&files, &format!("{code}/entry/{entry}.html")));
-    assert_in_order(&english, &["Role: Ordered it", "what\">Arrest warrant issued", "what\">Acquittal", "Death"]);
+    assert_in_order(
+        &english,
+        &["Role: Ordered it", "what\">Arrest warrant issued", "quashed", "what\">Acquittal", "Death"],
+    );
     assert_in_order(&french, &["Les &#60;motifs", "fait foi", "Texte original (anglais)", "What Vek did."]);
     assert_in_order(&arabic, &["What Vek did.", "<details>", "Les &#60;motifs"]);
     assert!(text(&files, "assets/index.js").contains("Les <motifs>."));

@@ -4,10 +4,13 @@ use std::collections::BTreeSet;
 
 use crate::edtf::DateRange;
 use crate::list::EntryId;
-use crate::network::{End, Held, Network, Tie, ties_on};
+use crate::network::{End, EndStatus, Held, Network, Tie, ties_on};
 
 /// The most rows of a chain.
 const ROWS_MAX: usize = 200;
+
+/// The relations that lead to a superior.
+const UPWARDS: [&str; 2] = ["commanded_by", "part_of"];
 
 /// Trees that lead from a unit or a person up to those in command. A place in one says nothing about guilt.
 #[derive(Debug, Default)]
@@ -27,27 +30,31 @@ pub struct ChainRow<'a> {
     pub who: End,
     /// The link from its parent. A root has none.
     pub link: Option<(&'a Tie, Held)>,
+    /// Whether every link from the root to it held on the date.
+    pub is_certain: bool,
 }
 
 impl<'a> ChainOfCommand<'a> {
-    /// The chain above the entries that are `listed` for an attack. Former entries are left out.
+    /// The chain above the entries that are `listed` for an attack. Annulled entries are left out.
     pub fn new(network: &'a Network, listed: &[&'a EntryId], date: DateRange) -> Self {
         let (mut superiors, mut open) = (BTreeSet::new(), listed.to_vec());
         while let Some(entry) = open.pop() {
-            let above = links(network, entry, date, false).filter_map(|(tie, _)| tie.end.entry.as_ref());
+            let above = links(network, entry, date, &UPWARDS).filter_map(|(tie, _)| tie.end.entry.as_ref());
             open.extend(above.filter(|entry| superiors.insert(*entry)));
         }
         // A superior is a root only if no tree has it, as in a cycle.
         let mut roots = listed.to_vec();
         roots.sort_by_key(|entry| superiors.contains(entry));
-        let mut rows: Vec<ChainRow<'a>> = Vec::new();
+        let (mut rows, mut drawn) = (Vec::new(), BTreeSet::new());
+        let listed = BTreeSet::from_iter(listed.iter().copied());
         for root in roots {
-            let is_drawn = || rows.iter().any(|row| row.who.entry.as_ref() == Some(root));
-            if rows.len() > ROWS_MAX || (superiors.contains(root) && is_drawn()) {
+            if rows.len() > ROWS_MAX || drawn.contains(root) {
                 continue;
             }
-            let tree = tree(network, root, date);
-            if tree.iter().filter_map(|row| row.link).any(|(tie, _)| tie.relation.code != "part_of") {
+            let tree = tree(network, root, date, |unit| listed.contains(unit) || drawn.contains(unit));
+            let mut relations = tree.iter().filter_map(|row| Some(row.link?.0.relation.code.as_str()));
+            if relations.any(|code| matches!(code, "commands" | "commanded_by")) {
+                drawn.extend(tree.iter().filter_map(|row| row.who.entry.clone()));
                 rows.extend(tree);
             }
         }
@@ -57,28 +64,44 @@ impl<'a> ChainOfCommand<'a> {
     }
 }
 
-/// The links to those above an entry. A root also has those to what it commands.
+/// The ties of an entry that have one of these relations, and may have held on the date.
 fn links<'a>(
     network: &'a Network,
     entry: &EntryId,
     date: DateRange,
-    is_root: bool,
+    relations: &'static [&str],
 ) -> impl Iterator<Item = (&'a Tie, Held)> + use<'a> {
-    let counts = move |code: &str| matches!(code, "commanded_by" | "part_of") || (is_root && code == "commands");
-    ties_on(network.ties(entry), date).filter(move |(tie, _)| counts(&tie.relation.code) && !tie.end.is_former())
+    let counts = |tie: &Tie| relations.contains(&tie.relation.code.as_str()) && tie.end.status != EndStatus::Annulled;
+    ties_on(network.ties(entry), date).filter(move |(tie, _)| counts(tie))
 }
 
-fn tree<'a>(network: &'a Network, root: &EntryId, date: DateRange) -> Vec<ChainRow<'a>> {
-    let mut open = Vec::from_iter(network.end(root).map(|who| ChainRow { depth: 0, who, link: None }));
+/// The tree of one entry. `has_tree` says whether a unit is drawn elsewhere, so that its members do not repeat it.
+fn tree<'a>(
+    network: &'a Network,
+    root: &EntryId,
+    date: DateRange,
+    has_tree: impl Fn(&EntryId) -> bool,
+) -> Vec<ChainRow<'a>> {
+    let mut open =
+        Vec::from_iter(network.end(root).map(|who| ChainRow { depth: 0, who, link: None, is_certain: true }));
     let (mut rows, mut followed) = (Vec::new(), BTreeSet::new());
     while let Some(row) = open.pop().filter(|_| rows.len() <= ROWS_MAX) {
-        // A unit below the root is not listed for the attack, so its other superiors do not belong here.
-        let leads_up = row.link.is_none_or(|(tie, _)| tie.relation.code != "commands");
-        if let Some(entry) = row.who.entry.as_ref().filter(|entry| leads_up && followed.insert((*entry).clone())) {
-            let mut next = Vec::from_iter(links(network, entry, date, row.depth == 0));
+        let relations: &[&str] = match row.link {
+            None => &["commanded_by", "part_of", "commands", "member_of"],
+            // Other commanders of the root's unit are not above the root.
+            Some((tie, _)) if tie.relation.code == "commands" => &["part_of"],
+            Some(_) => &UPWARDS,
+        };
+        if let Some(entry) = row.who.entry.as_ref().filter(|entry| followed.insert((*entry).clone())) {
+            let mut next = Vec::from_iter(links(network, entry, date, relations));
+            next.retain(|(tie, _)| tie.relation.code != "member_of" || !tie.end.entry.as_ref().is_none_or(&has_tree));
             next.sort_by_key(|(tie, held)| (&tie.relation, *held));
-            let child =
-                |link: (&'a Tie, _)| ChainRow { depth: row.depth + 1, who: link.0.end.clone(), link: Some(link) };
+            let child = |link: (&'a Tie, _)| ChainRow {
+                depth: row.depth + 1,
+                who: link.0.end.clone(),
+                link: Some(link),
+                is_certain: row.is_certain && link.1 == Held::Yes,
+            };
             open.extend(next.into_iter().rev().map(child));
         }
         rows.push(row);
@@ -93,7 +116,7 @@ mod tests {
     use super::*;
     use crate::network::{LinkedText, Standing};
 
-    /// The rows as depth and number, and whether they are cut. Entry 9 is delisted.
+    /// The rows as depth and number, and whether they are cut. Entry 9 is annulled.
     fn chain(links: &[(usize, &str, usize)], listed: &[usize]) -> (String, bool) {
         let id = |number: &usize| format!("CW-2026-{number:04}").parse::<EntryId>().unwrap();
         let network = Network::new((1..400).map(|number| {
@@ -101,7 +124,7 @@ mod tests {
             let links = Vec::from_iter(own.map(|(_, relation, to)| json!({ "relation": relation, "name": id(to) })));
             let names = json!([{ "full": number.to_string(), "kind": "primary" }]);
             let subject = serde_json::from_value(json!({ "kind": "person", "names": names, "links": links })).unwrap();
-            (id(&number), if number == 9 { Standing::Delisted } else { Standing::Listed }, LinkedText::of(&subject))
+            (id(&number), if number == 9 { Standing::Annulled } else { Standing::Listed }, LinkedText::of(&subject))
         }));
         let listed = Vec::from_iter(listed.iter().map(id));
         let chain = ChainOfCommand::new(&network, &Vec::from_iter(&listed), "2017".parse().unwrap());
@@ -109,17 +132,19 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_leads_upwards_and_never_to_a_neighbouring_unit_or_a_former_entry() {
+    fn a_chain_leads_upwards_and_never_to_a_neighbouring_unit_or_an_annulled_entry() {
         let army =
             [(1, "commands", 2), (2, "part_of", 3), (4, "commands", 3), (5, "part_of", 3), (2, "commanded_by", 9)];
         assert_eq!(chain(&army, &[1, 2]).0, "0:2 1:1 1:3 2:4");
-        assert_eq!(chain(&army, &[1]).0, "0:1 1:2");
+        assert_eq!(chain(&army, &[1]).0, "0:1 1:2 2:3 3:4");
+        let crew = [(1, "commands", 2), (3, "member_of", 2), (4, "member_of", 2)];
+        assert_eq!([chain(&crew, &[3, 4]).0, chain(&crew, &[3, 2]).0], ["0:3 1:2 2:1", "0:2 1:1"]);
         assert_eq!(chain(&[(1, "part_of", 2), (3, "owns", 1)], &[1]).0, "");
     }
 
     #[test]
     fn a_cycle_ends_and_a_long_chain_says_that_it_is_cut() {
-        assert_eq!(chain(&[(1, "part_of", 2), (1, "commands", 2)], &[1, 2]), ("0:1 1:2 1:2 2:1".into(), false));
+        assert_eq!(chain(&[(1, "commanded_by", 2), (2, "part_of", 1)], &[1, 2]), ("0:1 1:2 2:1".into(), false));
         assert!(chain(&Vec::from_iter((10..300).map(|number| (number, "commanded_by", number + 1))), &[10]).1);
     }
 }

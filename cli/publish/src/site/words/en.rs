@@ -165,14 +165,16 @@ pub(super) const WORDS: Words = Words {
     finding: "Who found what",
     listed_for_it: "Who is listed for it",
     attributed_by: "Attributed by",
+    attributed_note: "only for the entries that cite it",
     roles: "Who did what",
     roles_note: "These are the roles that the members agreed. A listing is a decision of governments, not a finding \
         of guilt.",
     role: "Role",
     no_role: "No role in this attack is stated",
+    not_named: "Not named here, because no listed entry is linked",
     chain: "Chain of command on that date",
-    chain_note: "A place in this chain does not mean a part in the attack. A dashed link may not have held on that \
-        date. The chain has only what the list states, and no former entries.",
+    chain_note: "A place in this chain does not mean a part in the attack. A dashed box rests on a link that may not \
+        have held on that date. The chain has only what listed entries state, so it can have gaps.",
     chain_is_cut: "There is no room for the whole chain. Each entry’s page has all its links.",
     proceedings: "Proceedings and other events",
     proceedings_note: "These are the events that the members recorded, and there may be later ones. None is a \

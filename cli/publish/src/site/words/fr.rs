@@ -165,15 +165,17 @@ pub(super) const WORDS: Words = Words {
     finding: "Qui a constaté quoi",
     listed_for_it: "Qui est inscrit pour cet incident",
     attributed_by: "Attribuée par",
+    attributed_note: "seulement pour les inscriptions qui le mentionnent",
     roles: "Qui a fait quoi",
     roles_note: "Ces rôles sont ceux dont les membres sont convenus. Une inscription est une décision de \
         gouvernements, non une déclaration de culpabilité.",
     role: "Rôle",
     no_role: "Aucun rôle dans cette attaque n’est indiqué",
+    not_named: "Nom omis, car aucune inscription en vigueur n’est liée",
     chain: "Chaîne de commandement à cette date",
-    chain_note: "Figurer dans cette chaîne ne signifie pas avoir pris part à l’attaque. Un lien en pointillé n’est \
-        pas établi à cette date. La chaîne ne reprend que ce que la liste indique, sans les anciennes \
-        inscriptions.",
+    chain_note: "Figurer dans cette chaîne ne signifie pas avoir pris part à l’attaque. Un cadre en pointillé repose \
+        sur un lien qui n’est pas établi à cette date. La chaîne ne reprend que les inscriptions en vigueur et peut \
+        donc être incomplète.",
     chain_is_cut: "La chaîne est trop longue pour figurer ici en entier. La page de chaque inscription donne tous \
         ses liens.",
     proceedings: "Procédures et autres événements",
