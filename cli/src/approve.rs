@@ -63,7 +63,7 @@ pub(crate) enum ApproveCommand {
     /// Show everything that an approver needs in order to decide
     ///
     /// More than 20 records come in pages. A decided approval shows the texts that were decided.
-    /// A set of many items begins with a summary. Its texts follow in pages, first those that need attention.
+    /// A batch (set) begins with a summary. Its texts follow in pages, first those that need attention.
     #[command(
         after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve show A-7K3M9QXT --page 2"
     )]
@@ -77,8 +77,8 @@ pub(crate) enum ApproveCommand {
     /// Approve an action and carry it out
     ///
     /// The author cannot approve their own action, in any role. If the member requires personal signatures, the command
-    /// to sign is shown, and then signed with the context's signing key. A set ends with exit code 1 if an item that was
-    /// not struck could not be done.
+    /// to sign is shown, and then signed with the context's signing key. A batch ends with exit code 1 if an item that
+    /// was not excluded could not be done.
     #[command(
         after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve yes A-7K3M9QXT\n  comity approve yes A-7K3M9QXT --strike 3,17"
     )]
@@ -86,7 +86,7 @@ pub(crate) enum ApproveCommand {
         /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
-        /// For a set: leave out these items, named by their numbers or ids
+        /// For a batch: exclude these items, named by their numbers or ids
         #[arg(long, value_name = "ITEM", value_delimiter = ',')]
         strike: Vec<String>,
         /// Do not ask before signing

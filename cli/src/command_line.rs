@@ -17,6 +17,18 @@ use crate::{
     member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
+const FIRST_STEPS: &str = r"First steps:
+  comity pki init --member FR --endpoint node.fr.example:7101
+  comity pki issue --member FR --role operator --name desk-7
+  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \
+      --key pki/fr/operator-desk-7.key --genesis genesis.json
+  comity context check
+  comity proposal draft --example > case.yaml
+  comity proposal draft -f case.yaml";
+const EXIT_CODES: &str = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated,
+5 permission denied, 6 conflict, 7 no quorum, 8 verification failed, 9 different,
+10 a screening has a hit, 11 a strict screening left something out";
+
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
 ///
 /// A ministry drafts a proposal, shares it with the partners it chooses, and tables it for decision. If it is adopted,
@@ -29,10 +41,8 @@ use crate::{
     propagate_version = true,
     arg_required_else_help = true,
     subcommand_required = true,
-    after_help = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated, 5 the \
-        role may not,\n6 conflict, 7 no quorum, 8 verification failed, 9 different, 10 a screening has a hit,\n\
-        11 a strict screening left something out",
-    after_long_help = "First steps:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki issue --member FR --role operator --name desk-7\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \\\n      --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context check\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml\n\nExit codes:\n  0 ok   1 error   2 usage   3 not found, or not to be seen   4 not authenticated   5 the role may not\n  6 conflict   7 no quorum   8 verification failed   9 different   10 a screening has a hit"
+    after_help = EXIT_CODES,
+    after_long_help = format!("{FIRST_STEPS}\n\n{EXIT_CODES}")
 )]
 pub(crate) struct CommandLine {
     #[command(flatten)]

@@ -47,7 +47,7 @@ pub(crate) enum DraftsCommand {
     /// Give many drafts one statement of case, involvement or link; or draft amendments that add a link to entries
     ///
     /// The statement comes first, and each draft keeps its own reasons after it. Repeating the command replaces the
-    /// statement. A draft that could still not be tabled is refused. Other people's drafts, struck ones, and those
+    /// statement. A draft that could still not be tabled is refused. Other people's drafts, excluded ones, and those
     /// with a higher marking than most must be named by their ids.
     #[command(
         after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement \

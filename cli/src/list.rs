@@ -74,9 +74,9 @@ pub(crate) enum ListCommand {
     /// Show who is linked to an entry, in both directions: its fronts, agents and owners
     ///
     /// The result is a tree, JSON with -o json, or a graph with --dot. Only agreed entries count.
-    #[command(
-        after_long_help = "Examples:\n  comity list network CW-2026-0001 --steps 2\n  comity list network CW-2026-0001 --from list.json --genesis genesis.json --dot > network.dot"
-    )]
+    #[command(after_long_help = "Examples:\n  comity list network CW-2026-0001 --steps 2\n  \
+        comity list network CW-2026-0001 --on 2017-04-04\n  \
+        comity list network CW-2026-0001 --from list.json --genesis genesis.json --dot > network.dot")]
     Network(network::NetworkOptions),
     /// List the attacks that listed entries name, by date
     ///
@@ -174,7 +174,7 @@ pub(crate) enum ListCommand {
     Review(review::ReviewOptions),
     /// Write the agreed list and its proof to one file
     #[command(
-        after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # with every command, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json"
+        after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # with every log entry, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json"
     )]
     Export {
         /// Include the whole command log, so that the reader can replay every decision
@@ -213,7 +213,7 @@ pub(crate) enum ListCommand {
     },
     /// Verify an exported list or a published folder offline, with only the genesis
     ///
-    /// Needs no node and no context. Each publication is checked against the members' signed commands, with the members
+    /// Needs no node and no context. Each publication is checked against the signed log entries, with the members
     /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
     /// cosignatures. If the file includes the commands, they are also replayed. In a folder, every other file is
     /// compared with what the verified list says it must contain. The exit code is 8 if verification fails.

@@ -177,7 +177,7 @@ pub(crate) enum MemberCommand {
     /// Replace this member's own keys, certificate authority or endpoint; another person must approve
     ///
     /// New keys are made on this machine, with mode 0600. Each signs the request, to prove that this member has it.
-    /// After the approval, name them in the node's configuration.
+    /// Before the approval, copy them into the folder of the node's old keys. The node switches by itself.
     #[command(
         after_long_help = "Examples:\n  comity member rotate-keys --decision --dir fr\n  comity member rotate-keys --decision --node --dir fr\n  comity member rotate-keys --endpoint node2.fr.example:7101\n  comity member rotate-keys --root fr/ca.pem --root fr/ca-2027.pem"
     )]

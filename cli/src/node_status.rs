@@ -69,7 +69,7 @@ pub(crate) enum NodeCommand {
     /// Each file is a bundle that `comity audit verify FILE` can check. It is written and read back before its leaves
     /// are removed from the store, and a new leaf of the log records its name and digest. Only leaves that enough
     /// members have cosigned are moved, and none that are newer than the node's access_log.archive_after_days. Proofs
-    /// and checkpoints do not change, because all hashes stay in the store. Searches do not include archives. Keep the
+    /// and checkpoints do not change, because all hashes stay in the store. Only --in searches archives. Keep the
     /// files: they are the only copy of these leaves.
     ///
     /// The node does the same by itself, with compressed files, for leaves that are older than its

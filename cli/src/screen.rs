@@ -50,13 +50,13 @@ pub(crate) struct ScreenOptions {
     lists: ListOptions,
     #[command(flatten)]
     older: OlderOption,
-    /// The lowest score of a hit, from 50 to 100. A lower one finds more, and raises more false alarms
+    /// The lowest score of a fuzzy match, from 50 to 100. A lower one finds more, and raises more false positives
     #[arg(long, value_name = "SCORE", default_value_t = DEFAULT_MIN_SCORE, value_parser = clap::value_parser!(u8).range(i64::from(LOWEST_MIN_SCORE)..=100))]
     min_score: u8,
     /// Exit with 11 if there is no hit, but a customer, a sheet, rows or a column with names were not checked
     #[arg(long)]
     strict: bool,
-    /// Write a receipt into this folder, and set aside the false alarms that are dismissed there
+    /// Write a receipt into this folder, and set aside the false positives that are dismissed there
     #[arg(long, value_name = "DIR", requires = "key")]
     receipts: Option<PathBuf>,
     /// The secret key of the receipts, from `comity screen key`
@@ -88,7 +88,7 @@ enum Verb {
     /// Repeat the screening of a receipt from that day's customers and lists, and compare
     #[command(after_long_help = verify::HELP)]
     Verify(Box<verify::VerifyOptions>),
-    /// Dismiss false alarms, until the customer or the entry changes
+    /// Dismiss false positives, until the customer or the entry changes
     Dismiss(decide::DecideOptions),
     /// Confirm true hits. They stay in every report, with your reason
     Confirm(decide::DecideOptions),

@@ -29,7 +29,7 @@ pub(crate) struct GlobalOptions {
     /// The contexts file [default: ~/.config/comity/contexts.toml]
     #[arg(long, global = true, env = "COMITY_CONFIG", value_name = "FILE", help_heading = "Global options")]
     pub(crate) config: Option<PathBuf>,
-    /// Where verified checkpoints and editions are remembered [default: ~/.local/state/comity]
+    /// Where verified checkpoints and format versions are remembered [default: ~/.local/state/comity]
     #[arg(
         long,
         global = true,

@@ -60,7 +60,7 @@ pub(super) struct DraftOptions {
     #[arg(long, requires = "given")]
     overwrite: bool,
     /// Correct this member's measures whose act, date or kinds differ from the list's and from these options, or
-    /// whose programme has changed: one set attaches the right ones, and a second then ends the old ones
+    /// whose programme has changed: one batch attaches the right ones, and a second then ends the old ones
     #[arg(long, conflicts_with_all = ["tier", "kind", "gap"])]
     pub(super) replace: bool,
     #[command(flatten)]

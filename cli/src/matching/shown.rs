@@ -17,10 +17,10 @@ pub(super) struct Confirmation {
     /// The reason, which is stored with each decision
     #[arg(long, value_name = "TEXT")]
     pub(super) reason: String,
-    /// Decide without a question, if the set is still the one that was shown with this code
+    /// Decide without a question, if the batch is still the one that was shown with this code
     #[arg(long, value_name = "CODE")]
     shown: Option<String>,
-    /// Only show the set and its code
+    /// Only show the batch and its code
     #[arg(long, conflicts_with = "shown")]
     dry_run: bool,
 }

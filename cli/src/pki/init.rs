@@ -39,8 +39,7 @@ pub(crate) struct InitOptions {
     /// The highest tier that its node is accredited for
     #[arg(long, default_value = "secret", value_name = "TIER")]
     ceiling: Tier,
-    /// Set up a recipient, which receives records and has no vote. Its node holds no list, and knows only the
-    /// roster that it was given at its start
+    /// Set up a recipient, which receives records and has no vote. Its node holds no list
     #[arg(long)]
     recipient: bool,
     /// Replace existing files: all certificates and signatures made so far become useless. If the authority is lost

@@ -41,7 +41,7 @@ pub(super) struct CustomerOptions {
 #[command(next_help_heading = "With --name")]
 #[group(conflicts_with = "customers", multiple = true)]
 struct NameOptions {
-    /// Your own number for the customer; needed to dismiss a false alarm
+    /// Your own number for the customer; needed to dismiss a false positive
     #[arg(long)]
     id: Option<String>,
     /// person, organization, vessel or aircraft [default: any]

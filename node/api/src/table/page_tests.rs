@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use super::{Listener, RPCS, Recording, Rpc};
 
 /// The page is generated from this line on.
-const MADE: &str = "<!-- Made from node/core/src/rpc.rs and proto/: CONTRIBUTING.md says how. -->\n";
+const MADE: &str = "<!-- Made from node/core/src/rpc.rs and proto/: node/RECIPES.md says how. -->\n";
 /// If this variable is set, the test writes the page.
 const WRITE: &str = "COMITY_WRITE_PAGES";
 const ROLES_OF_PEOPLE: usize = 5;
@@ -44,7 +44,7 @@ fn comments() -> BTreeMap<String, String> {
 fn notes(rpc: &Rpc) -> String {
     let usual_ms = if rpc.listener == Listener::Operator { 30_000 } else { 10_000 };
     let notes = [
-        (rpc.is_repeatable, "repeatable".to_owned()),
+        (rpc.is_repeatable, "idempotent".to_owned()),
         (rpc.reads_list, "current".to_owned()),
         (rpc.needs_list, "members only".to_owned()),
         (rpc.while_held, "always".to_owned()),

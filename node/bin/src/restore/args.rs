@@ -36,7 +36,7 @@ pub(crate) struct Args {
     /// With PostgreSQL: the database is in place, restored with the server's own tools or never lost
     #[arg(long)]
     pub(super) database_restored: bool,
-    /// Restore the backup although it has found damage in the store or its archives
+    /// Restore the backup although it has found corruption in the store or its archives
     #[arg(long)]
     pub(super) damaged_ok: bool,
     #[command(flatten)]
