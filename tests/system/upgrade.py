@@ -84,7 +84,7 @@ def released_file(path):
 
 def install_released(machines):
     data = os.environ.get("COMITY_TEST_DATA", "")
-    check(data, "set COMITY_TEST_DATA to the folder with the released programs: see CONTRIBUTING.md")
+    check(data, "set COMITY_TEST_DATA to the folder with the released programs: see tests/README.md")
     programs = CHECKOUT / data / "released" / RELEASED / "bin"
     check(programs.is_dir(), f"the released programs are not in {programs}")
     for member in MEMBERS:

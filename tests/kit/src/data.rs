@@ -19,5 +19,5 @@ pub fn test_data(name: &str) -> Result<PathBuf, String> {
 }
 
 pub(crate) fn describe(name: &str) -> String {
-    format!("{name} in the folder that COMITY_TEST_DATA names (see \"Outside test data\" in CONTRIBUTING.md)")
+    format!("{name} in the folder that COMITY_TEST_DATA names (see \"Outside test data\" in tests/README.md)")
 }

@@ -1,5 +1,5 @@
-//! Runs every command on the README and the pages of `docs/` as it is typed there, and compares the output. CONTRIBUTING.md has the rules
-//! for the blocks of a page.
+//! Runs every command on the README and the pages of `docs/` as it is typed there, and compares the output.
+//! tests/README.md has the rules for the blocks of a page.
 #![allow(clippy::print_stderr, reason = "a test says which page it runs")]
 
 mod compare;
@@ -40,8 +40,10 @@ fn paths(folder: &str) -> Vec<PathBuf> {
 
 /// The paths of all pages, also of those whose commands are not run here.
 fn all_paths() -> Vec<PathBuf> {
-    let others = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "node/ARCHITECTURE.md"];
-    others.iter().map(|path| checkout().join(path)).chain(paths("docs")).chain(paths("docs/recovery")).collect()
+    let others = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "tests/README.md"];
+    let notes = ["app", "bin", "client", "consensus", "store"].map(|name| format!("node/{name}"));
+    let folders = ["docs", "docs/recovery", "node"].into_iter().chain(notes.iter().map(String::as_str));
+    others.iter().map(|path| checkout().join(path)).chain(folders.flat_map(paths)).collect()
 }
 
 fn pages() -> Vec<Page> {

@@ -1,4 +1,4 @@
-//! Writes the files with which later versions are compared. CONTRIBUTING.md says how to use it.
+//! Writes the files with which later versions are compared. tests/README.md says how to use it.
 
 use std::fs;
 
