@@ -45,8 +45,8 @@ impl<'a> Attribution<'a> {
         for (role, entries) in &roles {
             let value = |id: &&EntryId| {
                 let bodies = incident.attributed_by.iter().filter(|(_, citing)| citing.contains(id));
-                let cited = bodies.map(|(body, _)| [" · ", words.attributed_by, words.colon, body].concat());
-                let note = format!("{id}{}", String::from_iter(cited));
+                let cited = bodies.map(|(body, _)| [words.attributed_by, words.colon, body].concat());
+                let note = language.listed(&Vec::from_iter(cited));
                 Some(Value::record(site.name_of(id)?).leading_to(entry_path(id)).noted(note))
             };
             facts.add(role.clone(), entries.iter().filter_map(value));

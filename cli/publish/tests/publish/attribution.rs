@@ -66,8 +66,10 @@ fn each_attack_shows_the_commander_of_its_day_and_follows_what_becomes_of_him() 
     let mut pilot = person("Pilot");
     pilot["incidents"] = json!([{ "date": "2014-08-21", "place": "Orvan", "roles": ["planned"] }]);
     pilot["subject"]["links"] = json!([{ "relation": "commanded_by", "name": "Vek" }]);
-    let pilot = coalition.list(&pilot);
-    assert_in_order(&pages(&coalition)[0], &["Planned it", &format!("<bdi>{pilot}</bdi>"), "Carried", "Not named"]);
+    coalition.list(&pilot);
+    let [page, _] = pages(&coalition);
+    assert_in_order(&page, &["Ordered it", "Attributed by: A", "Planned it", "Chain of command", "Pilot", "Not named"]);
+    assert!(!page.split_once("Planned it").unwrap().1.split_once("</dd>").unwrap().0.contains("Attributed"));
 
     for (entry, ground, name) in [(second, Ground::Death, "Orlo"), (first, Ground::MistakenIdentity, "Vek")] {
         coalition.delist(&entry, ground);

@@ -112,7 +112,8 @@ pub(super) const WORDS: Words = Words {
     remarks: "Remarques",
 
     network: "Réseau",
-    network_note: "Un lien ne vaut pas inscription : seule une personne ou entité ayant sa propre inscription figure sur cette liste. \
+    network_note: "Un lien ne vaut pas inscription : seule une personne ou entité ayant sa propre \
+        inscription figure sur cette liste. \
         Une date qui manque à un lien est inconnue.",
     picture: "Schéma des liens énumérés ci-dessous",
     all_links: "Voir tous les liens",
