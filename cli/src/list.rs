@@ -173,9 +173,8 @@ pub(crate) enum ListCommand {
         comity list review --due --except CW-2026-0007")]
     Review(review::ReviewOptions),
     /// Write the agreed list and its proof to one file
-    #[command(
-        after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # with every log entry, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json"
-    )]
+    #[command(after_long_help = "Examples:\n  comity list export -O list.json\n  \
+        comity list export --commands -O list.json     # with every log entry, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json")]
     Export {
         /// Include the whole command log, so that the reader can replay every decision
         #[arg(long)]

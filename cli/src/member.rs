@@ -184,7 +184,8 @@ pub(crate) enum MemberCommand {
     RotateKeys(keys::RotateOptions),
     /// Revoke this member's decision or node key immediately, with its recovery key
     ///
-    /// This needs no approval, so that a stolen key can be revoked without delay. Revoked keys are replaced by ballot.
+    /// This needs no approval, so that a stolen key can be revoked without delay. To get new keys, see
+    /// `member replace-node`.
     #[command(
         after_long_help = "Examples:\n  comity member revoke-keys --decision --node --recovery-key /media/safe/signing-recovery.key"
     )]

@@ -57,8 +57,8 @@ pub(crate) struct JoinOptions {
     /// The highest tier that its node is accredited for
     #[arg(long, default_value = "secret", value_name = "TIER")]
     pub(super) ceiling: Tier,
-    /// Join as a recipient, which receives records and has no vote. Its node learns the members from the invitation.
-    /// When their keys or addresses change, run this again with a newer invitation, and with the folder of its
+    /// Join as a recipient, which receives records and has no vote. Its node learns the members from the invitation,
+    /// and follows later changes. If it cannot, run this again with a newer invitation, and with the folder of its
     /// node.toml as --dir
     #[arg(long)]
     pub(super) recipient: bool,
