@@ -51,7 +51,7 @@ impl Reminders {
     }
 
     /// The roles that can have pending work.
-    pub const ROLES: [Role; 4] = [Role::Operator, Role::Approver, Role::Policy, Role::Admin];
+    pub const ROLES: [Role; 5] = [Role::Operator, Role::Approver, Role::Policy, Role::Auditor, Role::Admin];
 
     /// The reminders that are due for these people. Each stays due until [`Self::note_told`]. Tasks that cannot be
     /// worked out do not keep back the others.

@@ -212,7 +212,7 @@ mod tests {
             ("desk.2@ministry.example", "desk.2", "approver/desk-2"),
             ("desk.2@ministry.example", "desk.2@", "approver/desk-2"),
             ("desk.2@ministry.example", "bürger@ministry.example", "approver/desk-2"),
-            ("\"approver\"", "\"auditor\"", "auditor/desk-2: nothing ever waits"),
+            ("\"approver\"", "\"node\"", "node/desk-2: nothing ever waits"),
             ("\"approver\"", "\"king\"", "expected node, operator"),
             ("\"desk-2\"", "\"Desk 2\"", "Desk 2: name: expected"),
             ("\"desk-1\"\n        role = \"operator\"", "\"desk-2\"\n        role = \"approver\"", "is duplicated"),
@@ -259,5 +259,10 @@ mod tests {
             lines.map(|line| line.trim_start_matches("# ").replace("notify.people", "people")).collect();
         let notify = checked(&text.join("\n")).unwrap();
         assert_eq!((notify.interval_s, notify.time_limit_s), (default_interval_s(), default_time_limit_s()));
+    }
+
+    #[test]
+    fn an_auditor_can_be_notified() {
+        assert_eq!(checked(&GOOD.replace("\"approver\"", "\"auditor\"")).err(), None);
     }
 }
