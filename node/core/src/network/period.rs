@@ -29,6 +29,12 @@ impl Period {
         (!is_earlier(until, from)).then_some(Self { from, until })
     }
 
+    /// Whether another period begins or ends between the two dates of this one.
+    pub(super) fn surrounds_a_date_of(self, other: Self) -> bool {
+        let Some((from, until)) = self.from.zip(self.until) else { return false };
+        other.from.into_iter().chain(other.until).any(|date| from.is_earlier(date) && date.is_earlier(until))
+    }
+
     /// In English, French and Arabic, with each date as `date` writes it. Empty if it is unknown.
     pub fn words(self, date: impl Fn(PartialDate) -> String) -> [String; 3] {
         match (self.from.map(&date), self.until.map(&date)) {

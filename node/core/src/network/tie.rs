@@ -79,9 +79,15 @@ impl StatedTies {
         all.sort();
         let mut joined = BTreeSet::new();
         for same in all.chunk_by(|(a, _), (b, _)| a.is_same_link(b)) {
+            // The beginning of one period and the end of another would cover the time between the two.
+            let is_one = |period: &Period| {
+                let mut stated = same.iter().map(|(tie, _)| tie.period);
+                stated.clone().any(|it| it == *period) || !stated.any(|it| period.surrounds_a_date_of(it))
+            };
             for (tie, is_own) in same {
                 let opposite = same.iter().filter(|(_, side)| side != is_own);
-                let mut periods = opposite.filter_map(|(other, _)| tie.period.joined(other.period)).peekable();
+                let periods = opposite.filter_map(|(other, _)| tie.period.joined(other.period));
+                let mut periods = periods.filter(is_one).peekable();
                 let alone = periods.peek().is_none().then_some(tie.period);
                 joined.extend(periods.chain(alone).map(|period| Tie { period, ..tie.clone() }));
             }

@@ -102,6 +102,8 @@ fn dates_are_joined_across_the_two_ends_of_a_link_and_never_within_one_text() {
         ("2016..", "..2019", "(2016 – 2019) Vek"),
         ("2018..2020", "..2020", "(2018 – 2020) Vek"),
         ("2018..", "..2015", "(until 2015) Vek, (from 2018) Vek"),
+        ("2013.. 2018..", "..2015 ..2020", "(2013 – 2015) Vek, (2018 – 2020) Vek"),
+        ("2013..", "2013..2015 ..2020", "(until 2020) Vek, (2013 – 2015) Vek"),
         ("2013..2014 ..", "", "Vek, (2013 – 2014) Vek"),
     ] {
         let id = |number: u8| format!("CW-2026-000{number}").parse().unwrap();
