@@ -145,12 +145,6 @@ impl Approval {
         self.details.is_none() && self.details_json.is_some()
     }
 
-    /// Whether it is meant for partners, none of which would see anything. Only known after [`Self::get`].
-    pub fn reaches_nobody(&self) -> bool {
-        let reaches = self.details.as_ref().map(|details| details.reaches.as_slice()).unwrap_or_default();
-        !reaches.is_empty() && reaches.iter().all(|reach| reach.sees.is_none())
-    }
-
     pub fn needs_signature(&self) -> bool {
         self.to_sign.is_some() || (self.set.is_some() && self.signatures_needed > 0)
     }
