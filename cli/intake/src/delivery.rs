@@ -8,14 +8,14 @@ use comity_core::canonical::Hex32;
 use comity_system::file::folder_of;
 use comity_system::parallel::map_in_parallel;
 
-use crate::bag::{self, PAYLOAD};
+use crate::bag::PAYLOAD;
 use crate::error::{IntakeError, unreadable};
 use crate::folder::{Folder, Stamp};
 use crate::hashing::{Algorithm, Hasher};
 use crate::listing::Listing;
 use crate::new_bag::NewBag;
 use crate::report::{Format, PayloadFile, Problem, Report};
-use crate::{nested, other_lists, sums};
+use crate::{manifests, nested, other_lists};
 
 const STEP_BYTES: usize = 64 * 1024;
 /// The folder of a new bag that keeps the manifests and tag files that were delivered.
@@ -41,18 +41,7 @@ impl Delivery {
         if folder.files.is_empty() {
             return Err(IntakeError::Empty(path.to_owned()));
         }
-        Self::of_folder(folder, report)
-    }
-
-    pub(crate) fn of_folder(folder: Folder, report: Report) -> Result<Self, IntakeError> {
-        let mut listing = Listing::new(folder, report);
-        let format = if bag::is_bag(&listing.folder) {
-            bag::read(&mut listing).map(|()| Format::Bag)?
-        } else if sums::read(&mut listing)? || other_lists::read(&mut listing, true)? {
-            Format::Sums
-        } else {
-            Format::Plain
-        };
+        let (format, listing) = manifests::read(folder, report)?;
         Ok(Self { format, listing })
     }
 

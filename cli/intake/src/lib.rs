@@ -10,12 +10,14 @@ mod error;
 mod folder;
 mod hashing;
 mod listing;
+mod manifests;
 mod material;
 mod nested;
 mod new_bag;
 mod other_lists;
 mod report;
 mod sums;
+mod sums_format;
 
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use crate::delivery::Delivery;
 use crate::error::IntakeError;
 use crate::folder::Folder;
 use crate::listing::Listing;
+use crate::manifests;
 use crate::other_lists::may_be_list;
 use crate::report::{Finding, Format, Report, Warning};
 
@@ -26,14 +26,14 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<(), Intake
         let below = listing.folder.files.range(prefix.clone()..);
         let files = below.map_while(|(name, stamp)| Some((name.strip_prefix(&prefix)?.to_owned(), *stamp))).collect();
         let folder = Folder { path: listing.folder.path.join(&prefix), files };
-        let Listing { listed, report, .. } = match Delivery::of_folder(folder, Report::default()) {
-            Ok(Delivery { format: Format::Plain, listing: inner }) => {
+        let Listing { listed, report, .. } = match manifests::read(folder, Report::default()) {
+            Ok((Format::Plain, inner)) => {
                 listing.report.warnings.extend(below_prefix(&prefix, inner.report.warnings));
                 continue;
             }
-            Ok(Delivery { format: Format::Bag, listing: inner }) if is_checked => inner,
+            Ok((Format::Bag, inner)) if is_checked => inner,
             // A list there may be of some files only, or of another folder.
-            Ok(Delivery { listing: mut inner, .. }) if is_checked && !inner.listed.is_empty() => {
+            Ok((_, mut inner)) if is_checked && !inner.listed.is_empty() => {
                 inner.report.allow_extra();
                 inner
             }

@@ -8,7 +8,7 @@ use crate::error::IntakeError;
 use crate::hashing::Hash;
 use crate::listing::{Line, Listing, lines, unicode};
 use crate::report::Warning;
-use crate::sums;
+use crate::sums_format;
 
 /// How much of a file decides whether it is a list.
 pub(crate) const BEGINNING_BYTES: u64 = 8 * 1024;
@@ -48,7 +48,7 @@ fn form(beginning: &str) -> Option<Form> {
             ["%%%%", "size", hashes @ .., "filename"] => Some(Form::Hashdeep(hashes.len())),
             ["Algorithm", "Hash", "Path"] | ["Hash", "Path"] => Some(Form::Rows),
             ["Hash", ":", _] => Some(Form::Fields),
-            _ => sums::line(text).map(|_| Form::Headed),
+            _ => sums_format::line(text).map(|_| Form::Headed),
         }
     };
     lines(beginning).find_map(|(_, text)| of_line(text))
@@ -58,7 +58,7 @@ fn form(beginning: &str) -> Option<Form> {
 pub(crate) fn may_be_list(name: &str) -> bool {
     let plain = name.to_lowercase();
     let is_text = plain.contains("hash") || TEXT_ENDINGS.iter().any(|ending| plain.ends_with(ending));
-    sums::is_named_so(name) || (is_text && !name.starts_with("._"))
+    sums_format::is_named_so(name) || (is_text && !name.starts_with("._"))
 }
 
 /// If `is_checked`, compares the files with the lists at the top of the folder. Names the other lists.
@@ -67,7 +67,7 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, Inta
     let names = listing.folder.top().filter(|name| may_be_list(name) && !listing.tags.contains(*name));
     let (mut read, mut is_whole) = (Vec::new(), false);
     for name in Vec::from_iter(names.map(str::to_owned)) {
-        let (plain, is_named_so) = (name.to_lowercase(), sums::is_named_so(&name));
+        let (plain, is_named_so) = (name.to_lowercase(), sums_format::is_named_so(&name));
         let beginning = unicode(listing.folder.beginning(&name, BEGINNING_BYTES)?);
         let form = form(&beginning);
         // A report can quote the hash of one file.
@@ -78,7 +78,9 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, Inta
         let is_telling = is_named_so && (has_hash(&beginning) || TELLING.iter().any(|part| plain.contains(part)));
         if let Some(found) = found {
             listing.add(&name, "", found)?;
-            read.extend(sums::SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")).into_iter().chain([name]));
+            read.extend(
+                sums_format::SIGNATURE_ENDINGS.map(|ending| format!("{name}{ending}")).into_iter().chain([name]),
+            );
             is_whole |= is_named_so;
         } else if form.is_some() || is_telling || (plain.contains("hash") && has_hash(&beginning)) {
             listing.report.warn(Warning::UnreadHashes, &name);
@@ -110,7 +112,7 @@ fn parse(form: Form, text: &str) -> Lines {
     while let Some((number, text)) = rest.next() {
         match form {
             _ if !has_hash(text) => {}
-            Form::Headed => found.push((number, sums::line(text))),
+            Form::Headed => found.push((number, sums_format::line(text))),
             Form::Hashdeep(hashes) => {
                 let parts = Vec::from_iter(text.splitn(hashes + 2, ','));
                 // The columns are in the order of their strength. Tiger and Whirlpool come last, and are not read.

@@ -1,23 +1,13 @@
 //! Reads manifests as `sha256sum` and its relatives write them.
 
 use crate::error::IntakeError;
-use crate::hashing::Hash;
-use crate::listing::{Line, Listing, lines, unicode};
+use crate::listing::{Listing, lines, unicode};
 use crate::other_lists::{self, BEGINNING_BYTES};
 use crate::report::Warning;
+use crate::sums_format::{SIGNATURE_ENDINGS, is_named_so, line};
 
-/// A manifest has one of these in its name, and begins with a hash and a path.
-const IN_NAME: [&str; 9] = ["sha1", "sha2", "sha384", "sha512", "md5", "sums", "checksum", "hashes", "manifest"];
 /// A file with such a name is a manifest even if nothing of it is left.
 const CERTAIN_ENDINGS: [&str; 7] = ["sha1sums", "sha256sums", "sha512sums", "md5sums", ".sha256", ".sha512", ".md5"];
-pub(crate) const SIGNATURE_ENDINGS: [&str; 4] = [".asc", ".sig", ".gpg", ".minisig"];
-
-/// Whether the name of a file is that of a manifest. macOS writes a file `._NAME` beside each one.
-pub(crate) fn is_named_so(name: &str) -> bool {
-    let name = name.to_lowercase();
-    let is_beside = name.starts_with("._") || SIGNATURE_ENDINGS.iter().any(|it| name.ends_with(it));
-    !is_beside && IN_NAME.iter().any(|part| name.contains(part))
-}
 
 /// Returns whether the top of the folder has any manifest.
 pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
@@ -57,26 +47,4 @@ pub(crate) fn read(listing: &mut Listing) -> Result<bool, IntakeError> {
         listing.finish();
     }
     Ok(has_any)
-}
-
-/// `HASH  path`, `HASH *path` or `SHA256 (path) = HASH`. After a `\` at the beginning, the path has escapes.
-pub(crate) fn line(text: &str) -> Option<Line> {
-    let (is_escaped, text) = text.strip_prefix('\\').map_or((false, text), |rest| (true, rest));
-    let plain = || {
-        let (digits, path) = text.split_once([' ', '\t'])?;
-        Some((Hash::parse(digits)?, path.strip_prefix([' ', '*']).unwrap_or(path)))
-    };
-    let tagged = || {
-        let (path, digits) = text.split_once('(')?.1.rsplit_once("= ")?;
-        Some((Hash::parse(digits)?, path.trim_end().strip_suffix(')')?))
-    };
-    let (hash, path) = plain().or_else(tagged).filter(|(_, path)| !path.is_empty())?;
-    let path = match is_escaped {
-        true => {
-            path.split("\\\\").map(|part| part.replace("\\n", "\n").replace("\\r", "\r")).collect::<Vec<_>>().join("\\")
-        }
-        false => path.to_owned(),
-    };
-    // Windows has backslashes between folders.
-    Some(Line { hash, other_reading: path.contains('\\').then(|| path.replace('\\', "/")), path })
 }

@@ -5,35 +5,15 @@ use std::io;
 
 use askama::Template as _;
 use comity_core::canonical::{self, Hex32};
-use comity_core::contact::Contact;
 use comity_core::dsse::{Envelope, PublicKey};
-use comity_core::export::ListDigest;
-use comity_core::genesis::Genesis;
-use comity_core::list::{AttachedMeasure, EntryId};
+use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Tie};
-use comity_core::{MemberId, sha256};
+use comity_core::sha256;
 use ed25519_dalek::SigningKey;
 
-use crate::contents::{CONTENTS, Contents, Cover, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
-use crate::exhibit::Exhibit;
+use crate::contents::{CONTENTS, Contents, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
+use crate::dossier::Dossier;
 use crate::index::{self, Index};
-
-#[derive(Debug)]
-pub struct Dossier<'a> {
-    pub genesis: &'a Genesis,
-    pub member: MemberId,
-    /// The member's address for the public.
-    pub contact: Option<Contact>,
-    pub cover: Cover,
-    pub entry: EntryFacts,
-    /// The members' statement of reasons, if they have delisted the entry.
-    pub delisting: Option<String>,
-    pub measures: &'a [AttachedMeasure],
-    pub ties: &'a [Tie],
-    pub exhibits: Vec<Exhibit>,
-    pub list: ListDigest,
-    pub proof_sha256: Hex32,
-}
 
 impl Dossier<'_> {
     /// All files but the proof and the material, by their names.

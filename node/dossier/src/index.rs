@@ -9,9 +9,9 @@ use comity_core::list::{AttachedMeasure, PublishedEvent};
 use comity_core::network::Tie;
 
 use crate::contents::{Cover, EntryFacts};
+use crate::dossier::Dossier;
 use crate::exhibit::Exhibit;
 use crate::facts::{Facts, state, time, words};
-use crate::files::Dossier;
 
 #[derive(Template)]
 #[template(path = "index.html")]

@@ -5,6 +5,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod contents;
+mod dossier;
 mod exhibit;
 mod facts;
 mod files;
@@ -14,6 +15,7 @@ mod tests;
 mod verify;
 
 pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
+pub use self::dossier::Dossier;
 pub use self::exhibit::{Exhibit, is_ending, material_path};
-pub use self::files::{Dossier, named_entries};
+pub use self::files::named_entries;
 pub use self::verify::{Change, Signed, Unproven};

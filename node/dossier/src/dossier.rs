@@ -1,0 +1,29 @@
+//! All that goes into a dossier.
+
+use comity_core::MemberId;
+use comity_core::canonical::Hex32;
+use comity_core::contact::Contact;
+use comity_core::export::ListDigest;
+use comity_core::genesis::Genesis;
+use comity_core::list::AttachedMeasure;
+use comity_core::network::Tie;
+
+use crate::contents::{Cover, EntryFacts};
+use crate::exhibit::Exhibit;
+
+#[derive(Debug)]
+pub struct Dossier<'a> {
+    pub genesis: &'a Genesis,
+    pub member: MemberId,
+    /// The member's address for the public.
+    pub contact: Option<Contact>,
+    pub cover: Cover,
+    pub entry: EntryFacts,
+    /// The members' statement of reasons, if they have delisted the entry.
+    pub delisting: Option<String>,
+    pub measures: &'a [AttachedMeasure],
+    pub ties: &'a [Tie],
+    pub exhibits: Vec<Exhibit>,
+    pub list: ListDigest,
+    pub proof_sha256: Hex32,
+}
