@@ -1,41 +1,18 @@
 //! The files of a crate use each other in one direction.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use crate::direction::source::{methods_in, paths_in, tokens, without_tests};
-
-/// The source folder of each crate that has more than one written file.
-const SOURCES: &[&str] = &[
-    "node/core/src",
-    "node/policy/src",
-    "node/identity/src",
-    "node/store/src",
-    "node/app/src",
-    "node/api/src",
-    "node/client/src",
-    "node/console/src",
-    "cli/src",
-    "cli/import/src",
-    "cli/publish/src",
-    "cli/screen/src",
-    "node/names/src",
-    "cli/demo/src",
-    "node/consensus/src",
-    "node/bin/src",
-    "tests/src",
-    "tests/simulation/src",
-];
+use crate::direction::workspace::packages;
 
 /// INVARIANT: the files of a crate use each other in one direction, by paths and by methods that they call on `self`. A file may call the
 /// methods that the files in its own folder add to its type.
 #[test]
 fn files_import_each_other_one_way() {
     let mut wrong = Vec::new();
-    for folder in SOURCES {
-        let texts = texts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder));
-        assert!(texts.len() > 5, "{folder} has {} files", texts.len());
-        wrong.extend(circles(&texts).iter().map(|circle| format!("{folder}: {circle}")));
+    for folder in source_folders() {
+        wrong.extend(circles(&texts_in(&folder)).iter().map(|circle| format!("{}: {circle}", folder.display())));
     }
     assert!(wrong.is_empty(), "files that import each other:\n{}", wrong.join("\n"));
 }
@@ -83,6 +60,21 @@ fn a_circle_is_found_between_the_methods_of_one_type() {
     assert!(has_circle("impl<F: Fn() -> u8> A<F> where F: Send { fn two(_: impl Copy) { g(Self::one) } }"));
     assert!(!has_circle("impl A { fn two(&self) { self.all(); self.one } }"));
     assert!(!has_circle("impl A { fn two(&self) {} } impl B { fn three(&self) { self.one() } }"));
+}
+
+/// The folder of every library and program in the workspace, so that no new crate is left out.
+fn source_folders() -> BTreeSet<PathBuf> {
+    let mut folders = BTreeSet::new();
+    for package in packages() {
+        for target in package["targets"].as_array().unwrap() {
+            if target["kind"][0] != "test" {
+                let root_file = Path::new(target["src_path"].as_str().unwrap());
+                folders.insert(root_file.parent().unwrap().to_owned());
+            }
+        }
+    }
+    assert!(folders.iter().any(|folder| folder.ends_with("node/core/src")), "{folders:?}");
+    folders
 }
 
 /// The text of each file of a crate except tests, by the name of its module.

@@ -2,6 +2,7 @@
 
 mod files;
 mod source;
+mod workspace;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
@@ -131,22 +132,15 @@ const ALLOWED: &[(&str, &[&str])] = &[
 
 #[test]
 fn every_edge_goes_the_way_of_the_design() {
-    let output = Command::new(env!("CARGO"))
-        .args(["metadata", "--format-version", "1", "--no-deps", "--locked"])
-        .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let metadata: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     let allowed: BTreeMap<&str, BTreeSet<&str>> =
         ALLOWED.iter().map(|(name, uses)| (*name, uses.iter().copied().collect())).collect();
 
-    let packages = metadata["packages"].as_array().unwrap();
+    let packages = workspace::packages();
     let names: BTreeSet<&str> = packages.iter().map(|p| p["name"].as_str().unwrap()).collect();
     assert_eq!(names, allowed.keys().copied().collect(), "each crate of the workspace has its row in ALLOWED");
 
     let mut wrong = Vec::new();
-    for package in packages {
+    for package in &packages {
         let name = package["name"].as_str().unwrap();
         for dependency in package["dependencies"].as_array().unwrap() {
             let used = dependency["name"].as_str().unwrap();
