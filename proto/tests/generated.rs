@@ -11,7 +11,7 @@ const WRITE: &str = "COMITY_WRITE_GENERATED";
 /// The folder of protos, the package in it, whether servers are made of it, and where its Rust lies.
 const PACKAGES: [(&str, &str, bool, &str); 2] = [
     ("proto", "comity/v1", true, "proto/src/generated/comity.v1.rs"),
-    ("tests/proto", ".", false, "tests/src/bench/generated/etcdserverpb.rs"),
+    ("tests/proto", ".", false, "tests/bench/src/generated/etcdserverpb.rs"),
 ];
 
 #[test]

@@ -5,7 +5,6 @@
 
 pub mod agreement;
 pub mod backups;
-pub mod bench;
 pub mod browser;
 pub mod canary;
 pub mod commands;
@@ -18,6 +17,9 @@ pub mod history;
 pub mod initial_data;
 pub mod liar;
 pub mod load;
+pub mod manual;
+pub mod memory;
+pub mod mentions;
 pub mod node_console;
 pub mod partitions;
 pub mod postgres;

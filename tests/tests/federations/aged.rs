@@ -128,7 +128,7 @@ async fn under_rules_two_a_member_joins_a_federation_whose_history_is_past_one_g
 
     // No node has held the history in memory, neither for its upgrade nor for the invitation or the newcomer.
     for host in 0..MEMBERS.len() {
-        let peak_mib = comity_tests::bench::peak_rss_mib(setup.federation.process_id(host).unwrap());
+        let peak_mib = comity_tests::memory::peak_rss_mib(setup.federation.process_id(host).unwrap());
         assert!(peak_mib < 512.0, "{peak_mib} MiB");
     }
 }

@@ -4,7 +4,6 @@
 
 mod compare;
 mod links;
-mod mentions;
 mod page;
 mod repeat;
 mod shell;
@@ -17,37 +16,18 @@ use std::time::Instant;
 use comity_cli::NODE_PROCESS;
 use comity_demo::federation::{Federation, NodeProgram};
 use comity_testkit::{PATIENCE, try_wait_until_blocking, wait_until_blocking};
+use comity_tests::manual::{all_pages, checkout, pages_in};
+use comity_tests::mentions::Programs;
 
 use compare::Examples;
-use mentions::Programs;
 use page::{End, Page, Typed};
 use shell::Shell;
 
 /// Only pages with this word in their names are tested.
 const ONE_PAGE: &str = "COMITY_PAGE";
 
-fn checkout() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
-}
-
-/// The paths of the pages in a folder, sorted by name.
-fn paths(folder: &str) -> Vec<PathBuf> {
-    let folder = fs::read_dir(checkout().join(folder)).unwrap().map(|entry| entry.unwrap().path());
-    let mut paths: Vec<PathBuf> = folder.filter(|path| path.extension().is_some_and(|e| e == "md")).collect();
-    paths.sort();
-    paths
-}
-
-/// The paths of all pages, also of those whose commands are not run here.
-fn all_paths() -> Vec<PathBuf> {
-    let others = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "tests/README.md"];
-    let notes = ["app", "bin", "client", "consensus", "store"].map(|name| format!("node/{name}"));
-    let folders = ["docs", "docs/recovery", "node"].into_iter().chain(notes.iter().map(String::as_str));
-    others.iter().map(|path| checkout().join(path)).chain(folders.flat_map(paths)).collect()
-}
-
 fn pages() -> Vec<Page> {
-    paths("docs").iter().map(|path| Page::read(path)).collect()
+    pages_in("docs").unwrap().iter().map(|path| Page::read(path)).collect()
 }
 
 /// Tests these pages, one after the other, and reports those with other output.
@@ -94,7 +74,7 @@ fn pages_with_their_own_nodes_show_the_real_output() {
 
 #[test]
 fn links_lead_to_existing_files_and_headings() {
-    let broken: Vec<String> = all_paths().iter().flat_map(|path| links::broken(path)).collect();
+    let broken: Vec<String> = all_pages().unwrap().iter().flat_map(|path| links::broken(path)).collect();
     assert_eq!(broken, Vec::<String>::new());
 }
 
@@ -112,13 +92,35 @@ fn the_first_page_of_the_manual_links_to_every_page() {
 
 #[test]
 fn commands_that_are_not_run_have_existing_verbs_and_options() {
-    let programs = Programs::new();
-    let mut unknown = Vec::new();
-    for path in all_paths() {
-        let found = programs.unknown_in(&fs::read_to_string(&path).unwrap());
-        unknown.extend(found.iter().map(|found| format!("{}: {found}", path.display())));
-    }
-    assert_eq!(unknown, Vec::<String>::new());
+    assert_eq!(programs().unknown_in_manual().unwrap(), Vec::<String>::new());
+}
+
+#[test]
+fn unknown_verbs_and_options_are_found() {
+    let text = "\
+Run `comity --context NAME member suspend AU --statement 'No --such thing.'` or `comity member
+banish AU`. `comity COMMAND --help` explains both.
+
+| `comity list export -O list.json` | `comity list watch --minutes 1` |
+```text
+# install -d -g comity /etc/comity
+# sudo -u comity comity-node notify test \\
+    --config node.toml --from desk-2
+# systemctl daemon-reload && comity-node stat
+```
+```console
+$ cargo run --bin comity -- list export > list.json
+$ cargo run --bin comity -- demo --twice   # or once
+```
+";
+    let unknown = programs().unknown_in(text);
+    let words: Vec<&str> = unknown.iter().filter_map(|found| found.split('`').nth(1)).collect();
+    assert_eq!(words, ["banish", "--minutes", "--from", "stat", "--twice"]);
+}
+
+/// The lines of `bench` are checked in its own crate.
+fn programs() -> Programs {
+    Programs::new(vec![comity_cli::command_line(), comity_node::command_line()])
 }
 
 /// Runs the commands of a page one after the other, as a reader does who starts in an empty folder.
