@@ -16,6 +16,11 @@ use crate::Problem;
 /// The protocol uses the file descriptors 3 and 4. A child process has only 0 to 2, so the shell copies two of them.
 const START: &str = "exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1";
 
+/// Chromium's engine without its user interface. A test with it takes little more than half of the processor time.
+const HEADLESS_SHELL: &str = "chromium-headless-shell";
+/// Only this one has the settings that choose a client certificate.
+const WHOLE_BROWSER: &str = "chromium";
+
 /// A browser with one page. Its profile is deleted in the end.
 #[derive(Debug)]
 pub struct Browser {
@@ -42,7 +47,7 @@ impl Browser {
     /// # Errors
     /// It does not start, or does not answer.
     pub fn start() -> Result<Self, Problem> {
-        Self::start_in(tempfile::tempdir()?)
+        Self::start_in(HEADLESS_SHELL, tempfile::tempdir()?)
     }
 
     /// Starts a browser that trusts this authority, and shows the certificate in the `.p12` file to `localhost` without asking.
@@ -71,16 +76,16 @@ impl Browser {
             settings.join("Preferences"),
             json!({ "profile": { "content_settings": { "exceptions": choice } } }).to_string(),
         )?;
-        Self::start_in(profile)
+        Self::start_in(WHOLE_BROWSER, profile)
     }
 
-    fn start_in(profile: tempfile::TempDir) -> Result<Self, Problem> {
-        need(Need::Program("chromium"));
+    fn start_in(program: &str, profile: tempfile::TempDir) -> Result<Self, Problem> {
+        need(Need::Program(program));
         let mut child = Command::new("sh")
             // Chromium keeps certificates in the home folder, not in its profile.
             .env("HOME", profile.path())
             .env_remove("XDG_DATA_HOME")
-            .args(["-c", START, "chromium", "--remote-debugging-pipe", "--headless", "--disable-gpu", "--no-sandbox"])
+            .args(["-c", START, program, "--remote-debugging-pipe", "--headless", "--disable-gpu", "--no-sandbox"])
             .args(["--no-first-run", "--disable-quic", "--disable-background-networking", "--disable-component-update"])
             .args(["--disable-sync", "--disable-dev-shm-usage"])
             .arg(format!("--user-data-dir={}", profile.path().display()))
