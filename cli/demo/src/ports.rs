@@ -12,7 +12,7 @@ use tokio::net::TcpSocket;
 const PORTS: Range<u16> = 20_000..30_000;
 const BLOCK: u16 = 50;
 /// Blocks with the ports of a federation in `tests/released`, which its genesis fixes.
-const KEPT: [u16; 3] = [21_150, 25_950, 29_750];
+const KEPT: [u16; 4] = [21_150, 21_250, 25_950, 29_750];
 
 /// Ports that nobody listens on now.
 ///

@@ -11,8 +11,8 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All but the eighth are released. Write a change to a data file as `if edition >= Edition::Eighth`. Pages
-/// are made in the newest edition only, so their code never asks for the edition.
+/// newest. All of these are released, so any change needs a new one. Write a change to a data file as
+/// `if edition >= Edition::Ninth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
     /// Every measure that was not ended is in force. There is no site.

@@ -276,10 +276,29 @@ mod tests {
     use super::*;
     use crate::folder::{How, Pages, publish};
 
-    /// Publishes the sample list in an edition, verifies the folder, and returns the SHA-256 of one of its files.
-    fn sha256_in(dir: &Path, edition: Edition, pages: Pages, file: &str) -> String {
-        let genesis = Arc::new(Genesis::from_bytes(include_bytes!("../tests/editions/genesis.json")).unwrap());
-        let proven = Proven::new(include_bytes!("../tests/editions/proof.json"), &genesis).unwrap();
+    /// An invented list.
+    struct Sample {
+        genesis: &'static [u8],
+        proof: &'static [u8],
+    }
+
+    /// It can be published in every edition.
+    const FIRST_RULES: Sample = Sample {
+        genesis: include_bytes!("../tests/editions/genesis.json"),
+        proof: include_bytes!("../tests/editions/proof.json"),
+    };
+    /// It has every field of document version 4, erased texts, and former entries that were annulled.
+    const FOURTH_RULES: Sample = Sample {
+        genesis: include_bytes!("../tests/editions/fourth-rules/genesis.json"),
+        proof: include_bytes!("../tests/editions/fourth-rules/proof.json"),
+    };
+
+    /// Publishes a list in an edition, verifies the folder, and returns the SHA-256 of one of its files.
+    fn sha256_in(sample: &Sample, edition: Edition, pages: Pages, file: &str) -> String {
+        let home = tempfile::tempdir().unwrap();
+        let dir = &home.path().join("list");
+        let genesis = Arc::new(Genesis::from_bytes(sample.genesis).unwrap());
+        let proven = Proven::new(sample.proof, &genesis).unwrap();
         publish(dir, &proven.with_edition(edition), How { pages, ..How::default() }).unwrap();
         let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
         assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition.number(), pages == Pages::With));
@@ -289,23 +308,28 @@ mod tests {
     /// If this fails, published folders no longer verify. Never change these hashes. The index has those of all data files.
     #[test]
     fn the_data_files_of_released_editions_keep_their_bytes() {
-        let home = tempfile::tempdir().unwrap();
         for (edition, sha256) in [
             (Edition::First, "7f6880b483ab9497b74c85a1873e26cacb9cf1b0d89e8a39fd2119b81fdfe76a"),
             (Edition::Fifth, "0966470440e589fd5a895a24c2850dc7b849d7fd461b07913e3b6ee4dcd2b181"),
             (Edition::Sixth, "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767"),
             (Edition::Seventh, "563eeeb52d76cedfd731a31ff950cb1068d9493e3e51a389f9ac28bd9e5c6395"),
+            (Edition::Eighth, "487f4ede67a5a05a71b286d6bbedba3a3fb1308fd26b5db706f57b1f13a7d846"),
         ] {
-            assert_eq!(sha256_in(&home.path().join("list"), edition, Pages::Without, INDEX), sha256, "{edition:?}");
+            assert_eq!(sha256_in(&FIRST_RULES, edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
+        let under_fourth_rules = sha256_in(&FOURTH_RULES, Edition::Eighth, Pages::Without, INDEX);
+        assert_eq!(under_fourth_rules, "539fab6fe2bc0728f7c0d1b649f254c5bc7629f01889d40771360eb571162259");
     }
 
-    /// Change the hash only until this edition is released. After that, add an edition for the change.
+    /// Change these hashes only together with the edition, or while that is not released.
     #[test]
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
-        let home = tempfile::tempdir().unwrap();
-        let sha256 = sha256_in(&home.path().join("list"), Edition::NEWEST, Pages::With, PAGES);
-        let pinned = (Edition::Eighth, "d94dfd5c6fa2fe490b19d648c26a4711b3b09883eeb4cae2e47f789698fda9ce");
-        assert_eq!((Edition::NEWEST, sha256.as_str()), pinned);
+        assert_eq!(Edition::NEWEST, Edition::Eighth);
+        for (sample, sha256) in [
+            (FIRST_RULES, "d94dfd5c6fa2fe490b19d648c26a4711b3b09883eeb4cae2e47f789698fda9ce"),
+            (FOURTH_RULES, "56e6bfb2cd70c6664b2e4ead1b1b5e14c054f9ecb923ede1be05f387cd6f0dd6"),
+        ] {
+            assert_eq!(sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES), sha256);
+        }
     }
 }

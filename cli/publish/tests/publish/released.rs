@@ -8,7 +8,7 @@ use comity_core::export::Known;
 use comity_core::list::{Ground, Motion};
 use comity_core::rule::BallotKind;
 use comity_core::testing::{Depth, Say, member};
-use comity_publish::verify;
+use comity_publish::{Edition, verify};
 use comity_testkit::{Need, need};
 
 use crate::independent::{self, hard_cases};
@@ -38,7 +38,7 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&bob, Ground::Death);
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
-    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7)] {
+    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6), ("22a40dc0", 7), ("9992f157", 8)] {
         let packed = need(Need::Data(&format!("released/{release}/bin/comity.xz")));
         let home = tempfile::tempdir().unwrap();
         let home = home.path();
@@ -52,7 +52,8 @@ fn data_files_that_released_programs_write_are_proven() {
         let output = Command::new(home.join("comity")).args(publish).current_dir(home).output().unwrap();
         assert!(output.status.success(), "{release}: {}", String::from_utf8_lossy(&output.stderr));
         let verified = verify(&home.join("list"), &coalition.history.federation.genesis, &Known::FOUNDERS).unwrap();
-        assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition, false), "{release}");
+        assert_eq!(verified.index.edition_number(), edition, "{release}");
+        assert_eq!(verified.pages_proven, edition == Edition::NEWEST.number(), "{release}");
         let python = need(Need::Python);
         let (taken, said) = independent::verify(&python, &home.join("list"), &home.join("genesis.json"));
         assert!(taken, "{release}: {said}");

@@ -109,10 +109,12 @@ fn a_document_that_is_written_and_read_is_the_same() {
 /// If this fails, released nodes refuse a page, or sign and store other bytes. Never change the kept file. A row has a
 /// kind, a document version, a document, and its views `read` and `read_sources`.
 #[test]
-fn documents_up_to_version_three_keep_their_bytes() {
+fn documents_of_released_versions_keep_their_bytes() {
     let text = |bytes| String::from_utf8(bytes).unwrap();
     let mut kinds = BTreeSet::new();
-    for row in include_str!("../../../../tests/released/22a40dc0/documents.tsv").lines() {
+    let up_to_third = include_str!("../../../../tests/released/22a40dc0/documents.tsv");
+    let fourth = include_str!("../../../../tests/released/9992f157/documents.tsv");
+    for row in up_to_third.lines().chain(fourth.lines()) {
         let [kind, version, json, read, sources] = row.split('\t').collect::<Vec<_>>().try_into().unwrap();
         let document = Document::from_json(kind.parse().unwrap(), json.as_bytes()).unwrap();
         assert_eq!(document.version().to_string(), version, "{kind}");

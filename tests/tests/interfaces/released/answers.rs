@@ -8,7 +8,7 @@ use crate::released::{Release, releases};
 /// Fields that change while the nodes run.
 const TIME: [&str; 2] = ["list_time", "attest_time"];
 
-/// The rows of `questions.tsv`: the name of the answer, who asks, and the command.
+/// The rows of a `questions.tsv`: the name of the answer, who asks (without a node, the exit code), and the command.
 pub fn questions(table: &str) -> Vec<[&str; 3]> {
     table.lines().map(|line| line.split('\t').collect::<Vec<_>>().try_into().unwrap()).collect()
 }

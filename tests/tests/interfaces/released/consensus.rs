@@ -1,4 +1,4 @@
-//! The node of 0.4.0 and today's lead each other, whichever versions of openraft they are built with.
+//! The newest released node and today's lead each other, whichever versions of openraft they are built with.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use comity_tests::seed::Seed;
 use serde_json::Value;
 
 use crate::released::both_versions::{Programs, STOP, todays};
-use crate::released::releases;
+use crate::released::{NEWEST, Release};
 use crate::support::{PATIENCE, Setup};
 
 const OLD: &str = "FR";
@@ -23,7 +23,7 @@ const SNAPSHOT_ENTRIES: u64 = 100;
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "slow; needs xz, outside test data"]
 async fn each_version_sends_the_other_a_snapshot_and_hands_leadership_over_to_it() {
-    let release = releases().into_iter().find(|release| !release.is_before_fourth()).unwrap();
+    let release = Release::named(NEWEST);
     let mut plan = plan(&MEMBERS, "quorum(2/3)").unwrap();
     plan.settings.push_str(&format!("[consensus]\nsnapshot_every_entries = {SNAPSHOT_ENTRIES}\nkeep_entries = 0\n"));
     plan.rules_version = release.rules_version();

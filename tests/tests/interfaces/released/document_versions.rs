@@ -132,6 +132,35 @@ async fn a_proposal_with_an_event_waits_for_the_upgrade_of_a_node_that_reads_ver
     assert!(setup.read("FR", Operator, &["proposal", "show", &id]).await.contains("2023-11-14: warrant"));
 }
 
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs xz, outside test data"]
+async fn proposals_with_events_pass_both_ways_with_a_node_that_reads_version_four_and_are_listed() {
+    let release = Release::named("9992f157");
+    let old = Programs::unpack(&release);
+    let setup = old.federation(release.rules_version()).await;
+    for (author, partner) in [("CA", "FR"), ("FR", "CA")] {
+        let earlier = exchange(&setup, author, partner).await;
+        let mut document = setup.ok(author, Operator, &["proposal", "show", &earlier]).await["document"].take();
+        document["subject"]["names"] = json!([{ "full": format!("ORLANTE, of {author}"), "kind": "primary" }]);
+        document["events"] = json!([{ "kind": "warrant", "date": "2023-11-14" }]);
+        let file = setup.file("case.json", &document.to_string());
+        let drafted = setup.ok(author, Operator, &["proposal", "draft", "-f", &file]).await;
+        let id = drafted["id"].as_str().unwrap();
+        setup.approved(author, Operator, &["proposal", "share", id, "--with", partner]).await;
+        let has_event = |shown: &Value| shown.to_string().contains("2023-11-14");
+        setup.runner.until("the event", &setup.context(partner, Operator), &["proposal", "show", id], has_event).await;
+
+        let ballot = setup.table(author, id).await;
+        for voter in ["FR", "DE", "CA"] {
+            setup.vote(voter, &ballot).await;
+        }
+        setup.ballot(partner, &ballot, |ballot| ballot["state"] == "adopted").await;
+    }
+    for member in ["DE", "AU"] {
+        setup.verified(member).await;
+    }
+}
+
 /// Shares a request in the new form with FR. The preview says why FR does not get it.
 async fn share_unreadable(setup: &Setup, proposal: &str, entry: &str) -> String {
     let copy = setup.ok("CA", Operator, &["proposal", "show", proposal]).await;

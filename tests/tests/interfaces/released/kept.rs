@@ -44,18 +44,21 @@ impl Kept {
     /// The answer to a command as JSON, or its error.
     pub fn ask(&self, context: &str, arguments: &str) -> Result<Value, String> {
         let mut command = Command::new(program());
-        command.envs(self.clock.variables()).stdin(Stdio::null());
-        command
-            .arg("--config")
-            .arg(self.federation.contexts())
-            .arg("--state")
-            .arg(self.federation.folder.join("state"));
+        command.envs(self.clock.variables()).current_dir(&self.federation.folder).stdin(Stdio::null());
+        // As options, these would be part of the commands that answers suggest.
+        command.env("COMITY_CONFIG", self.federation.contexts());
+        command.env("COMITY_STATE", self.federation.folder.join("state"));
         command.args(["--context", context, "-o", "json"]).args(arguments.split(' '));
         let output = command.output().unwrap();
         if !output.status.success() {
             return Err(String::from_utf8_lossy(&output.stderr).into_owned());
         }
         serde_json::from_slice(&output.stdout).map_err(|e| e.to_string())
+    }
+
+    /// The text of a file in the federation's folder, in which commands run.
+    pub fn read(&self, file: &str) -> String {
+        std::fs::read_to_string(self.federation.folder.join(file)).unwrap()
     }
 
     /// Waits until every member's node answers its people and everything is agreed.

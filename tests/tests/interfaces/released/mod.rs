@@ -7,6 +7,7 @@ pub(crate) mod both_versions;
 mod command_lines;
 mod consensus;
 mod document_versions;
+mod erased;
 mod handed_out;
 mod interface;
 mod keep;
@@ -19,6 +20,9 @@ use std::path::{Path, PathBuf};
 
 use comity_core::genesis::Genesis;
 use serde_json::Value;
+
+/// The newest release, from which most members upgrade.
+pub const NEWEST: &str = "9992f157";
 
 /// A released version: its folder in `tests/released`, which has the name of its commit.
 pub struct Release {

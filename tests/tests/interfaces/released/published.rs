@@ -20,6 +20,8 @@ const FIFTH: &str = "0f55eb7c";
 const SIXTH: &str = "b081b2f0";
 /// Edition 7, with its site.
 const SEVENTH: &str = "22a40dc0";
+/// Edition 8, with its site, under version 4 of the rules.
+const EIGHTH: &str = "9992f157";
 const PAGE: &str = "en/entry/CW-2026-0001.html";
 const PROVEN: &str = "PROVEN: the list of Demonstration Partnership";
 
@@ -81,6 +83,22 @@ fn the_pages_of_an_older_edition_are_not_proven() {
         machine.forge(PAGE, "forged");
         assert_unproven();
     }
+}
+
+#[test]
+fn the_released_pages_of_the_newest_edition_are_proven() {
+    let machine = Machine::with(EIGHTH);
+    assert_eq!(machine.ok("verify list --require-pages").lines().next(), Some(PROVEN));
+}
+
+#[test]
+#[ignore = "slow; needs xz, outside test data"]
+fn the_released_program_proves_todays_folder_of_its_own_edition() {
+    let machine = Machine::with(EIGHTH);
+    let old = Programs::unpack(&Release::named(EIGHTH));
+    machine.publish("todays");
+    let (code, _, message) = machine.run(&old.comity, "verify todays --require-pages");
+    assert_eq!(code, 0, "{message}");
 }
 
 #[test]

@@ -17,8 +17,27 @@ macro_rules! kept {
     };
 }
 
-/// An invented history under all three versions of the rules, with every kind of command and procedure.
-const RICH_LOG: &str = kept!("b081b2f0/cosigned/list-log.json");
+/// An invented history, and the bytes that a released version made of it for members to cosign.
+struct Cosigned {
+    log: &'static str,
+    state: &'static str,
+    roster: &'static str,
+}
+
+const COSIGNED: [Cosigned; 2] = [
+    // Versions 1 to 3 of the rules, with every kind of command and procedure.
+    Cosigned {
+        log: kept!("b081b2f0/cosigned/list-log.json"),
+        state: kept!("b081b2f0/cosigned/state.json"),
+        roster: kept!("b081b2f0/cosigned/roster.json"),
+    },
+    // The raise to version 4, and all that it adds, in decided and in open ballots.
+    Cosigned {
+        log: kept!("9992f157/cosigned/list-log.json"),
+        state: kept!("9992f157/cosigned/state.json"),
+        roster: kept!("9992f157/cosigned/roster.json"),
+    },
+];
 
 /// The log of a released federation, with the commands that its nodes refused.
 #[derive(serde::Deserialize)]
@@ -36,6 +55,7 @@ fn the_log_of_a_released_federation_leads_to_the_state_that_its_nodes_signed() {
         (kept!("0f55eb7c/list-log.json"), 2, 3, 1),
         (kept!("b081b2f0/list-log.json"), 3, 6, 4),
         (kept!("22a40dc0/list-log.json"), 3, 6, 4),
+        (kept!("9992f157/list-log.json"), 4, 12, 6),
     ] {
         let state = replayed(kept);
         let found = (state.rules_version(), state.ballots().count(), state.entry_count());
@@ -47,23 +67,27 @@ fn the_log_of_a_released_federation_leads_to_the_state_that_its_nodes_signed() {
 /// If this fails, new nodes cosign another digest than released ones, and both report a fork. Never change the kept files.
 #[test]
 fn a_state_has_the_released_bytes() {
-    let (kept, mut state) = (kept!("b081b2f0/cosigned/state.json"), replayed(RICH_LOG));
-    fill(&mut state, 0);
-    state.last_state = Some(StatePosition { commands: state.commands.size(), list_time: state.list_time });
-    assert_same(&state.to_state_bytes().unwrap(), kept);
-    let read = ListState::from_state_bytes(kept.as_bytes(), state.genesis()).unwrap();
-    assert_same(&read.to_state_bytes().unwrap(), kept);
+    for kept in COSIGNED {
+        let mut state = replayed(kept.log);
+        fill(&mut state, 0);
+        state.last_state = Some(StatePosition { commands: state.commands.size(), list_time: state.list_time });
+        assert_same(&state.to_state_bytes().unwrap(), kept.state);
+        let read = ListState::from_state_bytes(kept.state.as_bytes(), state.genesis()).unwrap();
+        assert_same(&read.to_state_bytes().unwrap(), kept.state);
+    }
 }
 
 /// If this fails, recipients get no roster from a federation of old and new nodes. Never change the kept files.
 #[test]
 fn the_roster_for_recipients_has_the_released_bytes() {
-    let (kept, state) = (kept!("b081b2f0/cosigned/roster.json"), replayed(RICH_LOG));
-    let genesis = state.genesis();
-    let restarted = ListState::from_state_bytes(kept!("b081b2f0/cosigned/state.json").as_bytes(), genesis).unwrap();
-    let read = KeptRoster::from_bytes(kept.as_bytes(), genesis).unwrap();
-    for roster in [KeptRoster::for_recipients(&state), KeptRoster::for_recipients(&restarted), read] {
-        assert_same(&roster.to_bytes(genesis.federation()), kept);
+    for kept in COSIGNED {
+        let state = replayed(kept.log);
+        let genesis = state.genesis();
+        let restarted = ListState::from_state_bytes(kept.state.as_bytes(), genesis).unwrap();
+        let read = KeptRoster::from_bytes(kept.roster.as_bytes(), genesis).unwrap();
+        for roster in [KeptRoster::for_recipients(&state), KeptRoster::for_recipients(&restarted), read] {
+            assert_same(&roster.to_bytes(genesis.federation()), kept.roster);
+        }
     }
 }
 
