@@ -337,7 +337,9 @@ def delta(proven, start, end):
     old, new = Links(proven, start), Links(proven, end)
     linked = new.had_links if proven.edition >= 7 else set()
     annuls = any(p["event"] == "delisted" and p["about"]["ground"] in ANNULLING for p in proven.history[start:end])
-    erases = annuls or any(p["event"] == "texts_erased" for p in proven.history[start:end])
+    erased = [p["about"]["entry"] for p in proven.history[start:end] if p["event"] == "texts_erased"]
+    # An erasure no longer counts once its entry is annulled, so the annulment also changes older deltas.
+    erases = annuls or any(not proven.is_annulled(entry) for entry in erased)
     for entry in sorted(linked.union(proven.touched(start, end)), key=number):
         was, stands = proven.was_listed(entry, start), proven.was_listed(entry, end)
         if was and not stands:

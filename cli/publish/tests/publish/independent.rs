@@ -204,6 +204,22 @@ fn the_independent_verifier_accepts_the_folders_of_released_versions() {
     }
 }
 
+#[test]
+fn the_manual_has_the_elements_of_an_entry_in_the_order_of_the_schema() {
+    let schema = include_str!("../../src/list.xsd");
+    let (_, from_entry) = schema.split_once(r#"<xs:complexType name="Entry">"#).unwrap();
+    let (entry, _) = from_entry.split_once("</xs:sequence>").unwrap();
+    let declarations = entry.split(r#"<xs:element name=""#).skip(1);
+    let in_schema: Vec<&str> = declarations.map(|rest| rest.split_once('"').unwrap().0).collect();
+
+    let manual = include_str!("../../../../docs/published-files.md");
+    let (_, from_table) = manual.split_once("| element | attributes and content |\n").unwrap();
+    let rows = from_table.lines().take_while(|line| line.starts_with('|'));
+    let first_cells = rows.map(|row| row.split('|').nth(1).unwrap());
+    let in_manual: Vec<&str> = first_cells.flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect();
+    assert_eq!(in_manual, in_schema);
+}
+
 /// Rotates a member's decision key or node key.
 fn rotate(history: &mut History, who: MemberId, next: &MemberKeys, is_decision: bool) {
     let (serial, federation) = (history.serial(), history.federation.genesis.federation());

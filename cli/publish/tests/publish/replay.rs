@@ -1,5 +1,6 @@
 //! Tests with random histories. Applying the deltas gives the list. A delta never changes, except by an
-//! annulment. An incrementally updated folder has the same bytes as a new one.
+//! annulment or an erasure. An incrementally updated folder has the same bytes as a new one, and the manual's verifier
+//! makes the same bytes, too.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,12 +9,13 @@ use std::sync::OnceLock;
 
 use comity_core::Timestamp;
 use comity_core::export::Known;
-use comity_core::list::{EntryId, Ground};
+use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
+use crate::independent::assert_accepted;
 use crate::support::{Coalition, FILES_ALONE, apply, contents, full, person, replayed};
 
 #[derive(Debug, Clone)]
@@ -21,6 +23,9 @@ enum Step {
     List,
     Amend(usize),
     Delist(usize, usize),
+    /// Any entry that can be annulled, also a former one.
+    Annul(usize),
+    Erase(usize),
     Merge(usize, usize),
     Attach(usize, usize),
     Pass(u8),
@@ -33,7 +38,9 @@ fn step() -> impl Strategy<Value = Step> {
     let any = 0..64_usize;
     prop_oneof![
         4 => Just(Step::List),
-        2 => any.clone().prop_map(Step::Amend),
+        3 => any.clone().prop_map(Step::Amend),
+        1 => any.clone().prop_map(Step::Annul),
+        3 => any.clone().prop_map(Step::Erase),
         2 => (any.clone(), any.clone()).prop_map(|(entry, ground)| Step::Delist(entry, ground)),
         2 => (any.clone(), any.clone()).prop_map(|(entry, into)| Step::Merge(entry, into)),
         3 => (any.clone(), 0..4_usize).prop_map(|(entry, when)| Step::Attach(entry, when)),
@@ -56,8 +63,8 @@ struct World {
     held: BTreeMap<EntryId, Vec<String>>,
     /// The deltas as they last appeared.
     deltas: Vec<String>,
-    /// Whether an entry was annulled since then.
-    has_annulled: bool,
+    /// Whether a text was erased since then, by an annulment or by a motion.
+    has_erased: bool,
 }
 
 const DAY_SECONDS: i64 = 24 * 3600;
@@ -65,12 +72,12 @@ const DAY_SECONDS: i64 = 24 * 3600;
 impl World {
     fn new() -> Self {
         Self {
-            coalition: Coalition::new(),
+            coalition: crate::fourth_rules::coalition(),
             listed: Vec::new(),
             measures: Vec::new(),
             held: BTreeMap::new(),
             deltas: Vec::new(),
-            has_annulled: false,
+            has_erased: false,
         }
     }
 
@@ -91,8 +98,19 @@ impl World {
             Step::Delist(entry, ground) => {
                 let Some(entry) = of(*entry, &self.listed) else { return };
                 self.coalition.delist(&entry, Ground::ALL[ground % Ground::ALL.len()]);
-                self.has_annulled |= self.coalition.history.state.is_annulled(&entry);
+                self.has_erased |= self.coalition.history.state.is_annulled(&entry);
                 self.listed.retain(|listed| *listed != entry);
+            }
+            Step::Annul(choice) => {
+                let annul = |entry: &EntryId| Motion::Delist { entry: entry.clone(), ground: Ground::CourtAnnulment };
+                self.erase_by_one_of(self.entries().iter().map(annul).collect(), *choice);
+            }
+            Step::Erase(choice) => {
+                let mut motions = Vec::new();
+                for entry in self.entries() {
+                    motions.extend((1..=3).map(|count| Motion::EraseTexts { entry: entry.clone(), count }));
+                }
+                self.erase_by_one_of(motions, *choice);
             }
             Step::Merge(entry, into) => {
                 let (Some(entry), Some(into)) = (of(*entry, &self.listed), of(*into, &self.listed)) else { return };
@@ -113,7 +131,10 @@ impl World {
                     1 => measure.until = Some(soon),
                     _ => {}
                 });
-                self.measures.push((entry, id));
+                // `Say::End` has a fixed day, on which a measure must have begun.
+                if *when != 0 {
+                    self.measures.push((entry, id));
+                }
             }
             Step::Review(entry) => {
                 let Some(entry) = of(*entry, &self.listed) else { return };
@@ -121,6 +142,23 @@ impl World {
             }
             Step::End(_) => {}
         }
+    }
+
+    /// Former ones, too.
+    fn entries(&self) -> Vec<EntryId> {
+        self.coalition.history.state.entries_after(None).map(|entry| entry.id.clone()).collect()
+    }
+
+    /// The members adopt one of these motions, if the rules allow any.
+    fn erase_by_one_of(&mut self, mut motions: Vec<Motion>, choice: usize) {
+        let history = &mut self.coalition.history;
+        motions.retain(|motion| history.state.enactable(motion).is_ok());
+        if motions.is_empty() {
+            return;
+        }
+        history.decide(member("DE"), motions.swap_remove(choice % motions.len()));
+        self.listed.retain(|entry| !history.state.is_annulled(entry));
+        self.has_erased = true;
     }
 
     /// Publishes the same positions twice: incrementally, and from scratch with another node's export, which has other
@@ -142,10 +180,10 @@ impl World {
         let index = self.coalition.publish(dir);
         assert_eq!(self.coalition.problem(dir), None);
         assert_eq!(replayed(dir, &index), full(dir));
-        let has_annulled = std::mem::take(&mut self.has_annulled);
+        let has_erased = std::mem::take(&mut self.has_erased);
         for (at, before) in self.deltas.clone().iter().enumerate() {
             let now = fs::read_to_string(dir.join(&index.deltas[at].name)).unwrap();
-            assert!(has_annulled || now == *before, "{now}{before}");
+            assert!(has_erased || now == *before, "{now}{before}");
             let named = now.lines().filter(|line| !line.contains("\"DEL\"")).flat_map(|line| line.split('"'));
             assert!(
                 named.filter_map(|word| word.parse().ok()).all(|id| !self.coalition.history.state.is_annulled(&id)),
@@ -155,7 +193,7 @@ impl World {
         }
         if index.deltas.len() > self.deltas.len() {
             let newest = fs::read_to_string(dir.join(&index.deltas[self.deltas.len()].name)).unwrap();
-            assert!(apply(&newest, &mut self.held) == 0 || has_annulled, "only an annulment repeats entries: {newest}");
+            assert!(apply(&newest, &mut self.held) == 0 || has_erased, "only an erasure repeats entries: {newest}");
             self.deltas.push(newest);
         }
         let held: String = self.held.values().flatten().map(|line| format!("{line}\n")).collect();
@@ -175,6 +213,11 @@ fn somebody(number: usize) -> Value {
         json!({ "relation": "feeds", "name": format!("CW-2026-000{}", 1 + number % 4) }),
     ];
     part["subject"]["links"] = links[..number % 3].into();
+    if number % 4 == 1 {
+        part["incidents"][0]["roles"] = json!(["ordered"]);
+        part["events"] = json!([{ "kind": "death", "date": "2025" }, { "kind": "warrant", "date": "2023-11-14" }]);
+        part["language"] = "en".into();
+    }
     part
 }
 
@@ -231,19 +274,43 @@ proptest! {
     }
 }
 
+/// Runs the steps. The manual's verifier must accept the folder at the end, and before that the last agreed position
+/// with the entries that were annulled since withheld.
+fn verify_independently(steps: &[Step]) {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut world = World::new();
+    let mut agreed = world.coalition.clone();
+    for (number, step) in steps.iter().enumerate() {
+        world.step(number, step, &dir);
+        if matches!(step, Step::Publish) {
+            agreed = world.coalition.clone();
+        }
+    }
+    let history = &world.coalition.history;
+    let export = history.export_agreed_at(&agreed.history, Depth::Public, &history.federation.voters());
+    if export.annulments.is_some() {
+        publish(&dir, &Proven::new(&export.to_bytes(), &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
+        assert_accepted(&world.coalition, &dir);
+    }
+    world.publish(&dir);
+    assert_accepted(&world.coalition, &dir);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_manuals_verifier_accepts_an_erasure_whose_entry_was_annulled_later() {
+    use Step::{Amend, Annul, Erase, List, Publish};
+    // The second entry has a link, so an erasure repeats it in the delta.
+    verify_independently(&[List, List, Amend(0), Publish, Erase(0), Publish, Annul(0)]);
+}
+
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(with_tries(160))]
 
     #[test]
     #[ignore = "needs Python"]
-    fn applying_the_deltas_gives_the_list(steps in prop::collection::vec(step(), 1..40)) {
-        let home = tempfile::tempdir().unwrap();
-        let dir = home.path().join("list");
-        let mut world = World::new();
-        for (number, step) in steps.iter().enumerate() {
-            world.step(number, step, &dir);
-        }
-        world.publish(&dir);
-        crate::independent::assert_accepted(&world.coalition, &dir);
+    fn the_deltas_give_the_list_and_the_manuals_verifier_accepts_them(steps in prop::collection::vec(step(), 1..50)) {
+        verify_independently(&steps);
     }
 }

@@ -135,12 +135,14 @@ pub fn person(name: &str) -> Value {
 pub fn replayed(dir: &Path, index: &Index) -> String {
     let mut held = BTreeMap::new();
     for delta in &index.deltas {
+        let before = held.len() as u64;
         apply(&fs::read_to_string(dir.join(&delta.name)).unwrap(), &mut held);
+        assert!(held.len() as u64 + delta.deleted >= before + delta.added, "{} adds what was there", delta.name);
     }
     held.into_values().flatten().map(|line| line + "\n").collect()
 }
 
-/// Applies a delta to the lines in `held`. Returns how many entries it repeats without a change.
+/// Applies a delta to the lines in `held`. Returns how many entries it adds again, or repeats without a change.
 pub fn apply(delta: &str, held: &mut BTreeMap<EntryId, Vec<String>>) -> usize {
     let mut repeated = 0;
     for line in delta.lines() {
@@ -148,7 +150,7 @@ pub fn apply(delta: &str, held: &mut BTreeMap<EntryId, Vec<String>>) -> usize {
         let id: EntryId = line["entity"]["id"].as_str().unwrap().parse().unwrap();
         match line["op"].as_str().unwrap() {
             "DEL" => drop(held.remove(&id)),
-            "ADD" => assert!(held.insert(id, lines(&line)).is_none(), "{line} was there"),
+            "ADD" => repeated += usize::from(held.insert(id, lines(&line)).is_some()),
             "MOD" => repeated += usize::from(held.insert(id, lines(&line)).unwrap() == lines(&line)),
             other => panic!("{other}"),
         }

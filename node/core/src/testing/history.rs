@@ -179,7 +179,7 @@ impl History {
             format: ListExport::FORMAT.into(),
             federation: genesis.federation(),
             checkpoint: self.note(genesis.public_log_origin(), self.state.public_log(), cosigners),
-            publications: (0..self.state.public_log().size()).map(|leaf| self.publication(leaf)).collect(),
+            publications: (0..self.state.public_log().size()).map(|leaf| self.publication(leaf, &self.state)).collect(),
             annulments: None,
             commands,
         }
@@ -188,8 +188,8 @@ impl History {
     /// An export of the list when its nodes last agreed at an `earlier` point of this history. For members it is that of an invitation.
     pub fn export_agreed_at(&self, earlier: &Self, depth: Depth, cosigners: &[MemberId]) -> ListExport {
         let (mut export, agreed) = (earlier.export(depth, cosigners), earlier.state.public_log().size());
-        export.publications = (0..agreed).map(|leaf| self.publication(leaf)).collect();
-        let without_text = |leaf| ExportedPublication { text: None, ..self.publication(leaf) };
+        export.publications = (0..agreed).map(|leaf| self.publication(leaf, &earlier.state)).collect();
+        let without_text = |leaf| ExportedPublication { text: None, ..self.publication(leaf, &earlier.state) };
         let (leaves, log) = (annulling_leaves(&self.state, agreed), self.state.public_log());
         export.annulments = (!leaves.is_empty()).then(|| ExportedAnnulments {
             checkpoint: earlier.note(self.federation.genesis.public_log_origin(), log, cosigners),
@@ -228,7 +228,8 @@ impl History {
         export.checkpoint = self.federation.cosigned(checkpoint, cosigners);
     }
 
-    fn publication(&self, leaf: u64) -> ExportedPublication {
+    /// As on a node, an annulment erases texts at once, and a motion only once it is agreed.
+    fn publication(&self, leaf: u64, agreed: &ListState) -> ExportedPublication {
         let bytes = self.state.publication(leaf).expect("the leaf");
         let evidence = self.state.evidence(leaf).expect("what the leaf stands on");
         let commands = evidence.commands.iter().map(|(command, hash)| {
@@ -245,7 +246,7 @@ impl History {
         let describes = publication.event.has_text_of_subject();
         let text = text.filter(|_| !(describes && publication.event.entry().is_some_and(annulled)));
         let texts =
-            publication.event.entry().filter(|_| describes).map(|id| self.state.entry_texts(id)).unwrap_or_default();
+            publication.event.entry().filter(|_| describes).map(|id| agreed.entry_texts(id)).unwrap_or_default();
         let erased = texts.digests.split_at(texts.erased).0;
         let text = text.filter(|it| !erased.contains(&crate::list::public_part_digest(it.salt, it.text.as_bytes())));
         ExportedPublication {
