@@ -17,14 +17,13 @@ use crate::{
     member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
-const FIRST_STEPS: &str = r"First steps:
-  comity pki init --member FR --endpoint node.fr.example:7101
-  comity pki issue --member FR --role operator --name desk-7
-  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \
-      --key pki/fr/operator-desk-7.key --genesis genesis.json
-  comity context check
-  comity proposal draft --example > case.yaml
-  comity proposal draft -f case.yaml";
+const FIRST_STEPS: &str = "First steps:
+  To try it, with four invented ministries on this machine:
+    comity demo
+  To screen a name against an official list that you have downloaded, without a node:
+    comity screen --name 'Oskar Dravenne' --list un-xml:consolidated.xml
+  To set up your member's node, as root on a server with the Debian package:
+    comity-node setup";
 const EXIT_CODES: &str = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated,
 5 permission denied, 6 conflict, 7 no quorum, 8 verification failed, 9 different,
 10 a screening has a hit, 11 a strict screening left something out";
