@@ -22,7 +22,7 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction};
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
@@ -40,9 +40,12 @@ use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
 use crate::cursor::Tokens;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::inquiries::Inquiries;
 use crate::members::Members;
+use crate::onward::OnwardReleases;
 use crate::pins::{self, PinnedKeys};
 use crate::policies::Policies;
 use crate::recalls::Recalls;
@@ -78,6 +81,9 @@ pub struct Rooms {
     pub(crate) pins: PinnedKeys,
     pub(crate) agreed_list: AgreedList,
     pub(crate) records: Records,
+    pub(crate) inquiries: Inquiries,
+    pub(crate) onward: OnwardReleases,
+    pub(crate) dossiers: Dossiers,
     pub(crate) ballots: Ballots,
     pub(crate) recalls: Recalls,
 }
@@ -270,6 +276,27 @@ impl Approvals {
         self.view_after_change(withdrawn, false).await
     }
 
+    pub(crate) async fn carry_out_on_records(
+        &self,
+        action: &RecordAction,
+        author: &SpiffeId,
+    ) -> Result<Outcome, AppError> {
+        self.records.note_shared_again(author, action).await?;
+        match action {
+            RecordAction::Share { records, parties, until } => self.records.share(records, parties, *until).await,
+            RecordAction::Grant { grant, id, version, grant_version, salts } => {
+                self.onward.grant(author, grant, (*id, *version, *grant_version), *salts).await
+            }
+            RecordAction::Reply(planned) => self.inquiries.reply(author, planned).await,
+            RecordAction::Dossier(selection) => {
+                self.dossiers.exhibit_rows(author, selection).await.map(|_| Outcome::DossierApproved)
+            }
+            RecordAction::Custody { record, event, parties, version, salts } => {
+                self.records.hand_over(author, (*record, *version), event, parties, *salts).await
+            }
+        }
+    }
+
     async fn carry_out(
         &self,
         view: &ApprovalView,
@@ -279,7 +306,7 @@ impl Approvals {
         let author = &view.approval.author;
         match &view.action {
             Action::Command(action) => self.ballots.carry_out(action, people).await,
-            Action::Record(action) => self.records.carry_out(action, author).await,
+            Action::Record(action) => self.carry_out_on_records(action, author).await,
             Action::Recall(action) => self.recalls.carry_out(action, author, approver).await,
             Action::Policy(action) => {
                 let applied = self.policies.carry_out(action, author, approver).await?;

@@ -48,6 +48,7 @@ use crate::agreed_list::AgreedList;
 use crate::ballots::duplicates::LastComparison;
 use crate::ballots::order::TablingOrder;
 use crate::boxed::boxed;
+use crate::delistings::Delistings;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::records::{Records, short};
@@ -66,6 +67,7 @@ pub struct Fields {
     access_log: AccessLog,
     agreed_list: AgreedList,
     records: Records,
+    delistings: Delistings,
     order: TablingOrder,
     last_comparison: LastComparison,
     pace: std::sync::Mutex<pace::Pace>,
@@ -106,6 +108,7 @@ impl Ballots {
         access_log: AccessLog,
         agreed_list: AgreedList,
         records: Records,
+        delistings: Delistings,
     ) -> Self {
         Self(KnownSync::new(Fields {
             members,
@@ -114,6 +117,7 @@ impl Ballots {
             access_log,
             agreed_list,
             records,
+            delistings,
             order: TablingOrder::default(),
             last_comparison: LastComparison::default(),
             pace: std::sync::Mutex::default(),

@@ -136,7 +136,8 @@ impl Node {
         let compared = tokio::task::spawn_blocking(move || {
             Vec::from_iter(std::iter::from_fn(|| receiver.blocking_recv()).filter_map(|it| it.compare(&mut search)))
         });
-        let mut searched = Vec::from(self.records.send_texts(person, &candidates).await?);
+        let petitioners = self.delistings.petitioners().await?;
+        let mut searched = Vec::from(self.records.send_texts(person, petitioners, &candidates).await?);
         if self.agreed_list.ensure_holds_list().is_ok() {
             searched.extend(self.send_texts_of_list(&candidates).await?);
         }

@@ -24,10 +24,14 @@ use crate::approvals::{Approvals, Rooms};
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::confirmation::Confirmation;
+use crate::delistings::Delistings;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::exchange::{Exchange, ExchangeSettings};
+use crate::inquiries::Inquiries;
 use crate::members::{Keys, Members};
 use crate::official_lists::OfficialLists;
+use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
@@ -95,6 +99,14 @@ pub struct Node {
     pub agreed_list: AgreedList,
     /// This member's records, and copies of partners'.
     pub records: Records,
+    /// Requests for delisting, and their refusals.
+    pub delistings: Delistings,
+    /// Requests for assistance, and the replies to them.
+    pub inquiries: Inquiries,
+    /// Requests for onward release, and their grants.
+    pub onward: OnwardReleases,
+    /// Evidence for prosecutors and courts, and what has changed since it was given.
+    pub dossiers: Dossiers,
     /// Ballots, and this member's commands.
     pub ballots: Ballots,
     /// Recalls by this member and by partners.
@@ -146,6 +158,18 @@ impl Node {
         let cosigner = KnownSync::new(parts.cosigner);
         let agreed_list = AgreedList::new(members.clone(), consensus.clone(), cosigner, readers);
         let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
+        let delistings =
+            Delistings::new(members.clone(), store.clone(), consensus.clone(), policies.clone(), records.clone());
+        let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), records.clone());
+        let onward = OnwardReleases::new(members.clone(), store.clone(), policies.clone(), records.clone());
+        let dossiers = Dossiers::new(
+            members.clone(),
+            store.clone(),
+            consensus.clone(),
+            agreed_list.clone(),
+            policies.clone(),
+            records.clone(),
+        );
         let ballots = Ballots::new(
             members.clone(),
             store.clone(),
@@ -153,9 +177,17 @@ impl Node {
             access_log.clone(),
             agreed_list.clone(),
             records.clone(),
+            delistings.clone(),
         );
-        let recalls =
-            Recalls::new(members.clone(), store.clone(), access_log.clone(), records.clone(), parts.backup_days);
+        let recalls = Recalls::new(
+            members.clone(),
+            store.clone(),
+            consensus.clone(),
+            access_log.clone(),
+            records.clone(),
+            dossiers.clone(),
+            parts.backup_days,
+        );
         let exchange = Exchange::new(
             members.clone(),
             (store.clone(), consensus.clone()),
@@ -176,6 +208,9 @@ impl Node {
                 pins: pins.clone(),
                 agreed_list: agreed_list.clone(),
                 records: records.clone(),
+                inquiries: inquiries.clone(),
+                onward: onward.clone(),
+                dossiers: dossiers.clone(),
                 ballots: ballots.clone(),
                 recalls: recalls.clone(),
             },
@@ -198,6 +233,10 @@ impl Node {
             policies: policies.clone(),
             pins: pins.clone(),
             records: records.clone(),
+            delistings: delistings.clone(),
+            inquiries: inquiries.clone(),
+            onward: onward.clone(),
+            dossiers: dossiers.clone(),
             ballots: ballots.clone(),
             recalls: recalls.clone(),
             approvals: approvals.clone(),
@@ -213,6 +252,10 @@ impl Node {
             pins,
             agreed_list,
             records,
+            delistings,
+            inquiries,
+            onward,
+            dossiers,
             ballots,
             recalls,
             exchange,

@@ -4,7 +4,9 @@ mod answering;
 pub(crate) mod erasure;
 mod holds;
 mod lost;
+pub(crate) mod uses;
 
+use comity_consensus::Consensus;
 use comity_core::access::Touched;
 use comity_core::action::RecallAction;
 use comity_core::canonical::Hex32;
@@ -25,6 +27,7 @@ use tokio::sync::watch;
 use crate::access_log::AccessLog;
 use crate::action::Asked;
 use crate::boxed::boxed;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
@@ -49,8 +52,10 @@ room! {
 pub struct Fields {
     members: Members,
     store: NationalStore,
+    consensus: Consensus,
     access_log: AccessLog,
     records: Records,
+    dossiers: Dossiers,
     /// Changes when a recall was made.
     recalled: watch::Sender<u64>,
     /// Changes when there is a new answer for an originator.
@@ -85,15 +90,19 @@ impl Recalls {
     pub(crate) fn new(
         members: Members,
         store: NationalStore,
+        consensus: Consensus,
         access_log: AccessLog,
         records: Records,
+        dossiers: Dossiers,
         backup_days: u32,
     ) -> Self {
         Self(KnownSync::new(Fields {
             members,
             store,
+            consensus,
             access_log,
             records,
+            dossiers,
             recalled: watch::Sender::new(0),
             answered: watch::Sender::new(0),
             backup_days,
@@ -118,7 +127,7 @@ impl Recalls {
             ensure_not_taken_back(&row)?;
         }
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
-        let dossiers = self.records.addressees_of(record).await?;
+        let dossiers = self.dossiers.addressees_of(record).await?;
         if parties.is_empty() && dossiers.is_empty() {
             return Err(RecallError::NobodyHasIt { record }.into());
         }
@@ -174,7 +183,7 @@ impl Recalls {
         if !self.may_see_made(person, &found).await? {
             return Err(AppError::NotFound("recall"));
         }
-        Ok(RecallView { dossiers: self.records.addressees_of(found.record).await?, ..self.view_of(found) })
+        Ok(RecallView { dossiers: self.dossiers.addressees_of(found.record).await?, ..self.view_of(found) })
     }
 
     /// Recalls of this member that a person may see, newest first, continuing after `after`.
@@ -201,7 +210,7 @@ impl Recalls {
             }
         }
         let mut addressees =
-            self.records.addressees(&views.iter().map(|view| view.recall.record).collect::<Vec<_>>()).await?;
+            self.dossiers.addressees(&views.iter().map(|view| view.recall.record).collect::<Vec<_>>()).await?;
         views
             .iter_mut()
             .for_each(|view| view.dossiers.extend(addressees.remove(&view.recall.record).unwrap_or_default()));

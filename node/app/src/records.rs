@@ -1,4 +1,4 @@
-//! Records: drafting, revising, showing, withdrawing; asking to share.
+//! Records: drafting, reading, sharing, and who is cleared for them.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -10,37 +10,27 @@ mod cautions;
 mod clearances;
 mod conditions;
 pub(crate) mod custody;
-pub(crate) mod delistings;
-pub(crate) mod dossier_export;
-pub(crate) mod dossier_omissions;
-pub(crate) mod dossier_selection;
-pub(crate) mod dossiers_given;
 mod draft_pages;
 pub(crate) mod draft_writes;
 mod dropped_links;
-mod early_links;
+pub(crate) mod early_links;
 pub(crate) mod former_entries;
-pub(crate) mod inquiries;
-mod inquiry_replies;
 mod links;
 pub(crate) mod notes;
-pub(crate) mod onward;
 mod opinions;
 pub(crate) mod questions;
-mod related;
+pub(crate) mod related;
 mod replaced_terms;
 mod sets;
 pub(crate) mod sharing;
 mod texts;
 pub(crate) mod titles;
-pub(crate) mod uses;
 pub(crate) mod view;
 
 use comity_consensus::Consensus;
-use comity_core::action::{CommandAction, RecordAction};
+use comity_core::action::CommandAction;
 use comity_core::document::{Document, check_answer};
 use comity_core::list::{BallotId, BallotState};
-use comity_core::outcome::Outcome;
 use comity_core::proposal::SubjectEvent;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
@@ -62,7 +52,7 @@ use crate::repeated::{Created, create_once};
 use crate::room::room;
 
 /// How many rows are read from the store in one step for a page.
-const ROWS_PER_PAGE: usize = 200;
+pub(crate) const ROWS_PER_PAGE: usize = 200;
 
 room! {
     /// This member's records, and copies of partners'.
@@ -394,36 +384,18 @@ impl Records {
     pub(crate) fn ballot_of(&self, record: RecordId) -> Option<BallotId> {
         self.consensus.read(|list| list.ballot_of(record).map(|ballot| ballot.id))
     }
-
-    /// Carries out an approved action.
-    pub(crate) async fn carry_out(&self, action: &RecordAction, author: &SpiffeId) -> Result<Outcome, AppError> {
-        self.note_shared_again(author, action).await?;
-        match action {
-            RecordAction::Share { records, parties, until } => self.share(records, parties, *until).await,
-            RecordAction::Grant { grant, id, version, grant_version, salts } => {
-                self.grant(author, grant, (*id, *version, *grant_version), *salts).await
-            }
-            RecordAction::Reply(planned) => self.reply(author, planned).await,
-            RecordAction::Dossier(selection) => {
-                self.exhibit_rows(author, selection).await.map(|_| Outcome::DossierApproved)
-            }
-            RecordAction::Custody { record, event, parties, version, salts } => {
-                self.hand_over(author, (*record, *version), event, parties, *salts).await
-            }
-        }
-    }
 }
 
 /// Where a page begins.
 #[derive(Debug, Clone, Copy)]
-struct Position {
+pub(crate) struct Position {
     received: bool,
     below: Option<u64>,
 }
 
 impl Position {
-    const OWN: Self = Self { received: false, below: None };
-    const RECEIVED: Self = Self { received: true, below: None };
+    pub(crate) const OWN: Self = Self { received: false, below: None };
+    pub(crate) const RECEIVED: Self = Self { received: true, below: None };
     /// Marks a position among received copies. Real positions are far smaller.
     const RECEIVED_BIT: u64 = 1 << 62;
 

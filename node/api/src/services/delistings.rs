@@ -41,7 +41,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         };
         scope.touch(Touched::resource(new.entry.to_string()));
         let register = move |node: Arc<Node>, author: SpiffeId| async move {
-            let said = node.records.register_delisting(&author, new).await;
+            let said = node.delistings.register_delisting(&author, new).await;
             answer_with_ids(&node, said.map_err(status::of)?).await
         };
         let answer = call.answer_once(register).await?;
@@ -57,7 +57,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let request = request.into_inner();
         let (id, because) = (record_id("id", &request.id, &scope)?, request.because);
         let refuse = move |node: Arc<Node>, author: SpiffeId| async move {
-            let said = node.records.refuse_delisting(&author, id, because).await;
+            let said = node.delistings.refuse_delisting(&author, id, because).await;
             answer_with_ids(&node, said.map_err(status::of)?).await
         };
         let answer = call.answer_once(refuse).await?;
@@ -70,7 +70,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
     ) -> Result<Response<v1::ListDelistingRequestsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::ListDelistingRequestsRequest { page_size, page_token } = request.into_inner();
-        let found = self.node.records.delisting_requests(&caller.peer.id).await.map_err(status::of)?;
+        let found = self.node.delistings.delisting_requests(&caller.peer.id).await.map_err(status::of)?;
         let place = |view: &comity_app::DelistingView| (view.request.due.to_string(), view.id);
         let (found, next_page_token) = page(found, (page_size, &page_token), place)?;
         scope.touch_all(found.iter().map(|view| Touched::record(view.id, None)));

@@ -69,7 +69,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
             leave_out: leave_out.collect::<Result<_, _>>()?,
         };
         scope.touch(Touched::resource(new.entry.to_string()));
-        let asked = call.ask_once(self.node.records.ask_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
+        let asked = call.ask_once(self.node.dossiers.ask_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| Touched::record(id, None)));
         Ok(Response::new(convert::approval(asked, true, now())))
@@ -83,7 +83,8 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let (person, request) = (&caller.peer.id, request.into_inner());
         convert::limit("page_size", request.page_size, paging::PAGE_MAX, paging::PAGE_MAX)?;
         let (found, selection) = self.approval(person, &request.approval, &scope).await?;
-        let all = self.node.records.dossier_omissions(person, &found.approval, &selection).await.map_err(status::of)?;
+        let all =
+            self.node.dossiers.dossier_omissions(person, &found.approval, &selection).await.map_err(status::of)?;
         let named = BTreeSet::from_iter(selection.records());
         let asked = (paging::limited(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (named.contains(&it.id), it.id))?;
@@ -107,7 +108,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let request = request.into_inner();
         let only: Option<EntryId> = parse_optional("entry", &request.entry)?;
         let is_wanted = |_: &str, entry: &EntryId| only.as_ref().is_none_or(|only| only == entry);
-        let all = self.node.records.dossiers(&caller.peer.id, &is_wanted).await.map_err(status::of)?;
+        let all = self.node.dossiers.dossiers(&caller.peer.id, &is_wanted).await.map_err(status::of)?;
         let asked = (paging::limited(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (it.requested, it.approval.clone()))?;
         scope.touch_all(page.iter().map(|it| Touched::resource(&it.approval)));
@@ -141,7 +142,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         );
         let files = self
             .node
-            .records
+            .dossiers
             .export_dossier(person, &found.approval, &selection, &enclosures)
             .await
             .map_err(status::of)?;

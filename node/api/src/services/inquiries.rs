@@ -26,7 +26,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let (caller, scope) = context(&request)?;
         let v1::ListInquiriesRequest { page_size, page_token, id } = request.into_inner();
         let id = (!id.is_empty()).then(|| record_id("id", &id, &scope)).transpose()?;
-        let mut found = self.node.records.inquiries(&caller.peer.id).await.map_err(status::of)?;
+        let mut found = self.node.inquiries.inquiries(&caller.peer.id).await.map_err(status::of)?;
         found.retain(|view| id.is_none_or(|id| view.record.id() == id));
         let place = |view: &InquiryView| (view.due, view.record.id());
         let (found, next_page_token) = page(found, (limited(page_size), &page_token), place)?;
@@ -46,7 +46,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let (caller, scope) = context(&request)?;
         let v1::ListFittingRecordsRequest { id, page_size, page_token } = request.into_inner();
         convert::page_size(page_size)?;
-        let found = self.node.records.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
+        let found = self.node.inquiries.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
         let (found, next_page_token) =
             page(found.map_err(status::of)?, (limited(page_size), &page_token), RecordView::id)?;
         scope.touch_all(found.iter().map(seen));
@@ -67,7 +67,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
             let problem = if request.decline { FieldProblem::NotAllowed } else { FieldProblem::Required };
             return Err(status::field("records", problem.explained("an answer has records, and a decline has none")));
         }
-        let asked = call.ask_once(self.node.records.ask_reply(&caller.peer.id, inquiry, records)).await;
+        let asked = call.ask_once(self.node.inquiries.ask_reply(&caller.peer.id, inquiry, records)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))

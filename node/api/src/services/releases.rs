@@ -31,7 +31,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         let purpose =
             Purpose::from_text(&request.purpose).with_use(parse_optional("intended_use", &request.intended_use)?);
         let until = convert::from_time("until", request.until)?;
-        let asked = call.ask_once(self.node.records.ask_request(&caller.peer.id, record, to, purpose, until)).await;
+        let asked = call.ask_once(self.node.onward.ask_request(&caller.peer.id, record, to, purpose, until)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch(Touched::resource(&asked.approval.resource));
@@ -53,7 +53,7 @@ impl v1::release_service_server::ReleaseService for Releases {
             until: convert::from_time("until", request.until)?,
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
-        let asked = call.ask_once(self.node.records.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
+        let asked = call.ask_once(self.node.onward.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(asked.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
@@ -68,7 +68,7 @@ impl v1::release_service_server::ReleaseService for Releases {
     ) -> Result<Response<v1::ListReleasesResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::ListReleasesRequest { page_size, page_token } = request.into_inner();
-        let found = self.node.records.onward_releases(&caller.peer.id).await.map_err(status::of)?;
+        let found = self.node.onward.onward_releases(&caller.peer.id).await.map_err(status::of)?;
         let (found, next_page_token) = page(found, (page_size, &page_token), |view| view.place)?;
         let ids = found.iter().filter_map(|view| view.request.or(view.grant));
         scope.touch_all(ids.map(|id| Touched::record(id, None)));

@@ -17,9 +17,9 @@ use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::share_of;
+use crate::recalls::uses::UsesFor;
 use crate::records::custody::is_shared_beyond;
 use crate::records::ensure_not_taken_back;
-use crate::records::uses::UsesFor;
 use crate::records::view::RecordView;
 
 /// How many documents are on one page of an approval.
@@ -135,7 +135,7 @@ impl Approvals {
             if shown.closed.is_some() && shown.approval.state != ApprovalState::Done {
                 details.parties.clear();
             } else {
-                details.dossiers = self.records.addressees_of(recall.about).await?;
+                details.dossiers = self.dossiers.addressees_of(recall.about).await?;
             }
         }
         if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
@@ -189,7 +189,7 @@ impl Approvals {
             Action::Policy(action) => self.policies.changed_since(action).await?,
             Action::Pins(pins) if self.pins.is_outdated(pins) => vec![action.resource()],
             Action::Record(RecordAction::Dossier(it))
-                if self.records.ensure_dossier_is_possible(&it.entry).is_err() =>
+                if self.dossiers.ensure_dossier_is_possible(&it.entry).is_err() =>
             {
                 vec![it.entry.to_string()]
             }

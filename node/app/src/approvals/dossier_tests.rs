@@ -43,7 +43,7 @@ async fn ask_adding(node: &TestNode, entry: &EntryId, add: &[RecordId]) -> Resul
         add: add.iter().copied().collect(),
         leave_out: [].into(),
     };
-    let asked = node.records.ask_dossier(&operator(), new).await.map_err(|error| error.reason())?;
+    let asked = node.dossiers.ask_dossier(&operator(), new).await.map_err(|error| error.reason())?;
     Ok(node.approvals.ask(asked).await.unwrap().approval.id)
 }
 
@@ -64,7 +64,7 @@ pub(super) async fn write(
     let mut enclosures = Enclosures { proof_sha256: Hex32([0; 32]), proof_size, material: [].into() };
     change(&mut enclosures);
     let files = node
-        .records
+        .dossiers
         .export_dossier(&who, &view.approval, selection, &enclosures)
         .await
         .map_err(|error| error.reason())?;
@@ -165,7 +165,7 @@ async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Val
 async fn omitted(node: &TestNode, who: &SpiffeId, id: &str) -> BTreeMap<RecordId, WhyOmitted> {
     let view = node.approvals.approval(who, id).await.unwrap();
     let Action::Record(RecordAction::Dossier(selection)) = &view.action else { panic!("{view:?}") };
-    let found = node.records.dossier_omissions(who, &view.approval, selection).await.unwrap();
+    let found = node.dossiers.dossier_omissions(who, &view.approval, selection).await.unwrap();
     found.into_iter().map(|it| (it.id, it.why)).collect()
 }
 
@@ -211,7 +211,7 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     table(&node, node.draft().await.id, Some(entry.clone())).await;
     write(&node, operator(), &written, |_| ()).await.unwrap();
     let open = async |who: &SpiffeId| {
-        let changes = node.records.dossiers(who, &|_, _| true).await.unwrap().into_iter().flat_map(|it| it.changes);
+        let changes = node.dossiers.dossiers(who, &|_, _| true).await.unwrap().into_iter().flat_map(|it| it.changes);
         changes.filter(|it| it.told.is_none()).map(|it| (it.task, it.change)).unzip::<_, _, Vec<_>, Vec<_>>()
     };
     assert_eq!(open(&senior).await.1, []);
@@ -256,7 +256,7 @@ async fn a_partners_link_to_a_hidden_record_changes_nothing_for_the_reader_of_it
     node.receive(attack, Some(&incident.to_string())).await;
     assert_eq!(receive(json!([entry, attack])).await, before);
     for (reader, changes) in [(operator(), 0), (senior, 1)] {
-        assert_eq!(node.records.dossiers(&reader, &|_, _| true).await.unwrap()[0].changes.len(), changes);
+        assert_eq!(node.dossiers.dossiers(&reader, &|_, _| true).await.unwrap()[0].changes.len(), changes);
     }
 }
 

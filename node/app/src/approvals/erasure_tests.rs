@@ -82,7 +82,7 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
 
     let remains = node.recalls.preview_erasure(&operator(), record).await.unwrap().remains;
     assert!(matches!(&remains[0], Remainder::Dossier { to } if to.authority == "The prosecutor"), "{remains:?}");
-    let dossiers = node.records.dossiers(&operator(), &|_, _| true).await.unwrap();
+    let dossiers = node.dossiers.dossiers(&operator(), &|_, _| true).await.unwrap();
     assert_eq!(dossiers[0].changes[0].change, DossierChange::ExhibitWithdrawn { exhibit: 1, record });
 
     let links = [&dossiers[0].selection.entry];

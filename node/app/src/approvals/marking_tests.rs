@@ -146,7 +146,7 @@ async fn an_onward_release_is_not_refused_under_a_marking_that_was_raised_since(
     node.receive(about, Some(&request.to_string())).await;
     let (decision, purpose) = (GrantDecision::Refused, Some("A source".to_owned()));
     let refusal = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
-    let id = ask(&node, node.records.ask_grant(&operator(), refusal).await).await;
+    let id = ask(&node, node.onward.ask_grant(&operator(), refusal).await).await;
     node.edit(record, &marked(TIGER)).await;
     let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
     assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);

@@ -46,7 +46,9 @@ impl Approvals {
             warnings = self.warnings(&action).await?;
             warnings.cautions = match &action {
                 Action::Command(command) => self.ballots.cautions(reader, command).await?,
-                Action::Record(RecordAction::Dossier(selection)) => self.records.cautions_of_dossier(selection).await?,
+                Action::Record(RecordAction::Dossier(selection)) => {
+                    self.dossiers.cautions_of_dossier(selection).await?
+                }
                 Action::Record(action) => self.records.cautions_of_share(reader, action).await?,
                 _ => Vec::new(),
             };

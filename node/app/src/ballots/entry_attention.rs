@@ -11,8 +11,8 @@ use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
 use crate::ballots::set_items::{SetItem, entry_of};
+use crate::delistings::DelistingState;
 use crate::error::AppError;
-use crate::records::delistings::DelistingState;
 
 /// The kinds of the open gaps that a review of each entry should consider.
 pub type GapsOfEntries = BTreeMap<EntryId, BTreeSet<GapKind>>;
@@ -32,7 +32,7 @@ impl Ballots {
         if reviews.is_empty() {
             return Ok(BTreeMap::new());
         }
-        let requests = self.records.delisting_requests(reader).await?.into_iter();
+        let requests = self.delistings.delisting_requests(reader).await?.into_iter();
         let requests = requests.filter(|it| !matches!(it.state, DelistingState::Refused(_)));
         let requested = BTreeSet::from_iter(requests.map(|it| it.request.entry));
         let naming = self.naming_annulled(false).await?;

@@ -16,8 +16,8 @@ use comity_store::records::StoredRecord;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
-use crate::records::uses::UsesFor;
 
 const REASON_MAX_CHARS: usize = 1_000;
 /// The most other records that a preview names.
@@ -51,7 +51,7 @@ impl Recalls {
         }
         let own = self.records.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
         let (mut remains, mut marking) = (self.remains(id).await?, own.marking);
-        for other in self.records.referring_to(person, id).await?.iter().take(RECORDS_MAX) {
+        for other in self.referring_to(person, id).await?.iter().take(RECORDS_MAX) {
             remains.push(Remainder::Record { record: other.id() });
             marking = marking.combine(other.marking());
         }
@@ -111,7 +111,7 @@ impl Recalls {
         }
         let (record, eraser) = (erasure.record, self.store.eraser());
         let mut remains = self.remains(record).await?;
-        eraser.erase(self.records.with_ballots(record), erasure.version, comity_system::now()).await?;
+        eraser.erase(self.with_ballots(record), erasure.version, comity_system::now()).await?;
         // The node goes on trying, and warns its administrator.
         remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
         Ok(Outcome::Erased { record, remains })
@@ -123,9 +123,9 @@ impl Recalls {
         overruled: &BTreeSet<MemberId>,
         whom: UsesFor<'_>,
     ) -> Result<Vec<ErasureObstacle>, AppError> {
-        let mut obstacles = self.records.uses(row, whom).await?;
+        let mut obstacles = self.uses(row, whom).await?;
         let receivers = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
-        if row.recalled.is_none() && !(receivers.is_empty() && self.records.addressees_of(row.id).await?.is_empty()) {
+        if row.recalled.is_none() && !(receivers.is_empty() && self.dossiers.addressees_of(row.id).await?.is_empty()) {
             obstacles.push(ErasureObstacle::NotRecalled);
         }
         let silent = self.parties_of(row.id).await?.into_iter().filter(|it| it.answer.is_none()).map(|it| it.party);
@@ -153,10 +153,10 @@ impl Recalls {
                 None => remains.push(Remainder::Unanswered { party }),
             }
         }
-        remains.extend(self.records.addressees_of(id).await?.into_iter().map(|to| Remainder::Dossier { to }));
+        remains.extend(self.dossiers.addressees_of(id).await?.into_iter().map(|to| Remainder::Dossier { to }));
         remains.extend((days > 0).then_some(Remainder::PartnersBackups { days }));
-        remains.extend(self.records.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
-        remains.extend((!self.records.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
+        remains.extend(self.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
+        remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));
         remains.extend((self.backup_days > 0).then_some(Remainder::Backups { days: self.backup_days }));
         remains.extend(self.store.eraser().keeps_deleted_rows().then_some(Remainder::DatabaseServer));
         remains.extend((id.kind() == RecordKind::Proposal).then_some(Remainder::Dismissal));

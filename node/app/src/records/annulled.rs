@@ -38,7 +38,7 @@ impl Records {
     }
 
     /// Ends the limit of an annulment for what an approved action shares. This comes before the share is queued.
-    pub(super) async fn note_shared_again(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
+    pub(crate) async fn note_shared_again(&self, author: &SpiffeId, action: &RecordAction) -> Result<(), AppError> {
         let ((records, parties), mut notes) = (shared_by(action), Vec::new());
         for (record, Delisting { entry, .. }) in self.annulled_among(None, &records).await? {
             let note = |party: &MemberId| (SharedAgain::key(record, *party), SharedAgain { annulled: entry.clone() });

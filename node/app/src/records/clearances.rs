@@ -29,7 +29,7 @@ impl Records {
         self.policies.may_see(person, View::Read, &header, Some(held))
     }
 
-    pub(super) fn may_see_own(&self, person: &SpiffeId, row: &StoredRecord) -> bool {
+    pub(crate) fn may_see_own(&self, person: &SpiffeId, row: &StoredRecord) -> bool {
         self.policies.may_see(person, View::ReadSources, &self.policies.header_of(row), None)
     }
 
@@ -160,7 +160,7 @@ impl Records {
     }
 
     /// INVARIANT: a link to an unknown record is hidden like one to a denied record.
-    pub(super) async fn hidden_among(
+    pub(crate) async fn hidden_among(
         &self,
         person: &SpiffeId,
         links: &[LinkTarget],

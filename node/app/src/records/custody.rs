@@ -48,7 +48,7 @@ impl Records {
     }
 
     /// Adds an approved event to the present version, so that several handovers can wait at once.
-    pub(super) async fn hand_over(
+    pub(crate) async fn hand_over(
         &self,
         author: &SpiffeId,
         (id, version): (RecordId, VersionId),

@@ -40,7 +40,7 @@ impl Records {
     }
 
     /// Those of versions that the person is cleared for. The caller must check that they may see the record as it is.
-    pub(super) async fn dropped_links(&self, person: &SpiffeId) -> Result<Vec<(RecordId, LinkTarget)>, AppError> {
+    pub(crate) async fn dropped_links(&self, person: &SpiffeId) -> Result<Vec<(RecordId, LinkTarget)>, AppError> {
         let mut found = Vec::new();
         for note in self.store.judgements().in_force(DroppedLinks::KIND).await.map_err(InternalError::Store)? {
             let read = note.matter.parse().ok().zip(canonical::from_slice(&note.document).ok());

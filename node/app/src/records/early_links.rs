@@ -5,16 +5,15 @@ use std::collections::BTreeSet;
 use comity_core::approval::Attention;
 use comity_core::calendar::days_after;
 use comity_core::document::{Document, LinkTarget};
-use comity_core::dossier::Selection;
-use comity_core::list::{EntryId, origins};
+use comity_core::list::EntryId;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::Records;
 use crate::records::notes::Note;
-use crate::records::{ROWS_PER_PAGE, Records};
 
 /// The numbers that a record has linked to before they existed. Its key is the record's id.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -52,27 +51,8 @@ impl Records {
         self.add_notes(author, vec![(row.id, EarlyLinks { entries })]).await
     }
 
-    /// The exhibits that had the entry's number before the entry did.
-    pub(crate) async fn cautions_of_dossier(&self, selection: &Selection) -> Result<Vec<Attention>, AppError> {
-        let listed: Vec<(EntryId, Timestamp)> = self.consensus.read(|list| {
-            let entries = origins(list, &selection.entry).0.into_iter();
-            entries.filter_map(|id| list.entry(&id).map(|entry| (id, entry.listed_at))).collect()
-        });
-        let mut found = Vec::new();
-        for step in selection.exhibits.chunks(ROWS_PER_PAGE) {
-            let ids = Vec::from_iter(step.iter().map(|it| it.record));
-            for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
-                for (entry, at) in listed.iter().filter(|(entry, _)| numbers(&row.document).any(|it| it == entry)) {
-                    if self.was_linked_before(&row, entry, *at).await? {
-                        found.push(Attention::LinkedBeforeListing { record: row.id, entry: entry.clone() });
-                    }
-                }
-            }
-        }
-        Ok(found)
-    }
-
-    async fn was_linked_before(
+    /// Whether a record linked to a number before the entry was listed under it.
+    pub(crate) async fn was_linked_before(
         &self,
         row: &StoredRecord,
         entry: &EntryId,
@@ -97,6 +77,6 @@ impl Records {
     }
 }
 
-fn numbers(document: &Document) -> impl Iterator<Item = &EntryId> {
+pub(crate) fn numbers(document: &Document) -> impl Iterator<Item = &EntryId> {
     document.links().iter().filter_map(|link| if let LinkTarget::Entry(entry) = link { Some(entry) } else { None })
 }

@@ -11,28 +11,28 @@ use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 /// INVARIANT: nothing belongs through a record that the person may not know of.
 #[derive(Debug)]
-pub(super) struct Related {
+pub(crate) struct Related {
     about: LinkTarget,
     /// Evidence belongs if it links to one of these.
-    pub(super) targets: BTreeSet<LinkTarget>,
+    pub(crate) targets: BTreeSet<LinkTarget>,
     incidents: BTreeSet<RecordId>,
 }
 
 impl Related {
-    pub(super) fn has(&self, record: &RecordView) -> bool {
+    pub(crate) fn has(&self, record: &RecordView) -> bool {
         record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
             || self.incidents.contains(&record.id())
             || self.has_any(&record.links())
     }
 
-    pub(super) fn has_any(&self, links: &[LinkTarget]) -> bool {
+    pub(crate) fn has_any(&self, links: &[LinkTarget]) -> bool {
         links.iter().any(|link| self.targets.contains(link))
     }
 }
 
 impl Records {
     /// Incidents are found only if `kind` asks for them, because all evidence must be read for that.
-    pub(super) async fn related(
+    pub(crate) async fn related(
         &self,
         person: &SpiffeId,
         about: &LinkTarget,
@@ -64,7 +64,7 @@ impl Records {
     }
 
     /// Own or received records of a base kind that are wanted, and that the person may see.
-    pub(super) async fn all_of(
+    pub(crate) async fn all_of(
         &self,
         person: &SpiffeId,
         kind: RecordKind,

@@ -1,9 +1,10 @@
 //! Sharing records with partners, and what each partner then sees under the policies.
 
 use comity_core::action::{RecordAction, SharedVersion};
-use comity_core::document::Document;
+use comity_core::document::{Document, IntendedUse};
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reached::Reached;
+use comity_core::reason::Reason;
 use comity_core::release::Share;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
 use comity_store::records::{NewShare, StoredRecord, StoredShare};
@@ -44,6 +45,13 @@ impl Records {
         };
         let records = seen.iter().map(|row| SharedVersion { record: row.id, version: row.version }).collect();
         Ok(Asked::new(author, RecordAction::Share { records, parties, until }, summary, version))
+    }
+
+    /// Stores a response to a partner's record, and asks to share it with that partner.
+    pub(crate) async fn create_and_ask_share(&self, author: &SpiffeId, document: Document) -> Result<Asked, AppError> {
+        let about = document.about().ok_or(AppError::NotFound("record"))?;
+        let row = self.store.records().create(self.new_record(author, document)?).await?;
+        self.ask_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
     }
 
     /// What each partner would see if these records were shared. Changes nothing.
@@ -160,7 +168,7 @@ impl Records {
         self.outcome_of_share(&ids, parties, until).await
     }
 
-    pub(super) async fn outcome_of_share(
+    pub(crate) async fn outcome_of_share(
         &self,
         ids: &[RecordId],
         parties: &[MemberId],
@@ -217,6 +225,22 @@ impl Records {
         let missing = || InternalError::Corrupt { what: "record", problem: "one was asked for, and none came".into() };
         Ok(self.own_all(person, vec![row]).await?.pop().ok_or_else(missing)?)
     }
+}
+
+pub(crate) fn ensure_use_allowed(
+    record: RecordId,
+    marking: &Marking,
+    intended_use: Option<IntendedUse>,
+) -> Result<(), AppError> {
+    if intended_use.is_none_or(|it| it.is_allowed_by(marking.handling)) {
+        return Ok(());
+    }
+    let problem = format!(
+        "{record} may never be used in proceedings (marking.handling: never): it can be released as a lead. \
+         Only {} can change the marking",
+        record.originator()
+    );
+    Err(AppError::Precondition { reason: Reason::NeverInProceedings, problem })
 }
 
 pub(super) fn joined(parties: &[MemberId]) -> String {

@@ -7,7 +7,7 @@ use comity_core::{RecordId, RecordKind, Timestamp};
 use crate::action::Asked;
 use crate::approvals::view::Decided;
 use crate::error::AppError;
-use crate::records::onward::NewGrant;
+use crate::onward::NewGrant;
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
 
 #[tokio::test]
@@ -70,7 +70,7 @@ async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) 
 async fn grant_to_ca(node: &TestNode, id: RecordId, intended_use: Option<IntendedUse>) -> Result<Asked, AppError> {
     let (to, purpose) = (Some(member("CA")), Some("a trial".to_owned()));
     let new = NewGrant { about: id, to, purpose, intended_use, until: None, decision: GrantDecision::Granted };
-    node.records.ask_grant(&operator(), new).await
+    node.onward.ask_grant(&operator(), new).await
 }
 
 async fn hand_over(node: &TestNode, id: RecordId, to: &str) -> Option<Asked> {
@@ -99,7 +99,7 @@ async fn a_handover_of_a_shared_reference_waits_for_approval_and_keeps_the_share
     node.approve(second).await;
     // As after a crash between the action and the note that it is done.
     let Action::Record(again) = &first.action else { panic!("{first:?}") };
-    node.records.carry_out(again, &operator()).await.unwrap();
+    node.approvals.carry_out_on_records(again, &operator()).await.unwrap();
 
     assert_eq!(receivers(&node, id).await, ["The service", "A courier", "The court"]);
     let after = node.stored(id).await;

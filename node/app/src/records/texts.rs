@@ -1,5 +1,7 @@
 //! The texts of records and of the notes on them, for a search by name.
 
+use std::collections::BTreeMap;
+
 use comity_core::SpiffeId;
 use comity_core::holdings::{Ended, Place, Searched};
 use comity_store::records::StoredRecord;
@@ -10,9 +12,15 @@ use crate::records::view::{RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 impl Records {
-    /// Sends each own and received record that a person may see.
-    pub(crate) async fn send_texts(&self, person: &SpiffeId, to: &Candidates) -> Result<[Searched; 2], AppError> {
-        let (mut petitioners, mut own, mut received) = (self.petitioners().await?, 0, 0);
+    /// Sends each own and received record that a person may see. `petitioners` are by the ids of their requests.
+    pub(crate) async fn send_texts(
+        &self,
+        person: &SpiffeId,
+        mut petitioners: BTreeMap<String, String>,
+        to: &Candidates,
+    ) -> Result<[Searched; 2], AppError> {
+        let mut own = 0;
+        let mut received = 0;
         for (mut position, count) in [(Position::OWN, &mut own), (Position::RECEIVED, &mut received)] {
             loop {
                 let rows = self.rows_from(person, None, position).await?;

@@ -129,7 +129,7 @@ pub struct RecordPage {
 }
 
 impl OwnRecord {
-    pub(super) fn is_seen_by(&self, party: MemberId) -> bool {
+    pub(crate) fn is_seen_by(&self, party: MemberId) -> bool {
         self.row.shares.contains_key(&party) && !self.blind.contains_key(&party)
     }
 
@@ -157,7 +157,7 @@ impl RecordView {
         }
     }
 
-    pub(super) fn is_taken_back(&self) -> bool {
+    pub(crate) fn is_taken_back(&self) -> bool {
         matches!(self.standing(), RecordStanding::Withdrawn | RecordStanding::Recalled)
     }
 
@@ -176,7 +176,7 @@ impl RecordView {
     }
 
     /// `None` if only its existence was released.
-    pub(super) fn body(&self) -> Option<ReadBody> {
+    pub(crate) fn body(&self) -> Option<ReadBody> {
         match self {
             Self::Own(own) => Some(own.row.document.read_body()),
             Self::Received(copy) => copy.body.clone(),
@@ -231,7 +231,7 @@ impl RecordView {
     }
 
     /// The incidents that it links to.
-    pub(super) fn incidents(&self) -> impl Iterator<Item = RecordId> + use<> {
+    pub(crate) fn incidents(&self) -> impl Iterator<Item = RecordId> + use<> {
         self.links().into_iter().filter_map(|link| match link {
             LinkTarget::Record(id) => (id.kind() == RecordKind::Incident).then_some(id),
             LinkTarget::Entry(_) => None,
@@ -239,7 +239,7 @@ impl RecordView {
     }
 
     /// What it is evidence on, as far as that was released.
-    pub(super) fn links(&self) -> Vec<LinkTarget> {
+    pub(crate) fn links(&self) -> Vec<LinkTarget> {
         match self {
             Self::Own(own) => own.row.document.links().to_vec(),
             Self::Received(copy) => {

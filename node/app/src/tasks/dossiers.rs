@@ -4,8 +4,8 @@ use comity_core::dossier::Addressee;
 use comity_core::list::EntryId;
 use comity_core::task::TaskKind;
 
+use crate::dossiers::given::{ChangeView, DossierView};
 use crate::error::AppError;
-use crate::records::dossiers_given::{ChangeView, DossierView};
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
 
@@ -18,7 +18,7 @@ impl Rooms {
             let is_its_task = |id: &String| id.starts_with(approval);
             of.about.is_empty() || of.about.contains(&entry.to_string()) || of.about.iter().any(is_its_task)
         };
-        let (dossiers, mut items) = (self.records.dossiers(of.person, &is_wanted).await?, Vec::new());
+        let (dossiers, mut items) = (self.dossiers.dossiers(of.person, &is_wanted).await?, Vec::new());
         for DossierView { approval, selection, marking, changes, .. } in dossiers {
             let name = self.agreed_list.consensus().read(|list| Name::of_entry(list, &selection.entry));
             for ChangeView { task, change, evidence, told } in changes {

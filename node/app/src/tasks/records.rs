@@ -14,12 +14,12 @@ use comity_store::recalls::ReceivedRecall;
 use futures::try_join;
 
 use crate::ballots::set_items::ROWS_PER_STEP;
+use crate::delistings::{DelistingState, DelistingView, Undelivered};
 use crate::error::{AppError, InternalError};
+use crate::inquiries::InquiryState;
+use crate::onward::OnwardState;
 use crate::policies::annulled::annulment_of;
 use crate::recalls::answer_statement;
-use crate::records::delistings::{DelistingState, DelistingView, Undelivered};
-use crate::records::inquiries::InquiryState;
-use crate::records::onward::OnwardState;
 use crate::records::titles::RecordTitle;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::rooms::{Asking, Rooms};
@@ -33,7 +33,7 @@ const DAYS_WITHOUT_TICKS: u32 = 14;
 
 impl Rooms {
     pub(super) async fn delisting_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let mut views = self.records.delisting_requests(of.person).await?;
+        let mut views = self.delistings.delisting_requests(of.person).await?;
         if views.iter().any(|view| view.refused.is_some()) {
             let since = self.store.ticks().since().await.map_err(InternalError::Store)?;
             views.retain(|view| view.refused.is_none_or(|at| !had_ended(at, since)));
@@ -49,7 +49,7 @@ impl Rooms {
     }
 
     pub(super) async fn inquiries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let items = self.records.inquiries(of.person).await?.into_iter().filter_map(|view| {
+        let items = self.inquiries.inquiries(of.person).await?.into_iter().filter_map(|view| {
             let is_reply_blocked = match view.asked.get(&of.own)? {
                 InquiryState::Waiting => false,
                 InquiryState::ReplyNotSent => true,
@@ -65,7 +65,7 @@ impl Rooms {
 
     /// A request lapses when its record is withdrawn or recalled.
     pub(super) async fn release_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let mut open = self.records.onward_releases(of.person).await?;
+        let mut open = self.onward.onward_releases(of.person).await?;
         open.retain(|view| view.state == OnwardState::Open && view.record.originator() == of.own);
         let titles =
             self.titles(of, open.iter().flat_map(|view| view.request.into_iter().chain([view.record]))).await?;

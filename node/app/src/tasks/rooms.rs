@@ -15,9 +15,13 @@ use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::approvals::view::Undecided;
 use crate::ballots::Ballots;
+use crate::delistings::Delistings;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
+use crate::inquiries::Inquiries;
 use crate::members::Members;
 use crate::official_lists::OfficialLists;
+use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
@@ -35,6 +39,10 @@ pub struct Rooms {
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,
     pub(crate) records: Records,
+    pub(crate) delistings: Delistings,
+    pub(crate) inquiries: Inquiries,
+    pub(crate) onward: OnwardReleases,
+    pub(crate) dossiers: Dossiers,
     pub(crate) ballots: Ballots,
     pub(crate) recalls: Recalls,
     pub(crate) approvals: Approvals,

@@ -12,8 +12,8 @@ use crate::approvals::link_tests::table;
 use crate::approvals::marking_tests::ask_set;
 use crate::approvals::view::Decided;
 use crate::ballots::undoing_tests::delist;
+use crate::delistings::{DelistingOutcome, NewDelistingRequest};
 use crate::official_lists::ImportOptions;
-use crate::records::delistings::{DelistingOutcome, NewDelistingRequest};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 async fn page(node: &TestNode, person: &SpiffeId, filter: TaskFilter) -> TaskPage {
@@ -212,11 +212,11 @@ async fn printouts_and_applicants_wait_for_their_tick_and_an_upgrade_brings_back
     let (node, author, now) = (TestNode::with_rules(3).await, operator(), comity_system::now());
     let (entry, day) = (listed(&node, "Orlo", None).await, "2026-01-12".parse().unwrap());
     let new = NewDelistingRequest { entry, received: day, due: day, note: String::new(), from: String::new() };
-    let DelistingOutcome::Done(request) = node.records.register_delisting(&author, new).await.unwrap() else {
+    let DelistingOutcome::Done(request) = node.delistings.register_delisting(&author, new).await.unwrap() else {
         panic!()
     };
     assert_eq!(keys(&node, &author).await, [format!("delisting/{request}")]);
-    node.records.refuse_delisting(&author, request, "It stays.".into()).await.unwrap();
+    node.delistings.refuse_delisting(&author, request, "It stays.".into()).await.unwrap();
     let recall = recalled(&node, 1, "restricted").await;
     comity_testkit::wait_until("the answer", async || node.recalls.answer_destroyed().await.unwrap()).await;
     let both = [Tick::ApplicantTold, Tick::PrintoutsDestroyed].map(Tick::task_word);

@@ -2,8 +2,6 @@
 //!
 //! INVARIANT: it is worked out for each reader from what they may see, and none of it is stored or counted for others.
 
-#![allow(missing_docs, reason = "a name that says everything needs no comment")]
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::LinkTarget;
@@ -15,9 +13,10 @@ use comity_store::markings::MarkedVersion;
 use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::records::view::RecordView;
-use crate::records::{Position, ROWS_PER_PAGE, Records};
+use crate::records::{Position, ROWS_PER_PAGE};
 
 #[derive(Debug, Clone)]
 pub struct OmittedRecord {
@@ -41,7 +40,7 @@ pub(super) struct OtherLinks {
     dropped: Vec<(RecordId, LinkTarget)>,
 }
 
-impl Records {
+impl Dossiers {
     /// What the request leaves out, and what it does not name. The caller has checked that the person may see it.
     ///
     /// # Errors
@@ -61,7 +60,7 @@ impl Records {
     }
 
     pub(super) async fn other_links(&self, person: &SpiffeId) -> Result<OtherLinks, AppError> {
-        let partners = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
+        let partners = self.records.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
         let partners = Vec::from_iter(partners.into_iter().map(|view| (view.links(), view)));
         let linked = BTreeSet::from_iter(partners.iter().flat_map(|(links, _)| records_among(links)));
         let linked = linked.into_iter().filter(|id| id.originator() != self.members.member());
@@ -73,7 +72,7 @@ impl Records {
                 arrivals.extend(history.iter().find(is_cleared).map(|first| (id, first.since)));
             }
         }
-        Ok(OtherLinks { partners, arrivals, dropped: self.dropped_links(person).await? })
+        Ok(OtherLinks { partners, arrivals, dropped: self.records.dropped_links(person).await? })
     }
 
     /// The evidence that is or was on the entry, or on an incident that such evidence links to, and is no exhibit.
@@ -86,7 +85,7 @@ impl Records {
     ) -> Result<Vec<OmittedRecord>, AppError> {
         let entry = self.consensus.read(|list| with_successors(list, &selection.entry).pop());
         let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
-        let related = self.related(person, &entry, None).await?;
+        let related = self.records.related(person, &entry, None).await?;
         let mut own =
             self.all_visible(person, self.linking_to(related.targets.iter().cloned().collect()).await?).await?;
         let has_come = |links: &[LinkTarget], view: &RecordView| {
@@ -101,7 +100,7 @@ impl Records {
             let all = of_own.chain(of_partners.map(|(links, view)| (&links[..], has_come(links, view))));
             incidents_of(all.chain([(&named[..], false)]))
         };
-        let hidden = self.hidden_among(person, &Vec::from_iter(incidents.keys().cloned())).await?;
+        let hidden = self.records.hidden_among(person, &Vec::from_iter(incidents.keys().cloned())).await?;
         incidents.retain(|incident, _| !hidden.contains(incident));
         let concerns = |link: &LinkTarget| related.targets.contains(link) || incidents.contains_key(link);
         let concerned_before =
@@ -146,7 +145,7 @@ impl Records {
     async fn all_visible(&self, person: &SpiffeId, ids: BTreeSet<RecordId>) -> Result<Vec<StoredRecord>, AppError> {
         let mut rows = Vec::new();
         for step in Vec::from_iter(ids).chunks(ROWS_PER_PAGE) {
-            rows.extend(self.visible_rows(person, step).await?.into_values());
+            rows.extend(self.records.visible_rows(person, step).await?.into_values());
         }
         Ok(rows)
     }
@@ -169,7 +168,7 @@ fn incidents_of<'a>(records: impl Iterator<Item = (&'a [LinkTarget], bool)>) -> 
 }
 
 /// An entry, and in their order those into which it was merged.
-pub(super) fn with_successors(list: &ListState, entry: &EntryId) -> Vec<EntryId> {
+pub(crate) fn with_successors(list: &ListState, entry: &EntryId) -> Vec<EntryId> {
     let merged_into = |id: &EntryId| match &list.entry(id)?.status {
         EntryStatus::Merged { into, .. } => Some(into.clone()),
         EntryStatus::Listed | EntryStatus::Delisted { .. } => None,

@@ -11,19 +11,39 @@ use comity_core::document::{Document, Grant, GrantDecision, IntendedUse, Purpose
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations};
+use comity_core::{
+    FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
+};
+use comity_store::NationalStore;
 use comity_store::records::{NewRecord, NewShare, Onward, StoredShare};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::members::Members;
+use crate::policies::Policies;
+use crate::records::sharing::ensure_use_allowed;
 use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
 use crate::records::{Records, changed, ensure_not_taken_back};
+use crate::room::room;
 
 /// How many requests or grants are read in one step, and the most steps.
 const READ_AT_ONCE: usize = 200;
 const READS_MAX: usize = 50;
+
+room! {
+    /// Requests for onward release, and their grants.
+    OnwardReleases
+}
+
+/// The state that clones of [`OnwardReleases`] share.
+pub struct Fields {
+    members: Members,
+    store: NationalStore,
+    policies: Policies,
+    records: Records,
+}
 
 /// A request and its status.
 #[derive(Debug, Clone)]
@@ -91,7 +111,11 @@ pub struct NewGrant {
     pub decision: GrantDecision,
 }
 
-impl Records {
+impl OnwardReleases {
+    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: Records) -> Self {
+        Self(KnownSync::new(Fields { members, store, policies, records }))
+    }
+
     /// Asks another's node, after another person's approval, that a record of its member be released to somebody else.
     /// A request for this member itself asks for consent to use the record in proceedings.
     ///
@@ -106,7 +130,7 @@ impl Records {
         purpose: Purpose,
         mut until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
-        let RecordView::Received(copy) = self.record(author, record).await? else {
+        let RecordView::Received(copy) = self.records.record(author, record).await? else {
             return Err(Violations::one(
                 "record",
                 FieldProblem::OwnRecord.explained(format!("{record} is this member's own: share it")),
@@ -123,14 +147,7 @@ impl Records {
         ensure_use_allowed(record, &marking, purpose.intended_use)?;
         let document = Document::Request(Request { marking, about: record, to, purpose: purpose.to_text(), until });
         document.check()?;
-        self.create_and_ask_share(author, document).await
-    }
-
-    /// Stores a response to a partner's record, and asks to share it with that partner.
-    pub(crate) async fn create_and_ask_share(&self, author: &SpiffeId, document: Document) -> Result<Asked, AppError> {
-        let about = document.about().ok_or(AppError::NotFound("record"))?;
-        let row = self.store.records().create(self.new_record(author, document)?).await?;
-        self.ask_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
+        self.records.create_and_ask_share(author, document).await
     }
 
     /// Asks that an onward release of this member's record be granted or refused.
@@ -168,7 +185,7 @@ impl Records {
             GrantDecision::Granted => new.until.or(request.as_ref().and_then(|request| request.until)),
             GrantDecision::Refused => None,
         };
-        let row = self.current(author, record, None).await?;
+        let row = self.records.current(author, record, None).await?;
         ensure_not_taken_back(&row)?;
         if until.is_some_and(|until| until <= comity_system::now()) {
             return Err(Violations::one("until", FieldProblem::InPast).into());
@@ -209,7 +226,7 @@ impl Records {
 
     /// A request that reached this node and is about a record of this member.
     async fn request(&self, person: &SpiffeId, id: RecordId) -> Result<Request, AppError> {
-        let RecordView::Received(copy) = self.record(person, id).await? else {
+        let RecordView::Received(copy) = self.records.record(person, id).await? else {
             return Err(Violations::one(
                 "about",
                 FieldProblem::OwnRecord.explained(format!("{id} is this member's own: its originator answers it")),
@@ -375,7 +392,7 @@ impl Records {
 
     /// Whether this node knows that the receiver of a grant no longer has the record on its terms.
     async fn has_ended(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
-        match self.record(person, granted.record).await {
+        match self.records.record(person, granted.record).await {
             Ok(RecordView::Own(own)) => {
                 let in_force = own.row.shares.get(&granted.to).and_then(|now| Some(now.onward.as_ref()?.grant));
                 Ok(in_force != granted.grant || ensure_not_taken_back(&own.row).is_err())
@@ -386,7 +403,8 @@ impl Records {
             }
             Err(AppError::NotFound(_)) => {
                 let is_erased = self.store.eraser().is_erased(granted.record).await.map_err(InternalError::Store)?;
-                Ok(granted.to == self.members.member() || (is_erased && self.may_know(person, granted.record).await?))
+                Ok(granted.to == self.members.member()
+                    || (is_erased && self.records.may_know(person, granted.record).await?))
             }
             Err(error) => Err(error),
         }
@@ -410,7 +428,7 @@ impl Records {
         };
         let (mut all, mut token) = (Vec::new(), String::new());
         for _ in 0..READS_MAX {
-            let page = self.records(person, &filter, &token, READ_AT_ONCE).await?;
+            let page = self.records.records(person, &filter, &token, READ_AT_ONCE).await?;
             all.extend(page.records.into_iter().filter_map(read));
             token = page.next;
             if token.is_empty() {
@@ -419,22 +437,6 @@ impl Records {
         }
         Ok(all)
     }
-}
-
-pub(super) fn ensure_use_allowed(
-    record: RecordId,
-    marking: &Marking,
-    intended_use: Option<IntendedUse>,
-) -> Result<(), AppError> {
-    if intended_use.is_none_or(|it| it.is_allowed_by(marking.handling)) {
-        return Ok(());
-    }
-    let problem = format!(
-        "{record} may never be used in proceedings (marking.handling: never): it can be released as a lead. \
-         Only {} can change the marking",
-        record.originator()
-    );
-    Err(AppError::Precondition { reason: Reason::NeverInProceedings, problem })
 }
 
 fn state_of(grant: &Grant, now: Timestamp) -> OnwardState {

@@ -1,7 +1,5 @@
 //! The approved dossiers, and what has changed since each was written.
 
-#![allow(missing_docs, reason = "a name that says everything needs no comment")]
-
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Action, RecordAction};
@@ -18,10 +16,11 @@ use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
+use crate::dossiers::Dossiers;
+use crate::dossiers::omissions::{OmittedRecord, with_successors};
 use crate::error::{AppError, InternalError};
-use crate::records::dossier_omissions::{OmittedRecord, with_successors};
+use crate::records::ROWS_PER_PAGE;
 use crate::records::notes::Note;
-use crate::records::{ROWS_PER_PAGE, Records};
 
 /// That a dossier was written. Its key is the id of the approval.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -64,7 +63,7 @@ pub struct ChangeView {
     pub told: Option<Ticked>,
 }
 
-impl Records {
+impl Dossiers {
     /// The approved dossiers that a person may see, oldest first. `is_wanted` gets the approval's id and the entry.
     ///
     /// # Errors
@@ -84,9 +83,9 @@ impl Records {
         let (links, mut views) = (self.other_links(person).await?, Vec::<DossierView>::new());
         for (approval, selection) in all {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
-            let Some(basis) = self.visible_basis(person, &approval, &action).await? else { continue };
+            let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
             let (requested, approved) = (approval.created, approval.decided.unwrap_or(approval.created));
-            let written = self.notes::<Written>(&approval.id, 1).await?.pop();
+            let written = self.records.notes::<Written>(&approval.id, 1).await?.pop();
             let is_given = written.is_some() || self.may_lack_note(approved).await?;
             let mut found = Vec::new();
             if is_given {
@@ -180,13 +179,13 @@ impl Records {
         (at, list_size): (Timestamp, u64),
         ties: &[Tie],
     ) -> Result<(), AppError> {
-        let first = self.notes::<Written>(&approval.id, 1).await?.pop();
+        let first = self.records.notes::<Written>(&approval.id, 1).await?.pop();
         if first.is_none() && self.may_lack_note(approval.decided.unwrap_or(at)).await? {
             return Ok(());
         }
         let mut written = first.unwrap_or(Written { at, list_size, network: BTreeSet::new() });
         written.network.extend(named_entries(ties));
-        self.add_notes(&approval.author, vec![(&approval.id, written)]).await
+        self.records.add_notes(&approval.author, vec![(&approval.id, written)]).await
     }
 
     /// Whether a dossier of this time may have been written without a note: by a version before 0.5.0, or before a
@@ -203,7 +202,7 @@ impl Records {
     }
 
     /// Newest first.
-    pub(super) async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
+    pub(crate) async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
         let (mut found, mut below) = (Vec::new(), None);
         loop {
             let page = self.store.approvals().done(ApprovalKind::Dossier, below, ROWS_PER_PAGE).await;

@@ -14,13 +14,14 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::records::inquiries::InquiryState;
-use crate::records::onward::ensure_use_allowed;
-use crate::records::{Records, changed, ensure_not_taken_back};
+use crate::inquiries::Inquiries;
+use crate::inquiries::InquiryState;
+use crate::records::sharing::ensure_use_allowed;
+use crate::records::{changed, ensure_not_taken_back};
 
 const RECORDS_MAX: usize = 500;
 
-impl Records {
+impl Inquiries {
     /// Asks that a request be answered with these records. Without any, it is declined.
     ///
     /// # Errors
@@ -41,7 +42,7 @@ impl Records {
         if records.len() > RECORDS_MAX {
             return Err(Violations::one("records", FieldProblem::TooMany { max: RECORDS_MAX }).into());
         }
-        let mut marking = answer_marking(about, &self.marking_of(author, about).await?);
+        let mut marking = answer_marking(about, &self.records.marking_of(author, about).await?);
         // The asker's national wording may mean a higher tier, and in this member's record it would not.
         marking.tier = self.policies.equivalences.tier(asker, &marking, comity_system::now());
         let (about_version, declined) = (expected.unwrap_or(copy.version()), records.is_empty());
@@ -58,7 +59,7 @@ impl Records {
                 let problem = format!("{record}: expected a proposal, an incident or an evidence reference");
                 return Err(Violations::one("records", Cause::RecordKind.explained(problem)).into());
             }
-            let own = self.own(author, self.current(author, record, version).await?).await?;
+            let own = self.records.own(author, self.records.current(author, record, version).await?).await?;
             ensure_use_allowed(record, own.row.document.marking(), Some(inquiry.intended_use))?;
             let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
             part.push(SharedVersion { record, version: own.row.version });
@@ -89,10 +90,10 @@ impl Records {
             problem: format!("{asker} would see nothing of {record}: {why}"),
         };
         for shared in planned.all_records() {
-            let row = self.current(author, shared.record, Some(shared.version)).await?;
+            let row = self.records.current(author, shared.record, Some(shared.version)).await?;
             ensure_not_taken_back(&row)?;
             if planned.shared_before.contains(shared) {
-                if !self.own(author, row).await?.is_seen_by(asker) {
+                if !self.records.own(author, row).await?.is_seen_by(asker) {
                     return Err(hidden(shared.record, "its earlier access has ended"));
                 }
             // INVARIANT: an answer never lifts the end or the purpose of a share.
@@ -109,7 +110,7 @@ impl Records {
         reached.iter().find(|it| it.sees.is_none()).map_or(Ok(()), |it| Err(hidden(it.record, &it.missing.join("; "))))
     }
 
-    pub(super) async fn reply(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<Outcome, AppError> {
+    pub(crate) async fn reply(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<Outcome, AppError> {
         let (&PlannedReply { id, version, salts, .. }, asker) = (planned, planned.reply.about.originator());
         let shared = planned.records.iter().map(|shared| (shared.record, shared.version));
         let records: Vec<(RecordId, VersionId)> = shared.chain([(id, version)]).collect();
@@ -122,6 +123,6 @@ impl Records {
             let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
             self.store.records().create_and_share(vec![new], vec![share]).await?;
         }
-        self.outcome_of_share(&ids, &[asker], None).await
+        self.records.outcome_of_share(&ids, &[asker], None).await
     }
 }

@@ -6,11 +6,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_consensus::Consensus;
 use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
 use comity_core::document::{Document, DocumentVersion, ReadBody};
 use comity_core::list::{BallotId, BallotState, EntryId, Motion};
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations};
+use comity_core::{
+    FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations,
+};
+use comity_store::NationalStore;
 use comity_store::judgements::{Judgement, JudgementError};
 use comity_store::records::RecordState;
 use jiff::civil::Date;
@@ -18,15 +22,32 @@ use jiff::civil::Date;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::members::Members;
+use crate::policies::Policies;
 use crate::policies::releases::{NoAccess, share_of};
 use crate::records::Records;
 use crate::records::view::ReceivedCopy;
+use crate::room::room;
 
 /// How many records are read in one step, and the most steps.
 const READ_AT_ONCE: usize = 200;
 const READS_MAX: usize = 50;
 /// The kind of the stored note that names the petitioner. It is never shared.
 const PETITIONER: &str = "delisting_wrote";
+
+room! {
+    /// Requests for delisting, and their refusals.
+    Delistings
+}
+
+/// The state that clones of [`Delistings`] share.
+pub struct Fields {
+    members: Members,
+    store: NationalStore,
+    consensus: Consensus,
+    policies: Policies,
+    records: Records,
+}
 
 /// A request to register.
 #[derive(Debug, Clone)]
@@ -133,9 +154,19 @@ impl DelistingRecord {
     }
 }
 
-impl Records {
+impl Delistings {
+    pub(crate) fn new(
+        members: Members,
+        store: NationalStore,
+        consensus: Consensus,
+        policies: Policies,
+        records: Records,
+    ) -> Self {
+        Self(KnownSync::new(Fields { members, store, consensus, policies, records }))
+    }
+
     /// Who wrote each request that this member received, by the request's id.
-    pub(super) async fn petitioners(&self) -> Result<BTreeMap<String, String>, AppError> {
+    pub(crate) async fn petitioners(&self) -> Result<BTreeMap<String, String>, AppError> {
         let notes = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
         Ok(notes.into_iter().map(|it| (it.matter, String::from_utf8_lossy(&it.document).into_owned())).collect())
     }
@@ -252,7 +283,7 @@ impl Records {
     ) -> Result<DelistingOutcome, AppError> {
         let is_own = to == self.members.member();
         let mut violations = Violations::default();
-        self.check_marking(author, document.marking(), &mut violations);
+        self.records.check_marking(author, document.marking(), &mut violations);
         violations.into_result()?;
         let version = if is_own {
             DocumentVersion::CURRENT
@@ -261,7 +292,7 @@ impl Records {
         };
         let document = document.for_version(version);
         document.check()?;
-        let new = self.new_record(author, document)?;
+        let new = self.records.new_record(author, document)?;
         if !from.is_empty() {
             // Stored first, so that no request lacks its petitioner.
             let wrote = Judgement {
@@ -281,7 +312,7 @@ impl Records {
         if is_own {
             return Ok(DelistingOutcome::Done(row.id));
         }
-        let asked = self.ask_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
+        let asked = self.records.ask_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
         Ok(DelistingOutcome::Waits { asked: Box::new(asked), to })
     }
 
@@ -384,7 +415,7 @@ impl Records {
                 let is_current = row.recalled.is_none() && row.state != RecordState::Withdrawn;
                 let shown_to = Some(row.shares.keys().copied().collect());
                 if is_current
-                    && self.may_see_own(person, &row)
+                    && self.records.may_see_own(person, &row)
                     && let Some(found) = DelistingRecord::read(row.id, row.document.read_body(), row.created, shown_to)
                 {
                     shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
@@ -410,7 +441,7 @@ impl Records {
             below = copies.last().map(|copy| copy.position);
             for copy in copies {
                 let copy = ReceivedCopy::read(copy)?;
-                if self.may_see_copy(person, &copy) {
+                if self.records.may_see_copy(person, &copy) {
                     all.extend(
                         copy.body.and_then(|body| DelistingRecord::read(copy.record, body, copy.received, None)),
                     );

@@ -12,10 +12,11 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::StoredRecord;
 
+use crate::dossiers::omissions::with_successors;
 use crate::error::{AppError, InternalError};
-use crate::records::dossier_omissions::with_successors;
+use crate::recalls::Recalls;
 use crate::records::view::RecordView;
-use crate::records::{Position, ROWS_PER_PAGE, Records, ensure_not_taken_back};
+use crate::records::{Position, ROWS_PER_PAGE, ensure_not_taken_back};
 
 /// For whom the uses of a record are looked for.
 #[derive(Clone, Copy)]
@@ -37,7 +38,7 @@ impl<'a> UsesFor<'a> {
     }
 }
 
-impl Records {
+impl Recalls {
     /// A record with its ballots. For the proposal of an annulled entry, those are all ballots on the entry.
     pub(crate) fn with_ballots(&self, record: RecordId) -> ErasedRecord {
         self.consensus.read(|list| {
@@ -72,7 +73,7 @@ impl Records {
         uses.extend(self.whole_of(row).await?.map(|record| ErasureObstacle::PartOf { record }));
         if ensure_not_taken_back(row).is_ok() {
             uses.extend(self.use_as_evidence(row, whom.reader()).await?);
-            for (approval, selection) in self.approved_dossiers().await? {
+            for (approval, selection) in self.dossiers.approved_dossiers().await? {
                 if selection.exhibits.iter().any(|it| (it.record, it.version) == (row.id, row.version))
                     && approval.decided.is_some_and(|at| !has_expired(at, comity_system::now()))
                     && self.counts_for(whom, &approval, &RecordAction::Dossier(Box::new(selection)).into()).await?
@@ -84,7 +85,7 @@ impl Records {
         if let Some(reader) = whom.reader() {
             // This task follows from the record's links, so it would go with them.
             let news = DossierChange::NewEvidence { record: row.id };
-            let dossiers = self.dossiers(reader, &|_, _| true).await?.into_iter();
+            let dossiers = self.dossiers.dossiers(reader, &|_, _| true).await?.into_iter();
             let untold = dossiers.filter(|it| it.changes.iter().any(|it| it.change == news && it.told.is_none()));
             uses.extend(untold.map(|it| ErasureObstacle::UntoldAuthority { approval: it.approval }));
         }
@@ -110,7 +111,7 @@ impl Records {
             return Ok(false);
         }
         let Some(reader) = whom.reader() else { return Ok(true) };
-        Ok(self.visible_basis(reader, approval, action).await?.is_some())
+        Ok(self.records.visible_basis(reader, approval, action).await?.is_some())
     }
 
     /// The record of a recall, or of a grant under which a party still has it.
@@ -138,8 +139,8 @@ impl Records {
         }
         for row in evidence.iter().filter(|row| ensure_not_taken_back(row).is_ok()) {
             let links = match reader {
-                Some(reader) if !self.may_see_own(reader, row) => continue,
-                Some(reader) => self.visible_links(reader, row).await?,
+                Some(reader) if !self.records.may_see_own(reader, row) => continue,
+                Some(reader) => self.records.visible_links(reader, row).await?,
                 None => row.document.links().to_vec(),
             };
             if let Some(found) = self.consensus.read(|list| links.iter().find_map(|link| use_by_list(list, link))) {
@@ -152,7 +153,7 @@ impl Records {
 
     /// The own and received records that answer a record, link to it or release it, and that the person may see.
     pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
-        let (related, mut found) = (self.related(person, &LinkTarget::Record(id), None).await?, Vec::new());
+        let (related, mut found) = (self.records.related(person, &LinkTarget::Record(id), None).await?, Vec::new());
         let refers = |view: &RecordView| match view.body() {
             Some(ReadBody::Grant(grant)) if grant.about == id => true,
             Some(ReadBody::DelistingRefusal(refusal)) if refusal.request == id => true,
@@ -160,7 +161,7 @@ impl Records {
         };
         for kind in [RecordKind::Evidence, RecordKind::Opinion, RecordKind::Request, RecordKind::Grant] {
             for place in [Position::OWN, Position::RECEIVED] {
-                found.extend(self.all_of(person, kind, &refers, place).await?);
+                found.extend(self.records.all_of(person, kind, &refers, place).await?);
             }
         }
         Ok(found)

@@ -12,8 +12,8 @@ use comity_dossier::{Cover, Dossier, EntryFacts, Exhibit};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::boxed::boxed;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
-use crate::records::Records;
 
 /// What the requester adds to the node's files.
 #[derive(Debug, Clone)]
@@ -24,7 +24,7 @@ pub struct Enclosures {
     pub material: BTreeMap<u32, String>,
 }
 
-impl Records {
+impl Dossiers {
     /// The files, by their names. `selection` is the action of `approval`.
     ///
     /// # Errors

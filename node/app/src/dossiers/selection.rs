@@ -14,10 +14,11 @@ use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
 use crate::boxed::boxed;
+use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::records::related::Related;
 use crate::records::view::RecordView;
-use crate::records::{Position, Records, ensure_not_taken_back};
+use crate::records::{Position, ensure_not_taken_back};
 
 #[derive(Debug, Clone)]
 pub struct NewDossier {
@@ -32,8 +33,8 @@ pub struct NewDossier {
 }
 
 impl NewDossier {
-    fn omission(&self, records: &Records, row: &StoredRecord) -> Option<Omission> {
-        if records.ensure_may_be_exhibit(row).is_err() {
+    fn omission(&self, dossiers: &Dossiers, row: &StoredRecord) -> Option<Omission> {
+        if dossiers.ensure_may_be_exhibit(row).is_err() {
             Some(Omission::TakenBack)
         } else if self.intended_use == IntendedUse::Proceedings && row.document.marking().handling == Handling::Never {
             Some(Omission::NeverInProceedings)
@@ -77,13 +78,13 @@ impl NewDossier {
     }
 }
 
-impl Records {
+impl Dossiers {
     /// # Errors
     /// The entry is unknown, annulled or merged, a text is invalid, or a named record does not belong to the dossier.
     #[boxed]
     pub async fn ask_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<Asked, AppError> {
         self.ensure_dossier_is_possible(&new.entry)?;
-        let mut related = self.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
+        let mut related = self.records.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;
         let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
         let (mut exhibits, mut left_out) = (Vec::new(), Vec::new());
@@ -129,14 +130,15 @@ impl Records {
     ) -> Result<Vec<StoredRecord>, AppError> {
         let (mut rows, mut incidents) = (Vec::new(), BTreeSet::new());
         let belongs = |view: &RecordView| related.has(view) || new.add.contains(&view.id());
-        for view in self.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev() {
+        for view in self.records.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev()
+        {
             if let RecordView::Own(own) = &view {
                 incidents.extend(view.incidents().filter(|_| new.omission(self, &own.row).is_none()));
                 rows.push(own.row.clone());
             }
         }
         for id in incidents {
-            match self.own_row(author, id).await {
+            match self.records.own_row(author, id).await {
                 Err(AppError::NotFound(_)) => {}
                 row => rows.push(row?),
             }
@@ -149,7 +151,7 @@ impl Records {
         let was_edited =
             |view: &RecordView| matches!(view, RecordView::Own(own) if own.row.ordinal > 1) && !related.has(view);
         let (records, mut rows) = (self.store.records(), Vec::new());
-        for view in self.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
+        for view in self.records.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
             let RecordView::Own(own) = view else { continue };
             for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {
                 if let Some(document) =
@@ -179,7 +181,7 @@ impl Records {
     }
 
     /// INVARIANT: only the versions that two people saw leave, and none that was corrected or taken back since.
-    pub(super) async fn exhibit_rows(
+    pub(crate) async fn exhibit_rows(
         &self,
         author: &SpiffeId,
         selection: &Selection,
@@ -187,7 +189,7 @@ impl Records {
         self.ensure_dossier_is_possible(&selection.entry)?;
         let mut rows = Vec::new();
         for chosen in &selection.exhibits {
-            let row = self.current(author, chosen.record, Some(chosen.version)).await?;
+            let row = self.records.current(author, chosen.record, Some(chosen.version)).await?;
             self.ensure_may_be_exhibit(&row)?;
             rows.push(row);
         }
@@ -199,7 +201,7 @@ impl Records {
         let damaged: Vec<RecordId> = self.store.watch_damaged().borrow().iter().flat_map(|id| id.parse()).collect();
         for id in damaged {
             let is_own_evidence = id.kind() == RecordKind::Evidence && id.originator() == self.members.member();
-            if is_own_evidence && self.may_know(author, id).await? {
+            if is_own_evidence && self.records.may_know(author, id).await? {
                 let problem = format!("{id} is damaged, and may belong in it: your administrator must restore it");
                 return Err(AppError::Precondition { reason: Reason::RecordState, problem });
             }

@@ -4,16 +4,35 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod replies;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::{Inquiry, LinkTarget, ReadBody};
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::{KnownSync, MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_store::NationalStore;
 use jiff::civil::Date;
 
 use crate::boxed::boxed;
 use crate::error::AppError;
+use crate::members::Members;
+use crate::policies::Policies;
 use crate::records::view::RecordView;
 use crate::records::{Position, Records};
+use crate::room::room;
+
+room! {
+    /// Requests for assistance, and the replies to them.
+    Inquiries
+}
+
+/// The state that clones of [`Inquiries`] share.
+pub struct Fields {
+    members: Members,
+    store: NationalStore,
+    policies: Policies,
+    records: Records,
+}
 
 #[derive(Debug, Clone)]
 pub struct InquiryView {
@@ -35,7 +54,11 @@ pub enum InquiryState {
     Answered,
 }
 
-impl Records {
+impl Inquiries {
+    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: Records) -> Self {
+        Self(KnownSync::new(Fields { members, store, policies, records }))
+    }
+
     /// The requests that a person may see, the one that is due first at the top.
     ///
     /// # Errors
@@ -89,7 +112,7 @@ impl Records {
         let (request, inquiry) = self.inquiry(person, id).await?;
         let mut on_entries = BTreeSet::new();
         for entry in &inquiry.entries {
-            on_entries.extend(self.related(person, &LinkTarget::Entry(entry.clone()), None).await?.targets);
+            on_entries.extend(self.records.related(person, &LinkTarget::Entry(entry.clone()), None).await?.targets);
         }
         let is_meant = |it: &RecordView| matches!(it.body(), Some(ReadBody::Incident(body)) if inquiry.may_mean(&body));
         let mut found = self.in_force(person, RecordKind::Incident, &is_meant).await?;
@@ -101,7 +124,7 @@ impl Records {
         let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(on_entries.clone()).collect();
         for target in linked.difference(&attacks) {
             let LinkTarget::Record(id) = target else { continue };
-            match self.record(person, *id).await {
+            match self.records.record(person, *id).await {
                 Err(AppError::NotFound(_)) => {}
                 record => found.extend(Some(record?).filter(|it| !it.is_taken_back())),
             }
@@ -127,7 +150,8 @@ impl Records {
             Some(ReadBody::InquiryReply(reply)) => reply.about == id && !reply.declined,
             _ => false,
         };
-        let answers = self.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
+        let answers =
+            self.records.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
         let came_with = |record: &RecordView, answer: &RecordView| {
             let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };
             record.record.originator() == answer.record.originator()
@@ -136,14 +160,14 @@ impl Records {
         };
         let (fits, mut found) = (|it: &RecordView| answers.iter().any(|answer| came_with(it, answer)), Vec::new());
         for kind in [RecordKind::Evidence, RecordKind::Incident, RecordKind::Proposal] {
-            found.extend(self.all_of(person, kind, &fits, Position::RECEIVED).await?);
+            found.extend(self.records.all_of(person, kind, &fits, Position::RECEIVED).await?);
         }
         Ok(found)
     }
 
-    pub(super) async fn inquiry(&self, person: &SpiffeId, id: RecordId) -> Result<(RecordView, Inquiry), AppError> {
+    async fn inquiry(&self, person: &SpiffeId, id: RecordId) -> Result<(RecordView, Inquiry), AppError> {
         let missing = AppError::NotFound("request");
-        let record = match self.record(person, id).await {
+        let record = match self.records.record(person, id).await {
             Err(AppError::NotFound(_)) => return Err(missing),
             record => record?,
         };
@@ -158,9 +182,9 @@ impl Records {
         kind: RecordKind,
         is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
     ) -> Result<Vec<RecordView>, AppError> {
-        let mut found = self.all_of(person, kind.base(), is_wanted, Position::OWN).await?;
+        let mut found = self.records.all_of(person, kind.base(), is_wanted, Position::OWN).await?;
         found.retain(|record| !record.is_taken_back());
-        found.extend(self.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
+        found.extend(self.records.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
         Ok(found)
     }
 }

@@ -1,0 +1,47 @@
+//! Dossiers: two people select evidence on an entry for an authority, and the node signs its files.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+mod cautions;
+pub(crate) mod export;
+pub(crate) mod given;
+pub(crate) mod omissions;
+pub(crate) mod selection;
+
+use comity_consensus::Consensus;
+use comity_core::KnownSync;
+use comity_store::NationalStore;
+
+use crate::agreed_list::AgreedList;
+use crate::members::Members;
+use crate::policies::Policies;
+use crate::records::Records;
+use crate::room::room;
+
+room! {
+    /// Evidence for prosecutors and courts, and what has changed since it was given.
+    Dossiers
+}
+
+/// The state that clones of [`Dossiers`] share.
+pub struct Fields {
+    members: Members,
+    store: NationalStore,
+    consensus: Consensus,
+    agreed_list: AgreedList,
+    policies: Policies,
+    records: Records,
+}
+
+impl Dossiers {
+    pub(crate) fn new(
+        members: Members,
+        store: NationalStore,
+        consensus: Consensus,
+        agreed_list: AgreedList,
+        policies: Policies,
+        records: Records,
+    ) -> Self {
+        Self(KnownSync::new(Fields { members, store, consensus, agreed_list, policies, records }))
+    }
+}
