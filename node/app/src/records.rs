@@ -12,6 +12,7 @@ mod conditions;
 pub(crate) mod custody;
 mod draft_pages;
 pub(crate) mod draft_writes;
+mod drafting;
 mod dropped_links;
 pub(crate) mod early_links;
 pub(crate) mod former_entries;
@@ -19,6 +20,7 @@ mod links;
 pub(crate) mod notes;
 mod opinions;
 pub(crate) mod questions;
+mod reading;
 pub(crate) mod related;
 mod replaced_terms;
 mod sets;
@@ -36,8 +38,7 @@ use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
-use comity_store::records::{NewRecord, RecordError, RecordState, Revision, StoredRecord};
-use comity_store::request_id::{RequestId, RequestKind};
+use comity_store::records::{NewRecord, RecordError, RecordState, StoredRecord};
 
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
@@ -47,8 +48,7 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
-use crate::records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordPage, RecordView};
-use crate::repeated::{Created, create_once};
+use crate::records::view::{OwnRecord, ReceivedCopy, RecordView};
 use crate::room::room;
 
 /// How many rows are read from the store in one step for a page.
@@ -89,46 +89,6 @@ impl Records {
         }))
     }
 
-    /// Stores a draft. Repeating the request id with the same document returns the first result.
-    ///
-    /// # Errors
-    /// The document is invalid, its marking is above this node's accreditation or the author's clearance, or the
-    /// request id was used for another one.
-    #[boxed]
-    pub async fn create_record(
-        &self,
-        author: &SpiffeId,
-        kind: RecordKind,
-        document: &[u8],
-        request_id: Option<String>,
-    ) -> Result<OwnRecord, AppError> {
-        if has_own_command(kind) {
-            return Err(Violations::one(
-                "kind",
-                FieldProblem::invalid(format!("a {kind} is made by its own command, and approved")),
-            )
-            .into());
-        }
-        let (sent, document) = (document, self.read_document(author, kind, document).await?);
-        // As it was sent: on a second try, more of its links may get numbers.
-        let request =
-            request_id.map(|text| Document::from_json(kind, sent).map(|it| RequestId::of_document(text, &it)));
-        let request = request.transpose()?;
-        let new = self.new_record(author, document)?;
-        let create =
-            |request_id| async move { Ok(self.store.records().create(NewRecord { request_id, ..new }).await?) };
-        let row = match create_once::<_, RecordId, _>(&self.store, author, RequestKind::Record, request, create).await?
-        {
-            Created::Now(row) => row,
-            Created::Before(id) => {
-                let mut row = self.own_row(author, id).await?;
-                self.hide_links(author, &mut row.document).await?;
-                row
-            }
-        };
-        self.own(author, row).await
-    }
-
     /// A new record of this member.
     pub(crate) fn new_record(&self, author: &SpiffeId, document: Document) -> Result<NewRecord, InternalError> {
         Ok(NewRecord {
@@ -140,41 +100,6 @@ impl Records {
             salts: [fresh::salt()?, fresh::salt()?],
             request_id: None,
         })
-    }
-
-    /// Replaces the document of an own record.
-    ///
-    /// # Errors
-    /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it.
-    #[boxed]
-    pub async fn update_record(
-        &self,
-        author: &SpiffeId,
-        id: RecordId,
-        expected: VersionId,
-        document: &[u8],
-    ) -> Result<OwnRecord, AppError> {
-        let before = self.own_row(author, id).await?;
-        if before.document.kind() == RecordKind::InquiryReply {
-            let problem = format!("{id} is a reply, which cannot be edited: withdraw it, and reply again");
-            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
-        }
-        let mut document = self.read_document(author, before.document.kind(), document).await?;
-        self.keep_hidden_links(author, &before.document, &mut document).await?;
-        self.note_dropped_links(author, &before, &document).await?;
-        let revision = Revision {
-            version: fresh::version()?,
-            document,
-            author: author.clone(),
-            at: comity_system::now(),
-            salts: [fresh::salt()?, fresh::salt()?],
-        };
-        let mut row = match self.unsuccessful_ballot(&before) {
-            Some(closed) => self.store.records().revise_after_ballot(id, expected, revision, closed).await?,
-            None => self.store.records().revise(id, expected, revision).await?,
-        };
-        self.hide_links(author, &mut row.document).await?;
-        self.own(author, row).await
     }
 
     /// The latest ballot of a tabled proposal, if it was rejected or withdrawn. A node that is behind does not know that yet.
@@ -257,62 +182,6 @@ impl Records {
         let mut copy = copy.ok_or(AppError::NotFound(id.kind().as_str()))?;
         self.hide_links_of_copy(person, &mut copy).await?;
         Ok(RecordView::Received(Box::new(copy)))
-    }
-
-    /// Records that this person may see, newest first: own ones, then received ones. Hidden records do not make a page
-    /// shorter.
-    ///
-    /// # Errors
-    /// The token is not one that this node gave to this person, or the store cannot be read.
-    #[boxed]
-    pub async fn records(
-        &self,
-        person: &SpiffeId,
-        filter: &RecordFilter,
-        token: &str,
-        size: usize,
-    ) -> Result<RecordPage, AppError> {
-        let (kind, about) = (filter.kind, filter.about.as_ref());
-        let list =
-            format!("{}/{}", kind.map_or("", RecordKind::as_str), about.map(|a| a.to_string()).unwrap_or_default());
-        let mut place = match token {
-            "" => Position::OWN,
-            token => self
-                .tokens
-                .open(&list, person.name(), token)
-                .map(Position::of)
-                .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
-        };
-        let related = match about {
-            Some(about) => Some(self.related(person, about, kind).await?),
-            None => None,
-        };
-        let mut records = Vec::new();
-        let next = |place: Position| self.tokens.seal(&list, person.name(), place.number());
-        loop {
-            let rows = self.rows_from(person, kind.map(RecordKind::base), place).await?;
-            let last = rows.len() < ROWS_PER_PAGE;
-            for (position, record) in rows {
-                if self.may_see_view(person, &record)
-                    && filter.wants(&record)
-                    && related.as_ref().is_none_or(|it| it.has(&record))
-                {
-                    // A further visible record shows that there is another page.
-                    if records.len() >= size {
-                        return Ok(RecordPage { records, next: next(place) });
-                    }
-                    records.push(record);
-                }
-                place.below = Some(position);
-            }
-            match (last, place.received) {
-                (false, _) => {}
-                (true, false) if filter.standing.is_none_or(|it| it == view::RecordStanding::Received) => {
-                    place = Position::RECEIVED;
-                }
-                (true, _) => return Ok(RecordPage { records, next: String::new() }),
-            }
-        }
     }
 
     async fn rows_from(
@@ -405,21 +274,6 @@ impl Position {
 
     fn of(number: u64) -> Self {
         Self { received: number & Self::RECEIVED_BIT != 0, below: Some(number & !Self::RECEIVED_BIT) }
-    }
-}
-
-/// Whether records of a kind are made only by an approved action, and never as drafts.
-fn has_own_command(kind: RecordKind) -> bool {
-    match kind {
-        RecordKind::Grant | RecordKind::Recall | RecordKind::InquiryReply => true,
-        RecordKind::Proposal
-        | RecordKind::Opinion
-        | RecordKind::DelistingRequest
-        | RecordKind::DelistingRefusal
-        | RecordKind::Inquiry
-        | RecordKind::Incident
-        | RecordKind::Evidence
-        | RecordKind::Request => false,
     }
 }
 

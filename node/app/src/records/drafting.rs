@@ -1,0 +1,106 @@
+//! Stores a new draft, or a new version of a record.
+
+use comity_core::document::Document;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
+use comity_store::records::{NewRecord, Revision};
+use comity_store::request_id::{RequestId, RequestKind};
+
+use crate::boxed::boxed;
+use crate::error::AppError;
+use crate::fresh;
+use crate::records::Records;
+use crate::records::view::OwnRecord;
+use crate::repeated::{Created, create_once};
+
+impl Records {
+    /// Stores a draft. Repeating the request id with the same document returns the first result.
+    ///
+    /// # Errors
+    /// The document is invalid, its marking is above this node's accreditation or the author's clearance, or the
+    /// request id was used for another one.
+    #[boxed]
+    pub async fn create_record(
+        &self,
+        author: &SpiffeId,
+        kind: RecordKind,
+        document: &[u8],
+        request_id: Option<String>,
+    ) -> Result<OwnRecord, AppError> {
+        if has_own_command(kind) {
+            return Err(Violations::one(
+                "kind",
+                FieldProblem::invalid(format!("a {kind} is made by its own command, and approved")),
+            )
+            .into());
+        }
+        let (sent, document) = (document, self.read_document(author, kind, document).await?);
+        // As it was sent: on a second try, more of its links may get numbers.
+        let request =
+            request_id.map(|text| Document::from_json(kind, sent).map(|it| RequestId::of_document(text, &it)));
+        let request = request.transpose()?;
+        let new = self.new_record(author, document)?;
+        let create =
+            |request_id| async move { Ok(self.store.records().create(NewRecord { request_id, ..new }).await?) };
+        let row = match create_once::<_, RecordId, _>(&self.store, author, RequestKind::Record, request, create).await?
+        {
+            Created::Now(row) => row,
+            Created::Before(id) => {
+                let mut row = self.own_row(author, id).await?;
+                self.hide_links(author, &mut row.document).await?;
+                row
+            }
+        };
+        self.own(author, row).await
+    }
+
+    /// Replaces the document of an own record.
+    ///
+    /// # Errors
+    /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it.
+    #[boxed]
+    pub async fn update_record(
+        &self,
+        author: &SpiffeId,
+        id: RecordId,
+        expected: VersionId,
+        document: &[u8],
+    ) -> Result<OwnRecord, AppError> {
+        let before = self.own_row(author, id).await?;
+        if before.document.kind() == RecordKind::InquiryReply {
+            let problem = format!("{id} is a reply, which cannot be edited: withdraw it, and reply again");
+            return Err(AppError::Precondition { reason: Reason::RecordState, problem });
+        }
+        let mut document = self.read_document(author, before.document.kind(), document).await?;
+        self.keep_hidden_links(author, &before.document, &mut document).await?;
+        self.note_dropped_links(author, &before, &document).await?;
+        let revision = Revision {
+            version: fresh::version()?,
+            document,
+            author: author.clone(),
+            at: comity_system::now(),
+            salts: [fresh::salt()?, fresh::salt()?],
+        };
+        let mut row = match self.unsuccessful_ballot(&before) {
+            Some(closed) => self.store.records().revise_after_ballot(id, expected, revision, closed).await?,
+            None => self.store.records().revise(id, expected, revision).await?,
+        };
+        self.hide_links(author, &mut row.document).await?;
+        self.own(author, row).await
+    }
+}
+
+/// Whether records of a kind are made only by an approved action, and never as drafts.
+fn has_own_command(kind: RecordKind) -> bool {
+    match kind {
+        RecordKind::Grant | RecordKind::Recall | RecordKind::InquiryReply => true,
+        RecordKind::Proposal
+        | RecordKind::Opinion
+        | RecordKind::DelistingRequest
+        | RecordKind::DelistingRefusal
+        | RecordKind::Inquiry
+        | RecordKind::Incident
+        | RecordKind::Evidence
+        | RecordKind::Request => false,
+    }
+}
