@@ -79,7 +79,16 @@ pub enum DelistingOutcome {
 #[derive(Debug, Clone)]
 pub struct DelistingView {
     pub id: RecordId,
-    pub request: DelistingRequest,
+    pub marking: Marking,
+    pub entry: EntryId,
+    /// The proposal of that entry.
+    proposal: RecordId,
+    pub received: Date,
+    pub due: Date,
+    /// When that day ends.
+    pub due_time: Timestamp,
+    /// For the member that answers.
+    pub note: String,
     /// Who has to answer it.
     pub proposer: MemberId,
     /// The petitioner; empty at other members, and if none was named.
@@ -246,8 +255,7 @@ impl Delistings {
             |earlier| matches!(earlier, ReadBody::DelistingRefusal(it) if it.request == id),
         )
         .await?;
-        let refusal =
-            DelistingRefusal { marking: self.marking_for(to), about: request.request.about, request: id, reason };
+        let refusal = DelistingRefusal { marking: self.marking_for(to), about: request.proposal, request: id, reason };
         self.store_and_ask_share(author, Document::DelistingRefusal(refusal), to, String::new()).await
     }
 
@@ -376,7 +384,13 @@ impl Delistings {
             let from = wrote.remove(&found.id.to_string()).unwrap_or_default();
             views.push(DelistingView {
                 id: found.id,
-                request: request.clone(),
+                marking: request.marking.clone(),
+                entry: request.entry.clone(),
+                proposal: request.about,
+                received: request.received,
+                due: request.due,
+                due_time: request.due_time(),
+                note: request.note.clone(),
                 proposer,
                 from,
                 refused: refusal.filter(|_| matches!(state, DelistingState::Refused(_))).map(|(_, at)| *at),
@@ -386,7 +400,7 @@ impl Delistings {
                 undelivered,
             });
         }
-        views.sort_by_key(|view| (view.request.due, view.id));
+        views.sort_by_key(|view| (view.due, view.id));
         Ok(views)
     }
 

@@ -17,6 +17,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Members;
 use crate::policies::Policies;
+use crate::records::shown::ShownRecord;
 use crate::records::view::RecordView;
 use crate::records::{Position, Records};
 use crate::room::room;
@@ -36,7 +37,7 @@ pub struct Fields {
 
 #[derive(Debug, Clone)]
 pub struct InquiryView {
-    pub record: RecordView,
+    pub record: ShownRecord,
     /// The asker's reference.
     pub(crate) case: String,
     pub due: Date,
@@ -70,10 +71,9 @@ impl Inquiries {
         for record in self.in_force(person, RecordKind::Inquiry, &is_wanted).await? {
             match record.body() {
                 Some(ReadBody::Inquiry(Inquiry { case, due, .. })) => {
-                    views.insert(
-                        (record.id(), record.version()),
-                        InquiryView { asked: self.asked_by(&record), record, case, due },
-                    );
+                    let asked = self.asked_by(&record);
+                    let Some(record) = self.records.show_in_list(person, &record) else { continue };
+                    views.insert((record.id, record.version), InquiryView { record, case, due, asked });
                 }
                 Some(ReadBody::InquiryReply(reply)) => replies.push((record, reply)),
                 _ => {}
@@ -92,7 +92,7 @@ impl Inquiries {
             }
         }
         let mut views: Vec<InquiryView> = views.into_values().collect();
-        views.sort_by_key(|view| (view.due, view.record.id()));
+        views.sort_by_key(|view| (view.due, view.record.id));
         Ok(views)
     }
 
@@ -108,7 +108,7 @@ impl Inquiries {
     /// # Errors
     /// There is no such request that this person may see.
     #[boxed]
-    pub async fn fitting_records(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
+    pub async fn fitting_records(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<ShownRecord>, AppError> {
         let (request, inquiry) = self.inquiry(person, id).await?;
         let mut on_entries = BTreeSet::new();
         for entry in &inquiry.entries {
@@ -124,7 +124,7 @@ impl Inquiries {
         let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(on_entries.clone()).collect();
         for target in linked.difference(&attacks) {
             let LinkTarget::Record(id) = target else { continue };
-            match self.records.record(person, *id).await {
+            match self.records.visible(person, *id).await {
                 Err(AppError::NotFound(_)) => {}
                 record => found.extend(Some(record?).filter(|it| !it.is_taken_back())),
             }
@@ -134,7 +134,7 @@ impl Inquiries {
         }
         found.sort_by_key(RecordView::id);
         found.dedup_by_key(|it| it.id());
-        Ok(found)
+        Ok(found.iter().filter_map(|record| self.records.show_in_list(person, record)).collect())
     }
 
     /// The records that came from a party between a request and that party's answer, which names none.
@@ -167,7 +167,7 @@ impl Inquiries {
 
     async fn inquiry(&self, person: &SpiffeId, id: RecordId) -> Result<(RecordView, Inquiry), AppError> {
         let missing = AppError::NotFound("request");
-        let record = match self.records.record(person, id).await {
+        let record = match self.records.visible(person, id).await {
             Err(AppError::NotFound(_)) => return Err(missing),
             record => record?,
         };

@@ -24,13 +24,9 @@ use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::records::sharing::ensure_use_allowed;
-use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
-use crate::records::{Records, changed, ensure_not_taken_back};
+use crate::records::view::RecordView;
+use crate::records::{Position, Records, changed, ensure_not_taken_back};
 use crate::room::room;
-
-/// How many requests or grants are read in one step, and the most steps.
-const READ_AT_ONCE: usize = 200;
-const READS_MAX: usize = 50;
 
 room! {
     /// Requests for onward release, and their grants.
@@ -130,7 +126,7 @@ impl OnwardReleases {
         purpose: Purpose,
         mut until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
-        let RecordView::Received(copy) = self.records.record(author, record).await? else {
+        let RecordView::Received(copy) = self.records.visible(author, record).await? else {
             return Err(Violations::one(
                 "record",
                 FieldProblem::OwnRecord.explained(format!("{record} is this member's own: share it")),
@@ -226,7 +222,7 @@ impl OnwardReleases {
 
     /// A request that reached this node and is about a record of this member.
     async fn request(&self, person: &SpiffeId, id: RecordId) -> Result<Request, AppError> {
-        let RecordView::Received(copy) = self.records.record(person, id).await? else {
+        let RecordView::Received(copy) = self.records.visible(person, id).await? else {
             return Err(Violations::one(
                 "about",
                 FieldProblem::OwnRecord.explained(format!("{id} is this member's own: its originator answers it")),
@@ -392,7 +388,7 @@ impl OnwardReleases {
 
     /// Whether this node knows that the receiver of a grant no longer has the record on its terms.
     async fn has_ended(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
-        match self.records.record(person, granted.record).await {
+        match self.records.visible(person, granted.record).await {
             Ok(RecordView::Own(own)) => {
                 let in_force = own.row.shares.get(&granted.to).and_then(|now| Some(now.onward.as_ref()?.grant));
                 Ok(in_force != granted.grant || ensure_not_taken_back(&own.row).is_err())
@@ -416,23 +412,16 @@ impl OnwardReleases {
         person: &SpiffeId,
         kind: RecordKind,
     ) -> Result<Vec<(RecordId, RecordPosition, ReadBody)>, AppError> {
-        let filter = RecordFilter { kind: Some(kind), ..RecordFilter::default() };
-        let read = |view: RecordView| match view {
-            RecordView::Own(own) => {
-                Some((own.row.id, (false, Reverse(own.row.position)), own.row.document.read_body()))
-            }
-            RecordView::Received(copy) => {
-                let ReceivedCopy { record, body, position, .. } = *copy;
-                body.map(|body| (record, (true, Reverse(position)), body))
-            }
-        };
-        let (mut all, mut token) = (Vec::new(), String::new());
-        for _ in 0..READS_MAX {
-            let page = self.records.records(person, &filter, &token, READ_AT_ONCE).await?;
-            all.extend(page.records.into_iter().filter_map(read));
-            token = page.next;
-            if token.is_empty() {
-                break;
+        let mut all = Vec::new();
+        for start in [Position::OWN, Position::RECEIVED] {
+            for record in self.records.all_of(person, kind, &|_| true, start).await? {
+                let place = match &record {
+                    RecordView::Own(own) => (false, Reverse(own.row.position)),
+                    RecordView::Received(copy) => (true, Reverse(copy.position)),
+                };
+                if let Some(body) = record.body() {
+                    all.push((record.id(), place, body));
+                }
             }
         }
         Ok(all)

@@ -20,11 +20,12 @@ mod links;
 pub(crate) mod notes;
 mod opinions;
 pub(crate) mod questions;
-mod reading;
+pub(crate) mod reading;
 pub(crate) mod related;
 mod replaced_terms;
 mod sets;
 pub(crate) mod sharing;
+pub(crate) mod shown;
 mod texts;
 pub(crate) mod titles;
 pub(crate) mod view;
@@ -48,7 +49,7 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
-use crate::records::view::{OwnRecord, ReceivedCopy, RecordView};
+use crate::records::view::{ReceivedCopy, RecordView};
 use crate::room::room;
 
 /// How many rows are read from the store in one step for a page.
@@ -72,7 +73,7 @@ pub struct Fields {
 /// The result of a withdrawal.
 #[derive(Debug, Clone)]
 pub enum Withdrawal {
-    Done(Box<OwnRecord>),
+    Done,
     /// It is tabled, so another person must approve.
     Waits(Box<Asked>),
 }
@@ -163,25 +164,20 @@ impl Records {
 
     /// The marking of a record that a person may see, own or received.
     pub(crate) async fn marking_of(&self, person: &SpiffeId, record: RecordId) -> Result<Marking, AppError> {
-        Ok(self.record(person, record).await?.marking().clone())
+        Ok(self.visible(person, record).await?.marking().clone())
     }
 
-    /// A record that this person may see.
-    ///
-    /// # Errors
-    /// It does not exist, or this person may not see it. Both give the same error.
-    #[boxed]
-    pub async fn record(&self, person: &SpiffeId, id: RecordId) -> Result<RecordView, AppError> {
+    /// A record that this person may see, for the node's own use: it still has the links that are hidden from them.
+    pub(crate) async fn visible(&self, person: &SpiffeId, id: RecordId) -> Result<RecordView, AppError> {
         if id.originator() == self.members.member() {
-            let mut row = self.own_row(person, id).await?;
-            self.hide_links(person, &mut row.document).await?;
+            let row = self.own_row(person, id).await?;
             return Ok(RecordView::Own(Box::new(self.own(person, row).await?)));
         }
-        let copy = self.store.copies().get(id).await.map_err(InternalError::Store)?;
-        let copy = copy.map(ReceivedCopy::read).transpose()?.filter(|copy| self.may_see_copy(person, copy));
-        let mut copy = copy.ok_or(AppError::NotFound(id.kind().as_str()))?;
-        self.hide_links_of_copy(person, &mut copy).await?;
-        Ok(RecordView::Received(Box::new(copy)))
+        let stored = self.store.copies().get(id).await.map_err(InternalError::Store)?;
+        match stored.map(ReceivedCopy::read).transpose()? {
+            Some(copy) if self.may_see_copy(person, &copy) => Ok(RecordView::Received(Box::new(copy))),
+            _ => Err(AppError::NotFound(id.kind().as_str())),
+        }
     }
 
     async fn rows_from(
@@ -229,8 +225,8 @@ impl Records {
                 problem: format!("its ballot is {state}: a decision of the members is not withdrawn by one of them"),
             }),
             None => {
-                let row = self.store.records().withdraw(id, comity_system::now()).await?;
-                Ok(Withdrawal::Done(Box::new(self.own(author, row).await?)))
+                self.store.records().withdraw(id, comity_system::now()).await?;
+                Ok(Withdrawal::Done)
             }
         }
     }

@@ -145,13 +145,13 @@ mod tests {
         let spaced = format!(" {text}\n");
         let create = async |text: &str| {
             let request_id = Some("request-1".to_owned());
-            node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), request_id).await.unwrap().row
+            node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), request_id).await.unwrap()
         };
         let (first, second) = tokio::join!(create(&text), create(&spaced));
         assert_eq!(first.id, second.id);
         let later = proposal("Later");
         let revised = node.records.update_record(&author, first.id, first.version, later.as_bytes()).await.unwrap();
-        assert_eq!(create(&text).await.version, revised.row.version);
+        assert_eq!(create(&text).await.version, revised.version);
     }
 
     #[tokio::test]

@@ -29,6 +29,7 @@ use crate::error::AppError;
 use crate::members::Keys;
 use crate::node::{Node, NodeParts};
 use crate::policies::files::load_policies;
+use crate::records::shown::{Origin, OwnFacts};
 
 /// The folder is deleted when this is dropped.
 pub(crate) struct TestNode {
@@ -113,7 +114,15 @@ impl TestNode {
     /// A new [`proposal`] by [`operator`].
     pub(crate) async fn draft(&self) -> StoredRecord {
         let document = proposal("A title");
-        self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row
+        let created = self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+        self.stored(created.unwrap().id).await
+    }
+
+    /// What a person is told of an own proposal in a page of drafts.
+    pub(crate) async fn facts_of_draft(&self, person: &SpiffeId, id: RecordId) -> OwnFacts {
+        let (mut drafts, _) = self.records.drafts(person, &[id], "", 1).await.unwrap();
+        let Origin::Own(facts) = drafts.remove(0).origin else { panic!("{id} is a partner's") };
+        *facts
     }
 
     /// Lets [`operator`] and [`approver`] erase a record.

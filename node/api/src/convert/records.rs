@@ -1,8 +1,7 @@
 //! Records, onward releases and recalls.
 
 use comity_app::{
-    DelistingState, DelistingView, NoAccess, OnwardState, OnwardView, OwnRecord, RecallView, ReceivedCopy,
-    RecordStanding, RecordView,
+    DelistingState, DelistingView, NoAccess, OnwardState, OnwardView, Origin, RecallView, RecordStanding, ShownRecord,
 };
 use comity_core::document::Purpose;
 use comity_core::reached::Reached;
@@ -76,95 +75,67 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
     }
 }
 
-pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
-    let state = wire_state(own.standing());
-    let OwnRecord { row, ballot, blind, is_struck, struck_from, was_left_out } = own;
-    let marking = comity_core::canonical::to_vec(&row.document.marking());
-    let share = |(party, share): (MemberId, StoredShare)| {
-        let (grant, purpose) =
-            share.onward.map(|onward| (onward.grant.to_string(), onward.purpose)).unwrap_or_default();
-        let (until, sees_nothing) = (share.until.and_then(time), blind.contains_key(&party));
-        let held_back = blind.get(&party) == Some(&NoAccess::HeldBack);
-        let annulled = blind.get(&party) == Some(&NoAccess::Annulled);
-        v1::Share { party: party.to_string(), until, grant, purpose, sees_nothing, held_back, annulled }
+pub(crate) fn record(shown: ShownRecord) -> v1::Record {
+    let views = shown.views().into_iter();
+    let views = views.map(|(view, json)| v1::ViewDocument { view: view.as_str().to_owned(), document: json.into() });
+    let common = v1::Record {
+        views: views.collect(),
+        document: shown.document_json().unwrap_or_default(),
+        id: shown.id.to_string(),
+        kind: wire_kind(shown.kind),
+        originator: shown.id.originator().to_string(),
+        state: wire_state(shown.standing).into(),
+        etag: shown.version.to_string(),
+        title: shown.title,
+        title_code: shown.title_code.as_ref().map(code),
+        banner: shown.marking.to_string(),
+        about: shown.about.map(|about| about.to_string()).unwrap_or_default(),
+        ..v1::Record::default()
     };
-    v1::Record {
-        id: row.id.to_string(),
-        kind: wire_kind(row.document.kind()),
-        originator: row.id.originator().to_string(),
-        state: state.into(),
-        etag: row.version.to_string(),
-        title: row.document.title(),
-        title_code: Some(code(&row.document.title_code())),
-        banner: row.document.marking().to_string(),
-        document: if whole { row.document.to_json() } else { Vec::new() },
-        views: Vec::new(),
-        author: row.author.to_string(),
-        create_time: time(row.created),
-        update_time: time(row.updated),
-        shares: row.shares.into_iter().map(share).collect(),
-        ballot: ballot.map(|b| b.to_string()).unwrap_or_default(),
-        about: row.document.about().map(|about| about.to_string()).unwrap_or_default(),
-        until: None,
-        purpose: String::new(),
-        intended_use: String::new(),
-        amends: String::new(),
-        cautions: Vec::new(),
-        is_struck,
-        was_left_out,
-        struck_from: struck_from.unwrap_or_default(),
-        marking,
+    match shown.origin {
+        Origin::Own(own) => v1::Record {
+            marking: comity_core::canonical::to_vec(&shown.marking),
+            author: own.author.to_string(),
+            create_time: time(own.created),
+            update_time: time(own.updated),
+            shares: own.shares.iter().map(|(party, terms)| share(*party, terms, own.blind.get(party))).collect(),
+            ballot: own.ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
+            is_struck: own.is_struck,
+            was_left_out: own.was_left_out,
+            struck_from: own.struck_from.unwrap_or_default(),
+            ..common
+        },
+        Origin::Received(copy) => {
+            let until = copy.terms.as_ref().and_then(|terms| terms.until);
+            let purpose = copy.terms.and_then(|terms| terms.purpose).unwrap_or_default();
+            v1::Record {
+                create_time: time(copy.received),
+                update_time: time(copy.received),
+                until: until.and_then(time),
+                intended_use: Purpose::from_text(&purpose).intended_use.map(|it| it.to_string()).unwrap_or_default(),
+                purpose,
+                ..common
+            }
+        }
     }
 }
 
-fn received_record(copy: ReceivedCopy, whole: bool) -> v1::Record {
-    let views = copy.documents.iter().map(|document| v1::ViewDocument {
-        view: document.view.as_str().to_owned(),
-        document: document.text.clone().into_bytes(),
-    });
-    let about = copy.body.as_ref().and_then(|body| body.about());
-    let kind = copy.kind();
-    let until = copy.discover.until().and_then(time);
-    let purpose = copy.discover.terms.and_then(|terms| terms.purpose).unwrap_or_default();
-    v1::Record {
-        id: copy.record.to_string(),
-        kind: wire_kind(kind),
-        originator: copy.record.originator().to_string(),
-        state: v1::RecordState::Received.into(),
-        etag: copy.discover.version.to_string(),
-        title: copy.body.as_ref().map(|body| body.title()).unwrap_or_default(),
-        title_code: copy.body.as_ref().map(|body| code(&body.title_code())),
-        banner: copy.discover.marking.to_string(),
-        document: Vec::new(),
-        views: if whole { views.collect() } else { Vec::new() },
-        author: String::new(),
-        create_time: time(copy.received),
-        update_time: time(copy.received),
-        shares: Vec::new(),
-        ballot: String::new(),
-        about: about.map(|about| about.to_string()).unwrap_or_default(),
-        until,
-        intended_use: Purpose::from_text(&purpose).intended_use.map(|it| it.to_string()).unwrap_or_default(),
-        purpose,
-        amends: String::new(),
-        cautions: Vec::new(),
-        is_struck: false,
-        was_left_out: false,
-        struck_from: String::new(),
-        marking: Vec::new(),
-    }
-}
-
-pub(crate) fn record(view: RecordView, whole: bool) -> v1::Record {
-    match view {
-        RecordView::Own(own) => own_record(*own, whole),
-        RecordView::Received(copy) => received_record(*copy, whole),
+/// `no_access` is why the party sees nothing of the record, if that is so.
+fn share(party: MemberId, terms: &StoredShare, no_access: Option<&NoAccess>) -> v1::Share {
+    let onward = terms.onward.as_ref();
+    v1::Share {
+        party: party.to_string(),
+        until: terms.until.and_then(time),
+        grant: onward.map(|it| it.grant.to_string()).unwrap_or_default(),
+        purpose: onward.map(|it| it.purpose.clone()).unwrap_or_default(),
+        sees_nothing: no_access.is_some(),
+        held_back: no_access == Some(&NoAccess::HeldBack),
+        annulled: no_access == Some(&NoAccess::Annulled),
     }
 }
 
 pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
-    let DelistingView { id, request, proposer, from, state, ballot, has_left_list, .. } = view;
-    let (state, because) = match state {
+    let (state, because) = match view.state {
         DelistingState::NotSent => (v1::DelistingState::NotSent, String::new()),
         DelistingState::Waiting => (v1::DelistingState::Waiting, String::new()),
         DelistingState::Tabled => (v1::DelistingState::Tabled, String::new()),
@@ -172,20 +143,20 @@ pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
         DelistingState::LeftList => (v1::DelistingState::LeftList, String::new()),
     };
     v1::DelistingRequest {
-        id: id.to_string(),
-        entry: request.entry.to_string(),
-        member: id.originator().to_string(),
-        proposer: proposer.to_string(),
-        received: request.received.to_string(),
-        due: request.due.to_string(),
-        due_time: time(request.due_time()),
-        note: request.note,
-        from,
+        id: view.id.to_string(),
+        entry: view.entry.to_string(),
+        member: view.id.originator().to_string(),
+        proposer: view.proposer.to_string(),
+        received: view.received.to_string(),
+        due: view.due.to_string(),
+        due_time: time(view.due_time),
+        note: view.note,
+        from: view.from,
         state: state.into(),
-        ballot: ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
+        ballot: view.ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
         because,
-        has_left_list,
-        banner: request.marking.to_string(),
+        has_left_list: view.has_left_list,
+        banner: view.marking.to_string(),
     }
 }
 

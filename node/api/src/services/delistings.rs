@@ -71,7 +71,7 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         let (caller, scope) = context(&request)?;
         let v1::ListDelistingRequestsRequest { page_size, page_token } = request.into_inner();
         let found = self.node.delistings.delisting_requests(&caller.peer.id).await.map_err(status::of)?;
-        let place = |view: &comity_app::DelistingView| (view.request.due.to_string(), view.id);
+        let place = |view: &comity_app::DelistingView| (view.due.to_string(), view.id);
         let (found, next_page_token) = page(found, (page_size, &page_token), place)?;
         scope.touch_all(found.iter().map(|view| Touched::record(view.id, None)));
         let requests = found.into_iter().map(convert::delisting_request).collect();

@@ -1,6 +1,6 @@
 //! `InquiryService`.
 
-use comity_app::{InquiryState, InquiryView, RecordView};
+use comity_app::{InquiryState, InquiryView};
 use comity_core::access::Touched;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
@@ -27,12 +27,12 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let v1::ListInquiriesRequest { page_size, page_token, id } = request.into_inner();
         let id = (!id.is_empty()).then(|| record_id("id", &id, &scope)).transpose()?;
         let mut found = self.node.inquiries.inquiries(&caller.peer.id).await.map_err(status::of)?;
-        found.retain(|view| id.is_none_or(|id| view.record.id() == id));
-        let place = |view: &InquiryView| (view.due, view.record.id());
+        found.retain(|view| id.is_none_or(|id| view.record.id == id));
+        let place = |view: &InquiryView| (view.due, view.record.id);
         let (found, next_page_token) = page(found, (limited(page_size), &page_token), place)?;
         scope.touch_all(found.iter().map(|view| seen(&view.record)));
         let inquiries = found.into_iter().map(|view| v1::Inquiry {
-            record: Some(convert::record(view.record, false)),
+            record: Some(convert::record(view.record)),
             due: view.due.to_string(),
             asked: view.asked.into_iter().map(asked_party).collect(),
         });
@@ -48,9 +48,9 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         convert::page_size(page_size)?;
         let found = self.node.inquiries.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
         let (found, next_page_token) =
-            page(found.map_err(status::of)?, (limited(page_size), &page_token), RecordView::id)?;
+            page(found.map_err(status::of)?, (limited(page_size), &page_token), |record| record.id)?;
         scope.touch_all(found.iter().map(seen));
-        let records = found.into_iter().map(|record| convert::record(record, false)).collect();
+        let records = found.into_iter().map(convert::record).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token }))
     }
 

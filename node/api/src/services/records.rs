@@ -4,7 +4,7 @@ mod drafts;
 
 use std::sync::Arc;
 
-use comity_app::{Node, RecordFilter, RecordView, Withdrawal};
+use comity_app::{Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::conditions::ConditionChange;
 use comity_core::document::LinkTarget;
@@ -32,14 +32,11 @@ pub(crate) fn record_id(field: &str, text: &str, scope: &AccessScope) -> Result<
 }
 
 /// The shown version of a record and, for a partner's record, how much of it this member has.
-pub(crate) fn seen(record: &RecordView) -> Touched {
-    match record {
-        RecordView::Own(own) => Touched::record(own.row.id, Some(own.row.version)),
-        RecordView::Received(copy) => {
-            let views = copy.documents.iter().rev();
-            let view = views.filter_map(|document| document.view.level()).next().unwrap_or("discover");
-            Touched::record(copy.record, Some(copy.discover.version)).by(view)
-        }
+pub(crate) fn seen(record: &ShownRecord) -> Touched {
+    let touched = Touched::record(record.id, Some(record.version));
+    match &record.origin {
+        Origin::Own(_) => touched,
+        Origin::Received(copy) => touched.by(copy.level),
     }
 }
 
@@ -70,14 +67,14 @@ impl Records {
     async fn reload(&self, person: &SpiffeId, id: RecordId, scope: &AccessScope) -> Result<v1::Record, Status> {
         let found = self.node.records.record(person, id).await.map_err(status::of)?;
         scope.touch(seen(&found));
-        Ok(convert::record(found, true))
+        Ok(convert::record(found))
     }
 
     /// A version that a call has stored, with the warnings about its links and attacks.
-    async fn stored(&self, author: &SpiffeId, own: comity_app::OwnRecord) -> Result<v1::Record, Status> {
-        self.node.records.note_unknown_entries(author, &own.row).await.map_err(status::of)?;
-        let cautions = convert::cautions(self.node.records.cautions(&own.row).await.map_err(status::of)?);
-        Ok(v1::Record { cautions, ..convert::own_record(own, true) })
+    async fn stored(&self, author: &SpiffeId, own: ShownRecord) -> Result<v1::Record, Status> {
+        self.node.records.note_unknown_entries(author, &own).await.map_err(status::of)?;
+        let cautions = convert::cautions(self.node.records.cautions(&own).await.map_err(status::of)?);
+        Ok(v1::Record { cautions, ..convert::record(own) })
     }
 
     /// The approval that a call has made.
@@ -110,9 +107,9 @@ impl v1::record_service_server::RecordService for Records {
             None => self.node.records.create_record(&caller.peer.id, kind, &request.document, request_id).await,
         };
         let own = own.map_err(status::of)?;
-        scope.touch(Touched::record(own.row.id, Some(own.row.version)));
+        scope.touch(Touched::record(own.id, Some(own.version)));
         if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
-            self.node.records.inherit_base(&caller.peer.id, own.row.id, original).await.map_err(status::of)?;
+            self.node.records.inherit_base(&caller.peer.id, own.id, original).await.map_err(status::of)?;
         }
         self.stored(&caller.peer.id, own).await.map(Response::new)
     }
@@ -135,7 +132,7 @@ impl v1::record_service_server::RecordService for Records {
         let Ok(own) = revised.try_recv() else {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
-        scope.touch(Touched::record(id, Some(own.row.version)));
+        scope.touch(Touched::record(id, Some(own.version)));
         self.stored(&caller.peer.id, own).await.map(Response::new)
     }
 
@@ -197,18 +194,15 @@ impl v1::record_service_server::RecordService for Records {
         ));
         let view = found.map_err(status::of)?;
         let (mut amends, mut outdated) = (None, None);
-        if let (RecordView::Own(_), RecordKind::Proposal) = (&view, id.kind()) {
+        if let (Origin::Own(_), RecordKind::Proposal) = (&view.origin, id.kind()) {
             amends = self.node.records.amended(id).await.map_err(status::of)?;
             outdated = self.node.records.amended_since(id).await.map_err(status::of)?;
         }
-        let of_text = match &view {
-            RecordView::Own(own) => self.node.records.cautions(&own.row).await.map_err(status::of)?,
-            RecordView::Received(_) => Vec::new(),
-        };
+        let of_text = self.node.records.cautions(&view).await.map_err(status::of)?;
         let conditions = self.node.records.conditions(&caller.peer.id, id).await.map_err(status::of)?;
         let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(of_text));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
-        Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view, true) }))
+        Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view) }))
     }
 
     async fn list_records(
@@ -231,7 +225,7 @@ impl v1::record_service_server::RecordService for Records {
         let page = self.node.records.records(&caller.peer.id, &filter, &request.page_token, size).await;
         let page = page.map_err(status::of)?;
         scope.touch_all(page.records.iter().map(seen));
-        let records = page.records.into_iter().map(|record| convert::record(record, false)).collect();
+        let records = page.records.into_iter().map(convert::record).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
     }
 
@@ -344,7 +338,7 @@ impl v1::record_service_server::RecordService for Records {
         let withdraw = move |node: Arc<Node>, author| async move {
             let done = node.records.withdraw_record(&author, id, expected).await.map_err(status::of)?;
             let id = match done {
-                Withdrawal::Done(_) => String::new(),
+                Withdrawal::Done => String::new(),
                 Withdrawal::Waits(asked) => node.approvals.ask(*asked).await.map_err(status::of)?.approval.id,
             };
             Ok(v1::GetApprovalRequest { id, page: 0 })

@@ -8,7 +8,7 @@ use comity_core::proposal::PublicPart;
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;
 use crate::approvals::shown::Shown;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 
 impl Approvals {
     /// The fields that describe an action, including the names in its summary.
@@ -31,7 +31,8 @@ impl Approvals {
         }
         // A partner's record is not among the own ones, so its title stays empty.
         if let [record] = *about.records
-            && let Some(document) = self.own_document(shown, record).await?
+            && let Some(version) = shown.version(record)
+            && let Some(document) = self.store.records().version(record, version).await.map_err(InternalError::Store)?
         {
             if act.subject.is_empty() {
                 act.subject = document.title();

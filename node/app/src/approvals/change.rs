@@ -7,7 +7,7 @@ use comity_core::approval::Change;
 use comity_core::clearance::People;
 use comity_core::document::Document;
 use comity_core::list::{BallotId, Motion};
-use comity_core::{MemberId, canonical};
+use comity_core::{MemberId, SpiffeId, canonical};
 use comity_store::PAGE_MAX_ROWS;
 use comity_store::policies::PolicyVersion;
 use serde_json::{Value, json};
@@ -18,12 +18,12 @@ use crate::error::{AppError, InternalError};
 
 impl Approvals {
     /// The old and the new text, if the action replaces something.
-    pub(super) async fn change(&self, shown: Shown<'_>) -> Result<Option<Change>, AppError> {
+    pub(super) async fn change(&self, person: &SpiffeId, shown: Shown<'_>) -> Result<Option<Change>, AppError> {
         let (before, after) = match shown.action {
             Action::Command(CommandAction::Table { proposal, .. }) => {
-                let Some(Document::Proposal(proposal)) = self.own_document(shown, *proposal).await? else {
-                    return Ok(None);
-                };
+                let Some(version) = shown.version(*proposal) else { return Ok(None) };
+                let document = self.records.show_version(person, *proposal, version).await?;
+                let Some(Document::Proposal(proposal)) = document.as_deref() else { return Ok(None) };
                 (self.text_of_entry(shown).await?, Some(json(&canonical::to_vec(&proposal.public_part()))?))
             }
             Action::Command(CommandAction::EndMeasure { entry, measure, ended, .. }) => {

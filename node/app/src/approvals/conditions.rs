@@ -66,8 +66,7 @@ mod tests {
     /// Secret evidence with one condition.
     async fn tape(node: &TestNode) -> RecordId {
         let (author, document) = (operator(), evidence("secret"));
-        let id =
-            node.records.create_record(&author, RecordKind::Evidence, document.as_bytes(), None).await.unwrap().row.id;
+        let id = node.records.create_record(&author, RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id;
         for _twice in 0..2 {
             node.records.change_conditions(&author, id, Add("Ask the witness.".into())).await.unwrap();
         }

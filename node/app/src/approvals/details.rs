@@ -1,16 +1,15 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, SetKind};
-use comity_core::approval::{Details, RecordDetails};
+use comity_core::approval::Details;
 use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, ListState, Statement};
 use comity_core::proposal::PublicPart;
 use comity_core::reached::Reached;
 use comity_core::release::Share;
-use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, canonical, counted};
+use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, VersionId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 
-use crate::approvals::change::json;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ApprovalView;
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
@@ -20,7 +19,6 @@ use crate::policies::releases::share_of;
 use crate::recalls::uses::UsesFor;
 use crate::records::custody::is_shared_beyond;
 use crate::records::ensure_not_taken_back;
-use crate::records::view::RecordView;
 
 /// How many documents are on one page of an approval.
 const PAGE_RECORDS: usize = 20;
@@ -107,7 +105,7 @@ impl Approvals {
         }
         // That of a declared loss has the table of people and the policies, which operators may not read.
         if !matches!((action, person.role()), (Action::Log(_), Role::Operator)) {
-            details.change = self.change(shown).await?;
+            details.change = self.change(person, shown).await?;
         }
         details.voted_since = self.voted_since(action);
         details.changed_since = self.changed_since(person, action).await?;
@@ -146,7 +144,9 @@ impl Approvals {
             }
         }
         for id in records {
-            details.records.extend(self.record_details(person, shown, *id).await?);
+            if let Some(version) = shown.version(*id) {
+                details.records.extend(self.records.show_in_approval(person, *id, version).await?);
+            }
         }
         let found = self.agreed_list.consensus().read(|list| match &about.ballot {
             Some(ballot) => list.ballot(ballot).map(|b| (Some(b.motion.clone()), b.public_part)),
@@ -159,28 +159,6 @@ impl Approvals {
             details.statement = Statement::from_json(&text).ok().map(|s| s.statement);
         }
         Ok(details)
-    }
-
-    /// `None` if the shown version is deleted, or only retained. The action still has its id.
-    async fn record_details(
-        &self,
-        person: &SpiffeId,
-        shown: Shown<'_>,
-        id: RecordId,
-    ) -> Result<Option<RecordDetails>, AppError> {
-        let (kind, document) = if let Some(mut document) = self.own_document(shown, id).await? {
-            self.records.hide_links(person, &mut document).await?;
-            (document.kind(), document.to_json())
-        } else {
-            match self.records.record(person, id).await {
-                Ok(RecordView::Received(copy)) if Some(copy.discover.version) == shown.version(id) => {
-                    (copy.kind(), canonical::to_vec(&copy.body))
-                }
-                Ok(_) | Err(AppError::NotFound(_)) => return Ok(None),
-                Err(error) => return Err(error),
-            }
-        };
-        Ok(Some(RecordDetails { id, kind, document: json(&document)? }))
     }
 
     /// What has changed after the request, so that the action can no longer be carried out.
@@ -197,7 +175,7 @@ impl Approvals {
                 Vec::from_iter(self.ballots.outdated_base(*proposal, entry).await?.map(|_| entry.to_string()))
             }
             Action::Record(RecordAction::Reply(planned)) => {
-                match self.records.record(person, planned.reply.about).await {
+                match self.records.visible(person, planned.reply.about).await {
                     Ok(request) if request.version() == planned.reply.about_version => Vec::new(),
                     Ok(_) | Err(AppError::NotFound(_)) => vec![planned.reply.about.to_string()],
                     Err(error) => return Err(error),

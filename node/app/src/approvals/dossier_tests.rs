@@ -17,7 +17,7 @@ use serde_json::json;
 use super::link_tests::{adopt, table};
 use super::view::{Decided, SetDecision};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
-use crate::{Enclosures, NewDossier, RecordView};
+use crate::{Enclosures, NewDossier, Origin};
 
 pub(super) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let node = TestNode::with_rules(2).await;
@@ -26,7 +26,7 @@ pub(super) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let evidence = json!({ "title": "The tape", "marking": { "tier": "confidential" }, "material": "audio", "sha256": Hex32([7; 32]), "links": [proposal] });
     let created =
         node.records.create_record(&operator(), RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
-    (node, entry, created.unwrap().row.id)
+    (node, entry, created.unwrap().id)
 }
 
 pub(super) async fn ask(node: &TestNode, entry: &EntryId) -> Result<String, Reason> {
@@ -159,7 +159,7 @@ async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serde_json::Val
     let evidence =
         json!({ "title": "Radar", "marking": marking, "material": "audio", "sha256": Hex32([8; 32]), "links": links });
     let created = node.records.create_record(who, RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
-    created.unwrap().row.id
+    created.unwrap().id
 }
 
 async fn omitted(node: &TestNode, who: &SpiffeId, id: &str) -> BTreeMap<RecordId, WhyOmitted> {
@@ -180,7 +180,7 @@ async fn evidence_on_the_attack_is_named_to_whoever_is_cleared_for_it_and_can_be
     let ((node, entry, _), senior) = (with_evidence().await, person("operator", "senior"));
     lower_clearance(&node).await;
     let attack = br#"{"title":"Tellban","marking":{"tier":"official"},"date":"2015","place":"Tellban"}"#;
-    let attack = node.records.create_record(&senior, RecordKind::Incident, attack, None).await.unwrap().row.id;
+    let attack = node.records.create_record(&senior, RecordKind::Incident, attack, None).await.unwrap().id;
     add(&node, &senior, "official", json!([entry, attack])).await;
     let radar = add(&node, &senior, "official", json!([attack])).await;
     let alibi = add(&node, &senior, "secret", json!([entry])).await;
@@ -243,8 +243,8 @@ async fn a_partners_link_to_a_hidden_record_changes_nothing_for_the_reader_of_it
         let document = json!({ "title": "Radar", "marking": marking("official"), "material": "audio", "links": links });
         node.receive_version(evidence, VersionId::new([1; 16]), Some(&document.to_string())).await;
         let shown = node.records.record(&operator(), evidence).await.unwrap();
-        let RecordView::Received(copy) = shown else { panic!("{shown:?}") };
-        (copy.received, copy.documents)
+        let Origin::Received(copy) = &shown.origin else { panic!("{shown:?}") };
+        (copy.received, format!("{:?}", shown.views()))
     };
     assert_eq!(receive(json!([])).await, receive(json!([attack])).await);
 

@@ -88,7 +88,7 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
     let links = [&dossiers[0].selection.entry];
     let alibi = json!({ "title": "An alibi", "marking": { "tier": "official" }, "material": "audio", "links": links });
     let alibi = node.records.create_record(&operator(), RecordKind::Evidence, alibi.to_string().as_bytes(), None).await;
-    let (alibi, approval) = (alibi.unwrap().row.id, dossiers[0].approval.clone());
+    let (alibi, approval) = (alibi.unwrap().id, dossiers[0].approval.clone());
     node.records.withdraw_record(&operator(), alibi, None).await.unwrap();
     assert_eq!(obstacles(&node, alibi).await, [ErasureObstacle::UntoldAuthority { approval }]);
 }
@@ -99,7 +99,7 @@ async fn a_hidden_approval_is_not_named_and_still_prevents_the_erasure() {
     let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
     node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
     let (id, secret) = (node.draft().await.id, proposal("Hidden").replace("confidential", "secret"));
-    let secret = node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap().row;
+    let secret = node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
     let asked = node.records.ask_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None).await;
     let hidden = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
 

@@ -15,12 +15,7 @@ async fn draft(node: &TestNode, name: &str, statement: &str, links: Value) -> Re
         serde_json::from_str(&proposal(name).replace("DOE, Ada", name).replace("The case.", statement)).unwrap();
     json["subject"]["links"] = links;
     json["subject"]["source_records"] = json!([{ "list": "us", "id": name.len().to_string() }]);
-    node.records
-        .create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None)
-        .await
-        .unwrap()
-        .row
-        .id
+    node.records.create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None).await.unwrap().id
 }
 
 fn to_orlo() -> Value {

@@ -40,7 +40,7 @@ pub(super) async fn ask(node: &TestNode, asked: Result<Asked, AppError>) -> Stri
 
 async fn draft(node: &TestNode, marking: &str) -> RecordId {
     let (author, document) = (operator(), marked(marking));
-    node.records.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row.id
+    node.records.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
 pub(crate) async fn ask_set(node: &TestNode, ids: &[RecordId]) -> String {
@@ -125,12 +125,27 @@ async fn the_highest_tier_knows_as_little_of_a_hidden_record_as_of_an_absent_one
 }
 
 #[tokio::test]
+async fn each_version_is_shown_only_to_those_who_are_cleared_for_it() {
+    let node = node().await;
+    let [.., low] = readers();
+    let id = draft(&node, RESTRICTED).await;
+    let first = node.stored(id).await.version;
+    let raised = marked(TIGER);
+    let second = node.records.update_record(&operator(), id, first, raised.as_bytes()).await.unwrap();
+
+    assert!(node.records.show_in_approval(&low, id, first).await.unwrap().is_some());
+    assert_eq!(node.records.show_in_approval(&low, id, second.version).await.unwrap(), None);
+    let refused = node.records.show_document(&low, node.stored(id).await).await;
+    assert!(matches!(refused, Err(AppError::NotFound(_))), "{refused:?}");
+}
+
+#[tokio::test]
 async fn a_struck_draft_does_not_name_a_hidden_set() {
     let (node, [_, high, _]) = (node().await, readers());
     let ids = [draft(&node, RESTRICTED).await, draft(&node, TIGER).await];
     let striking = SetDecision { struck: [1].into(), ..SetDecision::default() };
     node.approve_with(&ask_set(&node, &ids).await, striking).await.unwrap();
-    let struck = node.records.drafts(&high, &ids[..1], "", 1).await.unwrap().0.remove(0);
+    let struck = node.facts_of_draft(&high, ids[0]).await;
     assert_eq!((struck.is_struck, struck.struck_from), (true, None));
     let (again, query) = (ask_set(&node, &ids[..1]).await, ItemQuery { size: 1, ..ItemQuery::default() });
     let items = node.approvals.approval_items(&high, &again, &query).await.unwrap().0;

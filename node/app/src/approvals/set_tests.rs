@@ -26,7 +26,7 @@ fn document(name: &str) -> String {
 }
 
 async fn create(node: &TestNode, document: &str) -> RecordId {
-    node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row.id
+    node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
 async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
@@ -152,7 +152,7 @@ async fn a_struck_draft_is_marked_until_it_is_edited() {
     let ids = drafts(&node, &NAMES[..2]).await;
     let first = waiting_tablings(&node, &ids).await;
     node.approve_with(&first, striking(&[2])).await.unwrap();
-    let mark = async || node.records.drafts(&operator(), &ids[1..], "", 1).await.unwrap().0.remove(0).struck_from;
+    let mark = async || node.facts_of_draft(&operator(), ids[1]).await.struck_from;
     assert_eq!(mark().await, Some(first.clone()));
     let second = waiting_tablings(&node, &ids[1..]).await;
     assert_eq!(items(&node, &second).await[0].attention, [Attention::StruckBefore { approval: first }]);
@@ -189,8 +189,8 @@ async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
     node.approve(node.ballots.ask_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
     let entry = node.agreed_list.entries(None, false, 1).await.unwrap().remove(0).entry.id;
     let draft = node.records.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
-    let alone = node.ballots.ask_table(&author, draft.row.id, None, None).await.unwrap();
-    for asked in [alone, ask_table(&node, &[draft.row.id]).await.unwrap().asked.unwrap()] {
+    let alone = node.ballots.ask_table(&author, draft.id, None, None).await.unwrap();
+    for asked in [alone, ask_table(&node, &[draft.id]).await.unwrap().asked.unwrap()] {
         assert!(matches!(asked.action.commands(), [CommandAction::Table { amends: Some(it), .. }] if *it == entry));
     }
 }

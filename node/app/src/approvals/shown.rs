@@ -2,7 +2,6 @@
 
 use comity_core::action::Action;
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent};
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
@@ -80,12 +79,6 @@ impl<'a> Shown<'a> {
 }
 
 impl Approvals {
-    /// The shown version of an own record, with all its links.
-    pub(super) async fn own_document(&self, shown: Shown<'_>, id: RecordId) -> Result<Option<Document>, AppError> {
-        let Some(version) = shown.version(id) else { return Ok(None) };
-        Ok(self.store.records().version(id, version).await.map_err(InternalError::Store)?)
-    }
-
     /// Notes the text of the entry before a decision. A set names its texts itself.
     pub(super) async fn keep_entry_text(&self, view: &ApprovalView) -> Result<(), AppError> {
         let Some(text) = self.agreed_list.consensus().read(|list| Shown::of(view).entry_text(list)) else {

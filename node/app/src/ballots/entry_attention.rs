@@ -34,7 +34,7 @@ impl Ballots {
         }
         let requests = self.delistings.delisting_requests(reader).await?.into_iter();
         let requests = requests.filter(|it| !matches!(it.state, DelistingState::Refused(_)));
-        let requested = BTreeSet::from_iter(requests.map(|it| it.request.entry));
+        let requested = BTreeSet::from_iter(requests.map(|it| it.entry));
         let naming = self.naming_annulled(false).await?;
         let against = |entry: &EntryId| {
             let is_bare = self

@@ -20,7 +20,7 @@ use crate::test_node::{TestNode, approver, operator, proposal};
 async fn tabled(node: &TestNode, name: &str, amends: Option<EntryId>) -> EntryId {
     let document = proposal("A title").replace("DOE, Ada", name);
     let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
-    table(node, draft.unwrap().row.id, amends).await
+    table(node, draft.unwrap().id, amends).await
 }
 
 /// Four entries. This member has a measure on the last.

@@ -40,7 +40,7 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
 async fn a_proposal_without_a_chemical_weapons_case_cannot_be_tabled() {
     let (node, author) = (TestNode::new().await, operator());
     let text = proposal("No case").replace(r#","involvement":["uses"]"#, "");
-    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().row.id;
+    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
     let refused = node.ballots.ask_table(&author, id, None, None).await.unwrap_err();
     assert!(refused.to_string().contains("no chemical-weapons case"), "{refused}");
 }

@@ -33,7 +33,7 @@ fn document(names: &[&str], record: Option<&str>) -> Vec<u8> {
 }
 
 async fn draft(node: &TestNode, names: &[&str], record: Option<&str>) -> RecordId {
-    node.records.create_record(&operator(), RecordKind::Proposal, &document(names, record), None).await.unwrap().row.id
+    node.records.create_record(&operator(), RecordKind::Proposal, &document(names, record), None).await.unwrap().id
 }
 
 async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryId {
@@ -184,7 +184,7 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     let (node, author) = (TestNode::with_rules(3).await, operator());
     let entry = listed(&node, &["VERIK"], None).await;
     let text = document(&["VERIK", "HALVESTI"], None);
-    let old = node.records.create_amendment(&author, &text, None, &entry).await.unwrap().row.id;
+    let old = node.records.create_amendment(&author, &text, None, &entry).await.unwrap().id;
     let ask = async || node.ballots.ask_table(&author, old, None, None).await;
     let (waiting, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, []);
@@ -255,7 +255,7 @@ async fn another_spelling_of_an_attack_is_a_caution_as_long_as_a_listed_entry_ha
         let mut text: Value = serde_json::from_slice(&document(&[name], None)).unwrap();
         text["incidents"] = json!([{"date": "2018-04-07", "place": place, "country": "SY"}]);
         let text = text.to_string().into_bytes();
-        node.records.create_record(&operator(), RecordKind::Proposal, &text, None).await.unwrap().row
+        node.records.create_record(&operator(), RecordKind::Proposal, &text, None).await.unwrap()
     };
     let entry = table(&node, attacker("VERIK", "Douma").await.id, None).await;
     assert_eq!(node.records.cautions(&attacker("HALVESTI", "DOUMA").await).await.unwrap(), []);

@@ -114,7 +114,8 @@ impl Dossiers {
     ) -> Result<Vec<Exhibit>, AppError> {
         let (mut exhibits, mut enclosed) = (Vec::new(), 0);
         for ((number, chosen), row) in selection.numbered().zip(self.exhibit_rows(person, selection).await?) {
-            let mut exhibit = Exhibit::new(selection, number, chosen, &row.document).map_err(not_made)?;
+            let document = self.records.show_document(person, row).await?;
+            let mut exhibit = Exhibit::new(selection, number, chosen, &document).map_err(not_made)?;
             enclosed += usize::from(material.get(&number).is_some_and(|ending| exhibit.enclose(ending)));
             exhibits.push(exhibit);
         }

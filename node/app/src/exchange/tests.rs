@@ -63,7 +63,7 @@ async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_as
         "title": "Tape", "marking": marking, "material": "audio", "sha256": "07".repeat(32), "links": [proposal],
     });
     let evidence = node.records.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
-    let evidence = evidence.unwrap().row.id;
+    let evidence = evidence.unwrap().id;
     node.approve(share(evidence, parties).await).await;
     let entry = table(&node, proposal, None).await;
     let had = first_page(&node, "DE").await;
@@ -106,7 +106,7 @@ async fn shared_refusal(node: &TestNode) -> RecordId {
     );
     let created =
         node.records.create_record(&operator(), RecordKind::DelistingRefusal, document.as_bytes(), None).await;
-    let id = created.unwrap().row.id;
+    let id = created.unwrap().id;
     node.approve(node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], None).await.unwrap()).await;
     id
 }

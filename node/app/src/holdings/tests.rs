@@ -42,7 +42,7 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
     let tape = |title, tier| json!({ "title": title, "marking": { "tier": tier }, "material": "audio" }).to_string();
     let (secret, lower) = (tape("Anna Orlo speaks", "secret"), tape("A tape", "restricted"));
-    let row = node.records.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap().row;
+    let row = node.records.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap();
     node.records.change_conditions(&senior, row.id, ConditionChange::Add("Ask Anna Orlo.".into())).await.unwrap();
     let hidden = search(&node, &operator(), "Anna Orlo").await;
     assert_eq!((hidden.found.len(), &hidden.searched[0]), (0, &Searched::OwnRecords { count: 0 }));

@@ -75,9 +75,9 @@ impl Inquiries {
     /// Checked at the request, and again at the approval.
     async fn ensure_reply_is_possible(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
         let (reply, asker) = (&planned.reply, planned.reply.about.originator());
-        let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id() == reply.about);
+        let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id == reply.about);
         let inquiry = inquiry.ok_or(AppError::NotFound("request"))?;
-        if inquiry.record.version() != reply.about_version {
+        if inquiry.record.version != reply.about_version {
             return Err(changed(reply.about));
         }
         if reply.declined && inquiry.asked.values().any(|state| *state != InquiryState::Waiting) {

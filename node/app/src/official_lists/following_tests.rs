@@ -57,7 +57,7 @@ async fn listed(lists: &[&str]) -> (TestNode, EntryId) {
     document["subject"] = subject(lists, &json!({}));
     let document = document.to_string();
     let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
-    let entry = table(&node, draft.unwrap().row.id, None).await;
+    let entry = table(&node, draft.unwrap().id, None).await;
     let together = Drafting::Together { marking: None, given: given("Order 1", "2020") };
     approve(&node, drafted(&node, &[], together).await.approval).await;
     (node, entry)

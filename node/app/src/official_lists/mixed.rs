@@ -61,9 +61,9 @@ impl OfficialLists {
             let mut token = Some(String::new());
             while let Some(from) = token {
                 let (drafts, next) = self.records.drafts(person, ids, &from, STEP_ROWS).await?;
-                for own in drafts {
-                    if let Document::Proposal(proposal) = &own.row.document {
-                        look_at(LinkTarget::Record(own.row.id), &proposal.subject);
+                for draft in drafts {
+                    if let Some(Document::Proposal(proposal)) = draft.own_document() {
+                        look_at(LinkTarget::Record(draft.id), &proposal.subject);
                     }
                 }
                 token = Some(next).filter(|next| !next.is_empty());

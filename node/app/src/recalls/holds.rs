@@ -35,7 +35,7 @@ impl Recalls {
                     )
                     .into());
                 }
-                self.records.record(author, record).await?;
+                self.records.visible(author, record).await?;
                 format!("retain the copy of {record} against its recall")
             }
             None if held && self.records.may_know_existing(author, record).await? => {

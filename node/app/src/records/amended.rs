@@ -9,7 +9,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
 use crate::records::notes::{Amends, Base};
-use crate::records::view::OwnRecord;
+use crate::records::shown::ShownRecord;
 
 impl Records {
     /// Like [`Records::create_record`], for a draft that amends an entry.
@@ -23,12 +23,12 @@ impl Records {
         document: &[u8],
         request_id: Option<String>,
         entry: &EntryId,
-    ) -> Result<OwnRecord, AppError> {
+    ) -> Result<ShownRecord, AppError> {
         if self.consensus.read(|list| list.entry(entry).is_none()) {
             return Err(Violations::one("amends", FieldProblem::NotListed { entry: entry.to_string() }).into());
         }
         let created = self.create_record(author, RecordKind::Proposal, document, request_id).await?;
-        self.note_amended(author, created.row.id, entry).await?;
+        self.note_amended(author, created.id, entry).await?;
         Ok(created)
     }
 

@@ -6,26 +6,28 @@ use comity_core::RecordId;
 use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::proposal::PublicPart;
-use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::shown::ShownRecord;
 use crate::records::{ROWS_PER_PAGE, Records};
 
 impl Records {
-    /// The cautions from comparing an own record with the list. A node without the list has none.
+    /// The cautions from comparing an own record with the list. A partner's record has none, nor has a node without
+    /// the list.
     ///
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn cautions(&self, row: &StoredRecord) -> Result<Vec<Attention>, AppError> {
-        let mut found = self.unknown_entries(&row.document);
-        found.extend(self.cautions_of_text(row).await?);
-        if let Document::Proposal(proposal) = &row.document
+    pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<Attention>, AppError> {
+        let Some(document) = record.own_document() else { return Ok(Vec::new()) };
+        let mut found = self.unknown_entries(document);
+        found.extend(self.cautions_of_text(record.id, document).await?);
+        if let Document::Proposal(proposal) = document
             && !proposal.incidents.is_empty()
             && self.agreed_list.ensure_holds_list().is_ok()
         {
-            let amends = self.amended(row.id).await?;
+            let amends = self.amended(record.id).await?;
             found.extend(self.agreed_list.attacks().await?.other_spellings(&proposal.incidents, amends.as_ref()));
         }
         Ok(found)
@@ -40,23 +42,23 @@ impl Records {
         let mut found = BTreeMap::new();
         for step in ids.chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                found.insert(row.id, self.cautions_of_text(&row).await?);
+                found.insert(row.id, self.cautions_of_text(row.id, &row.document).await?);
             }
         }
         Ok(found)
     }
 
-    async fn cautions_of_text(&self, row: &StoredRecord) -> Result<Vec<Attention>, AppError> {
-        let Document::Proposal(proposal) = &row.document else { return Ok(Vec::new()) };
+    async fn cautions_of_text(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
+        let Document::Proposal(proposal) = document else { return Ok(Vec::new()) };
         let (part, records, mut earlier) = (proposal.public_part(), self.store.records(), Vec::new());
         if !part.translations.is_empty() {
-            for it in records.versions(row.id).await.map_err(InternalError::Store)?.iter().rev() {
-                let document = records.version(row.id, it.version).await.map_err(InternalError::Store)?;
+            for it in records.versions(id).await.map_err(InternalError::Store)?.iter().rev() {
+                let document = records.version(id, it.version).await.map_err(InternalError::Store)?;
                 if let Some(Document::Proposal(before)) = document {
                     earlier.push(before.public_part());
                 }
             }
-            let entry = self.amended(row.id).await?;
+            let entry = self.amended(id).await?;
             if let Some(text) = self.consensus.read(|list| Some(list.entry(entry.as_ref()?)?.public_part)) {
                 earlier.extend(PublicPart::from_json(&self.agreed_list.public_bytes(text).await?));
             }

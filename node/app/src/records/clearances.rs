@@ -4,8 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::release::{Action as View, RecordHeader};
-use comity_core::view::{ItemDocument, LinksView, ViewName};
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
@@ -118,15 +117,6 @@ impl Records {
         Ok(histories.remove(&record).unwrap_or_default())
     }
 
-    /// Removes a document's links to records that a person may not know of.
-    pub(crate) async fn hide_links(&self, person: &SpiffeId, document: &mut Document) -> Result<(), AppError> {
-        let hidden = self.hidden_among(person, document.links()).await?;
-        if let Document::Evidence(evidence) = document {
-            evidence.links.retain(|link| !hidden.contains(link));
-        }
-        Ok(())
-    }
-
     /// Copies links that were hidden from the author into the new version: the author cannot have meant to remove them.
     pub(crate) async fn keep_hidden_links(
         &self,
@@ -138,23 +128,6 @@ impl Records {
         if let Document::Evidence(evidence) = document {
             let lacking: Vec<LinkTarget> = hidden.into_iter().filter(|link| !evidence.links.contains(link)).collect();
             evidence.links.extend(lacking);
-        }
-        Ok(())
-    }
-
-    /// As [`Self::hide_links`], of a partner's record.
-    pub(crate) async fn hide_links_of_copy(&self, person: &SpiffeId, copy: &mut ReceivedCopy) -> Result<(), AppError> {
-        let corrupt = |problem: String| InternalError::Corrupt { what: "links of a copy", problem };
-        let Some(at) = copy.documents.iter().position(|it| it.view == ViewName::Links) else { return Ok(()) };
-        let document = copy.documents.remove(at);
-        let mut view: LinksView =
-            canonical::from_slice(document.text.as_bytes()).map_err(|e| corrupt(e.to_string()))?;
-        let hidden = self.hidden_among(person, &view.links).await?;
-        view.links.retain(|link| !hidden.contains(link));
-        // INVARIANT: a record without links has no such document, so an empty one would tell of a hidden link.
-        if !view.links.is_empty() {
-            let text = String::from_utf8(canonical::to_vec(&view)).map_err(|e| corrupt(e.to_string()))?;
-            copy.documents.insert(at, ItemDocument { text, ..document });
         }
         Ok(())
     }

@@ -12,7 +12,8 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
 use crate::records::notes::{Exported, LeftOut};
-use crate::records::view::OwnRecord;
+use crate::records::shown::ShownRecord;
+use crate::records::view::RecordView;
 
 /// The name of the list in page tokens.
 const LIST: &str = "drafts";
@@ -34,7 +35,7 @@ impl Records {
         ids: &[RecordId],
         token: &str,
         size: usize,
-    ) -> Result<(Vec<OwnRecord>, String), AppError> {
+    ) -> Result<(Vec<ShownRecord>, String), AppError> {
         let invalid = || Violations::one("page_token", FieldProblem::InvalidPageToken);
         let mut below = match token {
             "" => None,
@@ -54,15 +55,23 @@ impl Records {
                 (proposal.assessment, proposal.sources) = (None, Vec::new());
                 if let Some(last) = page.last().filter(|_| page.len() >= size || bytes >= PAGE_MAX_BYTES) {
                     let next = self.tokens.seal(LIST, person.name(), last.position);
-                    return Ok((self.own_all(person, page).await?, next));
+                    return Ok((self.show_all(person, page).await?, next));
                 }
                 bytes += row.document.to_json().len();
                 page.push(row);
             }
             if is_last {
-                return Ok((self.own_all(person, page).await?, String::new()));
+                return Ok((self.show_all(person, page).await?, String::new()));
             }
         }
+    }
+
+    async fn show_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<ShownRecord>, AppError> {
+        let mut shown = Vec::with_capacity(rows.len());
+        for own in self.own_all(person, rows).await? {
+            shown.push(self.show(person, RecordView::Own(Box::new(own))).await?);
+        }
+        Ok(shown)
     }
 
     /// Remembers that an export has these drafts, so that its import can tell which rows were deleted.

@@ -3,14 +3,15 @@
 use comity_core::document::Document;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
-use comity_store::records::{NewRecord, Revision};
+use comity_store::records::{NewRecord, Revision, StoredRecord};
 use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
 use crate::records::Records;
-use crate::records::view::OwnRecord;
+use crate::records::shown::ShownRecord;
+use crate::records::view::RecordView;
 use crate::repeated::{Created, create_once};
 
 impl Records {
@@ -26,7 +27,7 @@ impl Records {
         kind: RecordKind,
         document: &[u8],
         request_id: Option<String>,
-    ) -> Result<OwnRecord, AppError> {
+    ) -> Result<ShownRecord, AppError> {
         if has_own_command(kind) {
             return Err(Violations::one(
                 "kind",
@@ -45,13 +46,14 @@ impl Records {
         let row = match create_once::<_, RecordId, _>(&self.store, author, RequestKind::Record, request, create).await?
         {
             Created::Now(row) => row,
-            Created::Before(id) => {
-                let mut row = self.own_row(author, id).await?;
-                self.hide_links(author, &mut row.document).await?;
-                row
-            }
+            Created::Before(id) => self.own_row(author, id).await?,
         };
-        self.own(author, row).await
+        self.show_own(author, row).await
+    }
+
+    async fn show_own(&self, person: &SpiffeId, row: StoredRecord) -> Result<ShownRecord, AppError> {
+        let own = self.own(person, row).await?;
+        self.show(person, RecordView::Own(Box::new(own))).await
     }
 
     /// Replaces the document of an own record.
@@ -65,7 +67,7 @@ impl Records {
         id: RecordId,
         expected: VersionId,
         document: &[u8],
-    ) -> Result<OwnRecord, AppError> {
+    ) -> Result<ShownRecord, AppError> {
         let before = self.own_row(author, id).await?;
         if before.document.kind() == RecordKind::InquiryReply {
             let problem = format!("{id} is a reply, which cannot be edited: withdraw it, and reply again");
@@ -81,12 +83,11 @@ impl Records {
             at: comity_system::now(),
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        let mut row = match self.unsuccessful_ballot(&before) {
+        let row = match self.unsuccessful_ballot(&before) {
             Some(closed) => self.store.records().revise_after_ballot(id, expected, revision, closed).await?,
             None => self.store.records().revise(id, expected, revision).await?,
         };
-        self.hide_links(author, &mut row.document).await?;
-        self.own(author, row).await
+        self.show_own(author, row).await
     }
 }
 

@@ -14,6 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
 use crate::records::notes::Note;
+use crate::records::shown::ShownRecord;
 
 /// The numbers that a record has linked to before they existed. Its key is the record's id.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -42,13 +43,13 @@ impl Records {
     /// # Errors
     /// The store cannot be written.
     #[boxed]
-    pub async fn note_unknown_entries(&self, author: &SpiffeId, row: &StoredRecord) -> Result<(), AppError> {
-        let mut entries = self.unknown_numbers(&row.document);
+    pub async fn note_unknown_entries(&self, author: &SpiffeId, record: &ShownRecord) -> Result<(), AppError> {
+        let mut entries = record.own_document().map(|it| self.unknown_numbers(it)).unwrap_or_default();
         if entries.is_empty() {
             return Ok(());
         }
-        entries.extend(self.note::<EarlyLinks>(row.id).await?.unwrap_or_default().entries);
-        self.add_notes(author, vec![(row.id, EarlyLinks { entries })]).await
+        entries.extend(self.note::<EarlyLinks>(record.id).await?.unwrap_or_default().entries);
+        self.add_notes(author, vec![(record.id, EarlyLinks { entries })]).await
     }
 
     /// Whether a record linked to a number before the entry was listed under it.

@@ -67,7 +67,7 @@ impl Records {
     async fn annulled_profiles(&self, person: &SpiffeId) -> Result<Vec<Profile>, AppError> {
         let mut subjects: BTreeMap<EntryId, Subject> = BTreeMap::new();
         for (proposal, entry) in self.annulled_proposals(person).await? {
-            let body = match self.record(person, proposal).await {
+            let body = match self.visible(person, proposal).await {
                 Err(AppError::NotFound(_)) => None,
                 view => view?.body(),
             };

@@ -23,7 +23,7 @@ impl Records {
         stance: Stance,
         text: Option<String>,
     ) -> Result<Asked, AppError> {
-        let RecordView::Received(copy) = self.record(author, about).await? else {
+        let RecordView::Received(copy) = self.visible(author, about).await? else {
             return Err(Violations::one(
                 "about",
                 FieldProblem::OwnRecord.explained(format!("{about} is this member's own: opinions are its partners'")),

@@ -1,13 +1,33 @@
-//! What a person asks for: a page of records.
+//! What a person asks for: one record, or a page of them.
 
-use comity_core::{FieldProblem, RecordKind, SpiffeId, Violations};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::records::view::{RecordFilter, RecordPage, RecordStanding};
+use crate::records::shown::ShownRecord;
+use crate::records::view::{RecordFilter, RecordStanding};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
+/// A page of a list.
+#[derive(Debug, Clone)]
+pub struct RecordPage {
+    /// What this person may see, newest first: own records, then received ones.
+    pub records: Vec<ShownRecord>,
+    /// Where the next page begins; empty at the end.
+    pub next: String,
+}
+
 impl Records {
+    /// A record that this person may see.
+    ///
+    /// # Errors
+    /// It does not exist, or this person may not see it. Both give the same error.
+    #[boxed]
+    pub async fn record(&self, person: &SpiffeId, id: RecordId) -> Result<ShownRecord, AppError> {
+        let record = self.visible(person, id).await?;
+        self.show(person, record).await
+    }
+
     /// Records that this person may see, newest first: own ones, then received ones. Hidden records do not make a page
     /// shorter.
     ///
@@ -42,15 +62,15 @@ impl Records {
             let rows = self.rows_from(person, kind.map(RecordKind::base), place).await?;
             let last = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
-                if self.may_see_view(person, &record)
-                    && filter.wants(&record)
+                if filter.wants(&record)
                     && related.as_ref().is_none_or(|it| it.has(&record))
+                    && let Some(shown) = self.show_in_list(person, &record)
                 {
                     // A further visible record shows that there is another page.
                     if records.len() >= size {
                         return Ok(RecordPage { records, next: next(place) });
                     }
-                    records.push(record);
+                    records.push(shown);
                 }
                 place.below = Some(position);
             }

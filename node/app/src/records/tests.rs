@@ -18,7 +18,7 @@ async fn an_edit_of_an_older_version_is_refused() {
     let second = node.records.update_record(&author, first.id, first.version, text.as_bytes()).await.unwrap();
     let refused = node.records.update_record(&author, first.id, first.version, other_text.as_bytes()).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
-    assert_eq!(node.stored(first.id).await.document, second.row.document);
+    assert_eq!(node.stored(first.id).await.document.to_json(), second.document_json().unwrap());
 }
 
 #[tokio::test]
@@ -28,7 +28,7 @@ async fn a_request_id_makes_only_one_draft() {
     let (kind, request) = (RecordKind::Proposal, || Some("request-1".to_owned()));
     let first = node.records.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
     let again = node.records.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
-    assert_eq!(again.row.id, first.row.id);
+    assert_eq!(again.id, first.id);
     let refused = node.records.create_record(&author, kind, other_text.as_bytes(), request()).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::RequestIdReused, .. })), "{refused:?}");
 }
@@ -37,7 +37,7 @@ async fn a_request_id_makes_only_one_draft() {
 async fn a_record_is_shared_only_with_parties_that_its_marking_names() {
     let (node, author) = (TestNode::new().await, operator());
     let text = proposal("For DE").replace(r#"["DE","CA"]"#, r#"["DE"]"#);
-    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().row.id;
+    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
     node.records.ask_share(&author, vec![(id, None)], vec![member("DE")], None).await.unwrap();
     let refused = node.records.ask_share(&author, vec![(id, None)], vec![member("CA")], None).await.unwrap_err();
     assert!(refused.to_string().contains("does not name CA"), "{refused}");
@@ -60,7 +60,7 @@ async fn evidence(node: &TestNode, handling: &str) -> RecordId {
     }
     let marking = format!(r#"{{"tier":"restricted","releasable_to":["DE"],"handling":"{handling}"}}"#);
     let text = format!(r#"{{"title":"A tape","marking":{marking},"material":"audio"}}"#);
-    node.records.create_record(&operator(), RecordKind::Evidence, text.as_bytes(), None).await.unwrap().row.id
+    node.records.create_record(&operator(), RecordKind::Evidence, text.as_bytes(), None).await.unwrap().id
 }
 
 async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) -> Asked {

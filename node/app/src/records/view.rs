@@ -1,6 +1,4 @@
-//! Records as this member's people are shown them.
-
-#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+//! Records as they are stored, with all their links. A person gets them only through [`super::shown`].
 
 use std::collections::BTreeMap;
 
@@ -16,23 +14,23 @@ use crate::policies::releases::NoAccess;
 
 /// One of this member's records, with its ballot.
 #[derive(Debug, Clone)]
-pub struct OwnRecord {
-    pub row: StoredRecord,
+pub(crate) struct OwnRecord {
+    pub(crate) row: StoredRecord,
     /// The ballot, if it is a proposal that is tabled.
-    pub ballot: Option<BallotId>,
+    pub(crate) ballot: Option<BallotId>,
     /// The partners with which it is shared but that see nothing of it.
-    pub blind: BTreeMap<MemberId, NoAccess>,
+    pub(crate) blind: BTreeMap<MemberId, NoAccess>,
     /// Whether an approver struck this version from a set.
-    pub is_struck: bool,
+    pub(crate) is_struck: bool,
     /// That set, if the reader may see it.
-    pub struck_from: Option<String>,
+    pub(crate) struck_from: Option<String>,
     /// Whether a filter has left it out for its marking, which is not lower since.
-    pub was_left_out: bool,
+    pub(crate) was_left_out: bool,
 }
 
-/// A record that this node's people may see.
+/// An own record or a copy.
 #[derive(Debug, Clone)]
-pub enum RecordView {
+pub(crate) enum RecordView {
     /// This member's.
     Own(Box<OwnRecord>),
     /// A partner's, as far as it was released.
@@ -41,23 +39,23 @@ pub enum RecordView {
 
 /// A parsed copy of a partner's record.
 #[derive(Debug, Clone)]
-pub struct ReceivedCopy {
-    pub record: RecordId,
+pub(crate) struct ReceivedCopy {
+    pub(crate) record: RecordId,
     /// That it exists, its marking, and on what terms this member has it.
-    pub discover: DiscoverView,
+    pub(crate) discover: DiscoverView,
     /// Its content, if that was released.
-    pub body: Option<ReadBody>,
+    pub(crate) body: Option<ReadBody>,
     /// Every document that was released, exactly as signed.
-    pub documents: Vec<ItemDocument>,
+    pub(crate) documents: Vec<ItemDocument>,
     /// When this version came.
-    pub received: Timestamp,
+    pub(crate) received: Timestamp,
     /// Its place in the order of first arrival.
-    pub position: u64,
+    pub(crate) position: u64,
 }
 
 impl ReceivedCopy {
     /// The kind of its content. If only its existence was released, the base kind.
-    pub fn kind(&self) -> RecordKind {
+    pub(crate) fn kind(&self) -> RecordKind {
         self.body.as_ref().map_or(self.record.kind(), ReadBody::kind)
     }
 
@@ -119,21 +117,12 @@ impl RecordFilter {
     }
 }
 
-/// A page of a list.
-#[derive(Debug, Clone)]
-pub struct RecordPage {
-    /// What this person may see, newest first: own records, then received ones.
-    pub records: Vec<RecordView>,
-    /// Where the next page begins; empty at the end.
-    pub next: String,
-}
-
 impl OwnRecord {
     pub(crate) fn is_seen_by(&self, party: MemberId) -> bool {
         self.row.shares.contains_key(&party) && !self.blind.contains_key(&party)
     }
 
-    pub fn standing(&self) -> RecordStanding {
+    pub(crate) fn standing(&self) -> RecordStanding {
         match self.row.state {
             _ if self.row.recalled.is_some() => RecordStanding::Recalled,
             RecordState::Withdrawn => RecordStanding::Withdrawn,
@@ -150,7 +139,7 @@ impl OwnRecord {
 }
 
 impl RecordView {
-    pub fn standing(&self) -> RecordStanding {
+    pub(crate) fn standing(&self) -> RecordStanding {
         match self {
             Self::Own(own) => own.standing(),
             Self::Received(_) => RecordStanding::Received,
@@ -184,7 +173,7 @@ impl RecordView {
     }
 
     /// Its title; empty if only its existence was released.
-    pub fn title(&self) -> String {
+    pub(crate) fn title(&self) -> String {
         match self {
             Self::Own(own) => own.row.document.title(),
             Self::Received(copy) => copy.body.as_ref().map(|body| body.title()).unwrap_or_default(),
@@ -192,7 +181,7 @@ impl RecordView {
     }
 
     /// `None` if only its existence was released.
-    pub fn title_code(&self) -> Option<Title> {
+    pub(crate) fn title_code(&self) -> Option<Title> {
         match self {
             Self::Own(own) => Some(own.row.document.title_code()),
             Self::Received(copy) => copy.body.as_ref().map(ReadBody::title_code),
@@ -200,7 +189,7 @@ impl RecordView {
     }
 
     /// The kind of its document. If only its existence was released, the base kind.
-    pub fn kind(&self) -> RecordKind {
+    pub(crate) fn kind(&self) -> RecordKind {
         match self {
             Self::Own(own) => own.row.document.kind(),
             Self::Received(copy) => copy.kind(),
@@ -215,7 +204,7 @@ impl RecordView {
         }
     }
 
-    pub fn id(&self) -> RecordId {
+    pub(crate) fn id(&self) -> RecordId {
         match self {
             Self::Own(own) => own.row.id,
             Self::Received(copy) => copy.record,
@@ -223,7 +212,7 @@ impl RecordView {
     }
 
     /// The record that it answers, as far as that is shown.
-    pub fn about(&self) -> Option<RecordId> {
+    pub(crate) fn about(&self) -> Option<RecordId> {
         match self {
             Self::Own(own) => own.row.document.about(),
             Self::Received(copy) => copy.body.as_ref().and_then(ReadBody::about),

@@ -40,8 +40,8 @@ impl Rooms {
         }
         let items = self.agreed_list.consensus().read(|list| {
             let items = views.iter().filter_map(|view| {
-                let item = delisting_item(view, of)?.marked(&view.request.marking);
-                Some(item.named(Name::of_entry(list, &view.request.entry)).also_about([&view.request.entry]))
+                let item = delisting_item(view, of)?.marked(&view.marking);
+                Some(item.named(Name::of_entry(list, &view.entry)).also_about([&view.entry]))
             });
             items.collect()
         });
@@ -55,10 +55,10 @@ impl Rooms {
                 InquiryState::ReplyNotSent => true,
                 InquiryState::NotSent | InquiryState::Declined | InquiryState::Answered => return None,
             };
-            let inquiry = view.record.id();
+            let inquiry = view.record.id;
             let item = Item::new(TaskKind::AnswerInquiry { inquiry, is_reply_blocked }, inquiry).notified("inquiry");
             let item = if is_reply_blocked { item.notified("unsent") } else { item };
-            Some(item.due(Deadline::Day(view.due)).named(Name::Title(inquiry, view.case)).marked(view.record.marking()))
+            Some(item.due(Deadline::Day(view.due)).named(Name::Title(inquiry, view.case)).marked(&view.record.marking))
         });
         Ok(items.collect())
     }
@@ -192,7 +192,7 @@ fn titled(item: Item, title: &RecordTitle) -> Item {
 }
 
 fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
-    let (request, entry) = (view.id, view.request.entry.clone());
+    let (request, entry) = (view.id, view.entry.clone());
     let kind = match (&view.state, view.undelivered) {
         (_, Some(Undelivered { to, is_refusal, is_held_back })) => {
             TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back }
@@ -206,7 +206,7 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
         _ => return None,
     };
     let key = if view.refused.is_some() { "applicant" } else { "delisting" };
-    let item = Item::new(kind, request).notified(key).due(Deadline::Day(view.request.due));
+    let item = Item::new(kind, request).notified(key).due(Deadline::Day(view.due));
     // The request itself was notified under the first key, and its task has not ended since.
     Some(if view.undelivered.is_some_and(|it| it.is_refusal) { item.notified("unsent") } else { item })
 }

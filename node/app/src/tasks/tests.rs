@@ -84,7 +84,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
     node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
     let open = proposal("Open").replace("confidential", "restricted");
-    let open = node.records.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().row.id;
+    let open = node.records.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().id;
     let before = page(&node, &low, TaskFilter::default()).await;
     assert_eq!(before.tasks[0].touched, [comity_core::access::Touched::record(open, None).by("title")]);
 
@@ -140,7 +140,7 @@ async fn listed(node: &TestNode, name: &str, until: Option<&str>) -> EntryId {
     text["subject"]["source_records"] = json!([{"list": "fr", "id": name}]);
     let (author, text) = (operator(), text.to_string());
     let draft = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
-    let entry = table(node, draft.row.id, None).await;
+    let entry = table(node, draft.id, None).await;
     attach(node, &entry, name, until).await;
     entry
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use comity_app::{Decided, Node, RecordView};
+use comity_app::{Decided, Node};
 use comity_bench::measure::micros;
 use comity_bench::report::{Row, note, percentile};
 use comity_core::{MemberId, RecordId, SpiffeId, Tier};
@@ -99,11 +99,9 @@ pub(super) async fn one(records: usize) -> Result<(Row, String), Problem> {
     let step = (field.ids.len() / EDITS).max(1);
     let edited: Vec<RecordId> = field.ids.iter().step_by(step).take(EDITS).copied().collect();
     for id in edited {
-        let RecordView::Own(own) = field.node.records.record(&author, id).await? else {
-            return Err("not its own".into());
-        };
+        let version = field.node.records.record(&author, id).await?.version;
         let begin = Instant::now();
-        field.node.records.update_record(&author, id, own.row.version, &document).await?;
+        field.node.records.update_record(&author, id, version, &document).await?;
         queued += field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         let pulled = field.pull(begin).await?;
         took.push(begin.elapsed());

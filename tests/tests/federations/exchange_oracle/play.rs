@@ -150,7 +150,7 @@ impl Play {
                 let test_node = self.test_node(record.by);
                 let done =
                     test_node.node().records.withdraw_record(&test_node.operator, id(&record.id), None).await.unwrap();
-                assert!(matches!(done, Withdrawal::Done(_)));
+                assert!(matches!(done, Withdrawal::Done));
                 self.oracle.record_mut(&record.id).withdrawn = true;
             }
             Step::Policy { by, party, rules } => self.write_policy(*by, *party, rules).await,
@@ -209,7 +209,7 @@ impl Play {
         let bytes = document.whole.to_string();
         let made =
             test_node.node().records.create_record(&test_node.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
-        let row = made.await.unwrap().row;
+        let row = made.await.unwrap();
         self.add_record(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
         self.oracle.record_mut(&row.id.to_string()).links = links;
     }
@@ -253,8 +253,7 @@ impl Play {
             .records
             .update_record(&test_node.operator, id(&record.id), before, bytes.as_bytes())
             .await
-            .unwrap()
-            .row;
+            .unwrap();
         let known = self.oracle.record_mut(&record.id);
         // The shares were approved for the earlier version only.
         known.shares.clear();
@@ -318,7 +317,7 @@ impl Play {
             "marking": marking.json(), "about": about, "entry": "CW-2026-0001", "received": "2026-01-12", "due": "2026-04-12",
         });
         let (records, kind, bytes) = (&test_node.node().records, DELISTING_REQUEST.parse().unwrap(), read.to_string());
-        let row = records.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap().row;
+        let row = records.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap();
         let asked =
             records.ask_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None).await.unwrap();
         test_node.approve(&asked).await;

@@ -78,7 +78,7 @@ fn source_folders() -> BTreeSet<PathBuf> {
 }
 
 /// The text of each file of a crate except tests, by the name of its module.
-fn texts_in(source: &Path) -> BTreeMap<String, String> {
+pub(super) fn texts_in(source: &Path) -> BTreeMap<String, String> {
     let (mut folders, mut texts) = (vec![source.to_owned()], BTreeMap::new());
     while let Some(folder) = folders.pop() {
         for entry in std::fs::read_dir(folder).unwrap() {

@@ -42,18 +42,18 @@ pub(super) async fn page(
     }
     let page = node.records.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
     let (drafts, next_page_token) = page.map_err(status::of)?;
-    scope.touch_all(drafts.iter().map(|own| Touched::record(own.row.id, Some(own.row.version)).by("read")));
+    scope.touch_all(drafts.iter().map(|own| Touched::record(own.id, Some(own.version)).by("read")));
     if request.page_token.is_empty() && drafts.len() < ids.len() {
         let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
         scope.touch_all(left_out.into_iter().map(|id| Touched::record(id, None).by("left_out")));
     }
     if is_export && !request.export.is_empty() && !drafts.is_empty() {
-        let ids = drafts.iter().map(|own| own.row.id).collect();
+        let ids = drafts.iter().map(|own| own.id).collect();
         node.records.note_export(&caller.peer.id, &request.export, ids).await.map_err(status::of)?;
     }
     // An export of hidden drafts looks like none.
     let is_of_export = is_of_export && !drafts.is_empty();
-    let drafts = drafts.into_iter().map(|own| convert::own_record(own, true)).collect();
+    let drafts = drafts.into_iter().map(convert::record).collect();
     Ok(v1::ListDraftsResponse { drafts, next_page_token, is_of_export })
 }
 

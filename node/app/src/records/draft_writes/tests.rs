@@ -23,16 +23,16 @@ async fn assessments_and_sources_are_not_read_and_stay_unless_the_whole_draft_is
     whole.assessment = Some("He still holds the post.".to_owned());
     whole.sources = vec![canonical::from_slice(br#"{"description":"A defector"}"#).unwrap()];
     let first =
-        node.records.create_record(&author, RecordKind::Proposal, &canonical::to_vec(&whole), None).await.unwrap().row;
+        node.records.create_record(&author, RecordKind::Proposal, &canonical::to_vec(&whole), None).await.unwrap();
     let read = node.records.drafts(&author, &[first.id], "", 1_000).await.unwrap().0;
-    let text = String::from_utf8(read[0].row.document.to_json()).unwrap();
+    let text = String::from_utf8(read[0].document_json().unwrap()).unwrap();
     assert!(!text.contains("post") && !text.contains("defector"), "{text}");
 
     let target = DraftTarget::After { id: first.id, version: first.version, is_whole: false };
     let write = DraftWrite { target, document: text.replace("First", "Second").into_bytes() };
     assert!(!node.records.save_drafts(&author, vec![write.clone()], true).await.unwrap().1);
     assert!(node.records.save_drafts(&author, vec![write.clone()], false).await.unwrap().1);
-    let expected = String::from_utf8(first.document.to_json()).unwrap().replace("First", "Second");
+    let expected = String::from_utf8(first.document_json().unwrap()).unwrap().replace("First", "Second");
     assert_eq!(node.stored(first.id).await.document.to_json(), expected.into_bytes());
 
     let (results, is_stored) = node.records.save_drafts(&author, vec![new("a"), write], false).await.unwrap();
@@ -69,7 +69,7 @@ async fn drafts_are_read_in_pages_and_a_call_saves_at_most_a_thousand() {
     for wanted in [&ids[..], &[]] {
         let (first, token) = node.records.drafts(&author, wanted, "", 200).await.unwrap();
         let (second, end) = node.records.drafts(&author, wanted, &token, 200).await.unwrap();
-        assert_eq!((first.len(), second.len(), second[0].row.id, end.as_str()), (200, 1, ids[0], ""));
+        assert_eq!((first.len(), second.len(), second[0].id, end.as_str()), (200, 1, ids[0], ""));
     }
 }
 

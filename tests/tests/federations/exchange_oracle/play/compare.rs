@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_app::{RecordFilter, RecordView};
+use comity_app::{RecordFilter, RecordStanding};
 use comity_core::MemberId;
 use comity_core::recall::Answer;
 use comity_core::view::Change;
@@ -37,8 +37,8 @@ impl Play {
                 .records(&test_node.operator, &RecordFilter::default(), "", 1_000)
                 .await
                 .unwrap();
-            let received = page.records.iter().filter(|record| matches!(record, RecordView::Received(_)));
-            all.push(received.map(|record| record.id().to_string()).collect());
+            let received = page.records.iter().filter(|record| record.standing == RecordStanding::Received);
+            all.push(received.map(|record| record.id.to_string()).collect());
         }
         all
     }
