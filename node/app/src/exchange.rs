@@ -5,6 +5,7 @@ mod decision;
 pub(crate) mod held;
 mod loss_warnings;
 pub(crate) mod partner_state;
+mod queue_reader;
 mod receipts;
 pub(crate) mod receive;
 mod record_size;

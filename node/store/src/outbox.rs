@@ -101,6 +101,12 @@ impl Outbox {
         candidates::pending(connection, &self.markings, &self.sealer, party, after, limit).await
     }
 
+    /// Grows whenever a record is queued for the party.
+    #[boxed]
+    pub async fn last_ticket(&self, party: MemberId) -> Result<u64, StoreError> {
+        queue::last_ticket(&mut self.database.read().await?, party).await
+    }
+
     /// The data for a decision on records and a party, whether or not they are queued. Records of other members are left out.
     #[boxed]
     pub async fn candidates(&self, party: MemberId, records: &[RecordId]) -> Result<Vec<Candidate>, StoreError> {

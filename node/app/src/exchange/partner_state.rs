@@ -8,11 +8,11 @@ use std::time::Duration;
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
-use comity_store::StoreError;
 use comity_store::outbox::Candidate;
 use tokio::sync::Semaphore;
-use tokio::task::JoinHandle;
 use tokio::time::Instant;
+
+use crate::exchange::queue_reader::QueueReader;
 
 /// How many refusals are recorded in one step.
 const STEP: usize = 512;
@@ -25,15 +25,12 @@ pub(super) struct PagingState {
     /// How many items fit in a page, estimated from the last ones. A numbered item that does not fit must be decided
     /// again.
     pub(super) fits: usize,
-    /// The queued rows after this record, read ahead while the earlier ones are released.
-    pub(super) ahead: Option<(RecordId, Ahead)>,
+    pub(super) queue: QueueReader,
 }
-
-pub(super) type Ahead = JoinHandle<Result<Vec<Candidate>, StoreError>>;
 
 impl Default for PagingState {
     fn default() -> Self {
-        Self { after: None, fits: PAGE_MAX_ITEMS, ahead: None }
+        Self { after: None, fits: PAGE_MAX_ITEMS, queue: QueueReader::default() }
     }
 }
 

@@ -108,19 +108,18 @@ impl Exchange {
         state: &PartnerState,
         paging: &mut PagingState,
     ) -> Result<Vec<Released>, AppError> {
-        let mut begin = paging.after;
+        let begin = paging.after;
         let (mut released, mut after, mut round) = (Vec::new(), begin, begin.is_none());
-        // Rows that an earlier pull read ahead lack those queued since, so the queue is read once more.
-        let mut fresh = paging.ahead.is_none();
         while released.len() < paging.fits {
             let room = paging.fits - released.len();
-            let pending = self.waiting(party.member, paging, after, room.max(PENDING_MIN)).await?;
+            let read = paging.queue.read(self.store.outbox(), party.member, after, room.max(PENDING_MIN), paging.fits);
+            let pending = read.await.map_err(InternalError::Store)?;
             let Some(last) = pending.last().map(|last| last.record) else {
-                if round && fresh {
+                if round {
                     break;
                 }
-                (begin, after, round) = (begin.filter(|_| fresh), None, true);
-                (fresh, paging.ahead) = (true, None);
+                after = None;
+                round = true;
                 continue;
             };
             let waits = state.refusals.without(pending);
@@ -128,38 +127,12 @@ impl Exchange {
             released.extend(told);
             after = Some(taken.unwrap_or(last));
             // The queue is ordered by the text of the ids.
-            if round && fresh && begin.is_some_and(|begin| last.to_string() >= begin.to_string()) && taken.is_none() {
+            if round && begin.is_some_and(|begin| last.to_string() >= begin.to_string()) && taken.is_none() {
                 break;
             }
         }
         paging.after = released.last().map_or(paging.after, |told| Some(told.row.record));
         Ok(released)
-    }
-
-    /// The queued rows after a record. If there are more, they are read ahead in the background; tickets reveal rows
-    /// that changed meanwhile.
-    async fn waiting(
-        &self,
-        partner: MemberId,
-        paging: &mut PagingState,
-        after: Option<RecordId>,
-        limit: usize,
-    ) -> Result<Vec<Candidate>, AppError> {
-        let ahead = match paging.ahead.take() {
-            Some((record, ahead)) if Some(record) == after => ahead.await.ok(),
-            _ => None,
-        };
-        let pending = match ahead {
-            Some(pending) => pending,
-            None => self.store.outbox().pending(partner, after, limit).await,
-        };
-        let pending = pending.map_err(InternalError::Store)?;
-        if let Some(last) = pending.last().filter(|_| pending.len() >= limit) {
-            let (outbox, after, limit) = (self.store.outbox().clone(), last.record, paging.fits);
-            let ahead = tokio::spawn(async move { outbox.pending(partner, Some(after), limit).await });
-            paging.ahead = Some((after, ahead));
-        }
-        Ok(pending)
     }
 
     /// Releases or retracts pending rows in order, up to `room` items. If not all fit, also returns the last record

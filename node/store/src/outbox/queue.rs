@@ -170,6 +170,14 @@ pub(crate) async fn ever_received(
     rows.iter().map(|row| columns::parsed(row, "party")).collect()
 }
 
+pub(super) async fn last_ticket(connection: &mut Connection, party: MemberId) -> Result<u64, StoreError> {
+    let row = query("SELECT last_ticket FROM outbox_party WHERE party = $1")
+        .bind(party.as_str())
+        .fetch_optional(connection)
+        .await?;
+    row.map_or(Ok(0), |row| columns::count(&row, "last_ticket"))
+}
+
 pub(crate) async fn last_number(connection: &mut Connection, party: MemberId) -> Result<u64, StoreError> {
     let row = query("SELECT last_number FROM outbox_party WHERE party = $1")
         .bind(party.as_str())
