@@ -4,6 +4,7 @@ mod decide;
 mod decision;
 pub(crate) mod held;
 mod loss_warnings;
+mod page_fill;
 pub(crate) mod partner_state;
 mod queue_reader;
 mod receipts;

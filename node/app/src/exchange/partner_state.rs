@@ -84,8 +84,15 @@ pub(super) struct Refused {
     pub(super) ticket: u64,
     pub(super) version: VersionId,
     pub(super) because: Vec<String>,
-    /// Whether it was released to the partner before. Then a numbered retraction removes it from the queue.
-    pub(super) told: bool,
+    pub(super) kind: Refusal,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Refusal {
+    /// The partner never got the record. Its row leaves the queue once the refusal is recorded.
+    Silent,
+    /// The partner once got the record. Its row leaves the queue with the numbered retraction.
+    Retraction,
 }
 
 impl Refusals {
@@ -96,7 +103,10 @@ impl Refusals {
     /// Leaves out the rows that were refused already and not queued again since.
     pub(super) fn without(&self, mut pending: Vec<Candidate>) -> Vec<Candidate> {
         let waiting = self.waiting();
-        pending.retain(|c| waiting.get(&c.record).is_none_or(|refused| refused.told || refused.ticket != c.ticket));
+        let is_settled = |row: &Candidate| {
+            waiting.get(&row.record).is_some_and(|it| it.kind == Refusal::Silent && it.ticket == row.ticket)
+        };
+        pending.retain(|row| !is_settled(row));
         pending
     }
 
@@ -176,7 +186,7 @@ mod tests {
     fn a_record_that_is_refused_again_while_it_is_recorded_still_waits() {
         let [once, twice] = [1, 2].map(|serial| proposal_id(member("FR"), serial));
         let version = "cd".repeat(16).parse().unwrap();
-        let refused = |ticket| Refused { ticket, version, because: Vec::new(), told: false };
+        let refused = |ticket| Refused { ticket, version, because: Vec::new(), kind: Refusal::Silent };
         let refusals = Refusals::default();
         refusals.waiting().extend([(once, refused(1)), (twice, refused(2))]);
         let recorded = refusals.first();

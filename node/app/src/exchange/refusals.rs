@@ -1,45 +1,41 @@
 //! Refused releases are recorded separately from pages, so that neither the content nor the timing of a page reveals
 //! them.
 
-use std::collections::BTreeSet;
-
+use comity_core::MemberId;
 use comity_core::access::Touched;
-use comity_core::{MemberId, RecordId};
 use comity_store::outbox::Candidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::exchange::partner_state::{PartnerState, Refused};
+use crate::exchange::partner_state::{PartnerState, Refusal, Refused};
 use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 
 /// How many refusals wait in memory: beyond that they are recorded at once.
 const WAITING_MAX: usize = 1_024;
 
 impl Exchange {
-    /// Saves refusals for [`Exchange::record_refusals`] and removes them from `decided`. Those in `told` stay: the
-    /// partner got them before, and needs a retraction.
+    /// Keeps the refusals among these decisions for [`Exchange::record_refusals`].
     pub(super) async fn defer_refusals(
         &self,
         partner: MemberId,
         state: &PartnerState,
-        decided: Vec<(Candidate, Decision)>,
-        told: &BTreeSet<RecordId>,
-    ) -> Result<Vec<(Candidate, Decision)>, AppError> {
-        let full = {
+        decided: &[(Candidate, Decision)],
+        kind: Refusal,
+    ) -> Result<(), AppError> {
+        let is_full = {
             let mut waiting = state.refusals.waiting();
-            waiting.extend(decided.iter().filter(|(_, decision)| decision.level.is_none()).map(|(c, decision)| {
-                let (because, told) = (decision.because.clone(), told.contains(&c.record));
-                (c.record, Refused { ticket: c.ticket, version: c.version, because, told })
-            }));
+            for (row, decision) in decided.iter().filter(|(_, decision)| decision.level.is_none()) {
+                let because = decision.because.clone();
+                waiting.insert(row.record, Refused { ticket: row.ticket, version: row.version, because, kind });
+            }
             waiting.len() > WAITING_MAX
         };
-        let decided = decided.into_iter().filter(|(c, d)| d.level.is_some() || told.contains(&c.record)).collect();
-        if full {
+        if is_full {
             self.record_refusals(partner).await?;
         }
-        Ok(decided)
+        Ok(())
     }
 
     /// Records the pending refusals for a partner, and removes them from the queue. The sender of pages calls this when
@@ -67,7 +63,7 @@ impl Exchange {
             for touched in in_records(touched.collect()) {
                 self.access_log.record_denied_release(partner, touched).await?;
             }
-            let never_told = refused.iter().filter(|(_, refused)| !refused.told);
+            let never_told = refused.iter().filter(|(_, refused)| refused.kind == Refusal::Silent);
             let tickets = never_told.map(|(record, refused)| (*record, refused.ticket)).collect();
             self.store.outbox().dismiss(partner, tickets).await.map_err(InternalError::Store)?;
             state.refusals.done(&refused);

@@ -18,12 +18,11 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::{Decision, Released};
-use crate::exchange::partner_state::{PagingState, PartnerState};
+use crate::exchange::page_fill::{PageFill, Step};
+use crate::exchange::partner_state::{PagingState, PartnerState, Refusal};
 use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 use crate::fresh;
 
-/// The fewest rows of the queue that are looked at in one step.
-const PENDING_MIN: usize = 64;
 /// A page ends when it reaches this size. Its last item may exceed it.
 const PAGE_FULL_BYTES: usize = 1024 * 1024;
 
@@ -83,7 +82,8 @@ impl Exchange {
                 released = self.release_again(&party, sent, paging.fits).await?;
             }
         }
-        let (count, full) = (released.len(), released.len() >= paging.fits);
+        let count = released.len();
+        let full = count >= paging.fits;
         let page = match released.is_empty() {
             true => None,
             false => Some(self.page(partner, released).await?),
@@ -99,85 +99,85 @@ impl Exchange {
         Ok(page)
     }
 
-    /// INVARIANT: the number and order of a page's items depend only on what the partner gets. Refused rows use no
-    /// space: the queue is read, starting after the last record sent and wrapping around, until the page is full or the
-    /// queue is empty.
+    /// Numbers the queued changes that [`PageFill`] chooses for the next page.
     async fn release_pending(
         &self,
         party: &Party,
         state: &PartnerState,
         paging: &mut PagingState,
     ) -> Result<Vec<Released>, AppError> {
-        let begin = paging.after;
-        let (mut released, mut after, mut round) = (Vec::new(), begin, begin.is_none());
-        while released.len() < paging.fits {
-            let room = paging.fits - released.len();
-            let read = paging.queue.read(self.store.outbox(), party.member, after, room.max(PENDING_MIN), paging.fits);
-            let pending = read.await.map_err(InternalError::Store)?;
-            let Some(last) = pending.last().map(|last| last.record) else {
-                if round {
-                    break;
+        let mut fill = PageFill::new(paging.after, paging.fits);
+        let mut released = Vec::new();
+        loop {
+            match fill.next_step() {
+                Step::Read { after, limit } => {
+                    let read = paging.queue.read(self.store.outbox(), party.member, after, limit, paging.fits);
+                    let mut rows = read.await.map_err(InternalError::Store)?;
+                    let last = rows.last().map(|row| row.record);
+                    rows.retain(|row| !fill.has_taken(row.record));
+                    let visible = self.decide_queued(party, state, rows).await?;
+                    fill.was_read(last, visible.into_iter().map(|row| (row.0.record, row)).collect());
                 }
-                after = None;
-                round = true;
-                continue;
-            };
-            let waits = state.refusals.without(pending);
-            let (told, taken) = self.release_batch(party, state, waits, room).await?;
-            released.extend(told);
-            after = Some(taken.unwrap_or(last));
-            // The queue is ordered by the text of the ids.
-            if round && begin.is_some_and(|begin| last.to_string() >= begin.to_string()) && taken.is_none() {
-                break;
+                Step::Release(rows) => {
+                    let items = self.release_together(party.member, state, rows).await?;
+                    fill.was_released(items.len());
+                    released.extend(items);
+                }
+                Step::Done => break,
             }
         }
-        paging.after = released.last().map_or(paging.after, |told| Some(told.row.record));
+        if let Some(last) = released.last() {
+            paging.after = Some(last.row.record);
+        }
         Ok(released)
     }
 
-    /// Releases or retracts pending rows in order, up to `room` items. If not all fit, also returns the last record
-    /// that did.
-    async fn release_batch(
+    /// Decides queued rows, and returns those that the partner may get, or once got and must now give up.
+    async fn decide_queued(
         &self,
         party: &Party,
         state: &PartnerState,
-        pending: Vec<Candidate>,
-        room: usize,
-    ) -> Result<(Vec<Released>, Option<RecordId>), AppError> {
-        let decisions = self.decide_all(party, &pending).await?;
-        let decided: Vec<(Candidate, Decision)> = pending.into_iter().zip(decisions).collect();
-        let mut decided = self.leave_out_withheld(party.member, decided).await?;
-        let refused: Vec<RecordId> =
-            decided.iter().filter(|(_, decision)| decision.level.is_none()).map(|(c, _)| c.record).collect();
-        let told = self.store.outbox().ever_released(party.member, &refused).await.map_err(InternalError::Store)?;
-        // Rows that do not fit are decided again for the next page. Refused rows use no space.
-        let fits = decided.iter().scan(0, |items, (candidate, decision)| {
-            *items += usize::from(decision.level.is_some() || told.contains(&candidate.record));
-            (*items <= room).then_some(())
-        });
-        let fits = fits.count();
-        let taken =
-            (fits < decided.len()).then(|| decided.get(fits.saturating_sub(1))).flatten().map(|(c, _)| c.record);
-        decided.truncate(fits);
-        let decided = self.defer_refusals(party.member, state, decided, &told).await?;
-        if decided.is_empty() {
-            return Ok((Vec::new(), taken));
+        rows: Vec<Candidate>,
+    ) -> Result<Vec<(Candidate, Decision)>, AppError> {
+        let rows = state.refusals.without(rows);
+        if rows.is_empty() {
+            return Ok(Vec::new());
         }
-        let decisions = decided.iter().map(|(candidate, decision)| Decided {
+        let decisions = self.decide_all(party, &rows).await?;
+        let decided = self.leave_out_withheld(party.member, rows.into_iter().zip(decisions).collect()).await?;
+        let refused = decided.iter().filter(|(_, decision)| decision.level.is_none());
+        let refused: Vec<RecordId> = refused.map(|(row, _)| row.record).collect();
+        let once_sent =
+            self.store.outbox().ever_released(party.member, &refused).await.map_err(InternalError::Store)?;
+        let (visible, hidden): (Vec<_>, Vec<_>) = decided
+            .into_iter()
+            .partition(|(row, decision)| decision.level.is_some() || once_sent.contains(&row.record));
+        self.defer_refusals(party.member, state, &hidden, Refusal::Silent).await?;
+        Ok(visible)
+    }
+
+    /// Takes decided rows off the queue in one transaction, and returns those that change something for the partner.
+    async fn release_together(
+        &self,
+        partner: MemberId,
+        state: &PartnerState,
+        rows: Vec<(Candidate, Decision)>,
+    ) -> Result<Vec<Released>, AppError> {
+        self.defer_refusals(partner, state, &rows, Refusal::Retraction).await?;
+        let decisions = rows.iter().map(|(candidate, decision)| Decided {
             record: candidate.record,
             ticket: candidate.ticket,
             version: candidate.version,
             access: decision.access(),
         });
-        let rows = self.store.outbox().release(party.member, decisions.collect(), room, comity_system::now()).await;
-        let rows = rows.map_err(InternalError::Store)?;
-        let mut known: BTreeMap<RecordId, (Candidate, Decision)> =
-            decided.into_iter().map(|(c, d)| (c.record, (c, d))).collect();
-        let released = rows.into_iter().filter_map(|row| {
-            let (candidate, decision) = known.remove(&row.record)?;
+        let numbered = self.store.outbox().release(partner, decisions.collect(), rows.len(), comity_system::now());
+        let numbered = numbered.await.map_err(InternalError::Store)?;
+        let mut by_record: BTreeMap<RecordId, _> = rows.into_iter().map(|row| (row.0.record, row)).collect();
+        let released = numbered.into_iter().filter_map(|row| {
+            let (candidate, decision) = by_record.remove(&row.record)?;
             Some(Released { row, candidate: Some(candidate), decision })
         });
-        Ok((released.collect(), taken))
+        Ok(released.collect())
     }
 
     async fn page(&self, partner: MemberId, released: Vec<Released>) -> Result<Page, AppError> {
