@@ -27,8 +27,8 @@ pub enum Bench {
     CompareEtcd(Options),
     /// Five members table many drafts and vote on them, under one approval for each step, compared with list-commit
     ///
-    /// A case is the round trip between the nodes in milliseconds: 0, 300. An operation is an item, and its latency is the time of the
-    /// whole step, from the request to the approver's result. --seconds is the length of list-commit.
+    /// A case is the round trip between the nodes in milliseconds: 0, 300. An operation is an item, and its latency is
+    /// the time of the whole step, from the request to the approver's result. --seconds is the length of list-commit.
     Batch(BatchOptions),
     /// The time until a watcher on another node sees a decision, compared with etcd
     ///
@@ -36,36 +36,39 @@ pub enum Bench {
     Watch(Options),
     /// Thousands of entries listed by ballots: commits, start-up, memory and disk with a long history
     ///
-    /// A case is the number of entries: 10000, 100000. There is a row for each tenth of the growth, then one for restarting a node with
-    /// that history and one for the first start of an empty node. For these two, an operation is a command that the node has afterwards.
+    /// A case is the number of entries: 10000, 100000. There is a row for each tenth of the growth, then one for
+    /// restarting a node with that history and one for the first start of an empty node. For these two, an operation is
+    /// a command that the node has afterwards.
     ListGrow(GrowOptions),
     /// Forty members with 1,000 entries and a generated past: the invitation, a restart, growth and traffic while idle
     ///
-    /// A case is the age in months: 1, 12. The oldest federation then runs idle for three minutes, beside one of ten members. What happens
-    /// only a few times an hour is made to happen once, and counted as often as with the default settings. The growth includes the
-    /// compressed archives of commands, and the access log as it is before it is archived. --seconds has no effect.
+    /// A case is the age in months: 1, 12. The oldest federation then runs idle for three minutes, beside one of ten
+    /// members. What happens only a few times an hour is made to happen once, and counted as often as with the default
+    /// settings. The growth includes the compressed archives of commands, and the access log as it is before it is
+    /// archived. --seconds has no effect.
     Age(AgeOptions),
     /// Records from one node process to another, with decisions, access records, signatures and receipts
     ///
-    /// A case is the number of records: 100000. `access-log` shows the cost of the log in the exchange: what both nodes recorded about
-    /// the pages is appended again to empty logs, one record after the other.
+    /// A case is the number of records: 100000. `access-log` shows the cost of the log in the exchange: what both nodes
+    /// recorded about the pages is appended again to empty logs, one record after the other.
     Exchange(ExchangeOptions),
     /// Whether the time of an answer shows a partner that hidden records have changed
     ///
-    /// Two nodes have the same visible records. Before a partner asks one of them, some hidden records change: each is shared with the
-    /// partner and denied by its policy. The partner asks in random order, at random moments between two ticks. A case is the number of
-    /// hidden changes: 1, 10, 100. Each is measured without a new visible record (idle) and with one (page).
+    /// Two nodes have the same visible records. Before a partner asks one of them, some hidden records change: each is
+    /// shared with the partner and denied by its policy. The partner asks in random order, at random moments between
+    /// two ticks. A case is the number of hidden changes: 1, 10, 100. Each is measured without a new visible record
+    /// (idle) and with one (page).
     ///
-    /// The measured time is that in which the node makes its answer, in this process, without a network. A partner only sees it with the
-    /// noise of its connection. The result is how often somebody who sees one answer of each kind guesses right which is which (0.5 is
-    /// pure chance), and the two-sided Mann-Whitney p-value. A high p-value only means that this many answers show nothing, not that more
-    /// would show nothing. Not measured: changes at the very moment of an answer, the processor's caches, and what another member's node
-    /// can see.
+    /// The measured time is that in which the node makes its answer, in this process, without a network. A partner only
+    /// sees it with the noise of its connection. The result is how often somebody who sees one answer of each kind
+    /// guesses right which is which (0.5 is pure chance), and the two-sided Mann-Whitney p-value. A high p-value only
+    /// means that this many answers show nothing, not that more would show nothing. Not measured: changes at the very
+    /// moment of an answer, the processor's caches, and what another member's node can see.
     Hidden(HiddenOptions),
     /// Release decisions compared with Cedar alone, a policy applied to many records, and one changed record
     ///
-    /// A case is decide, apply or one. The rows of `apply` show the time until the outbox is rebuilt, until the first page, and until
-    /// everything is decided. That of `one` shows the time from an edit until the partner has it.
+    /// A case is decide, apply or one. The rows of `apply` show the time until the outbox is rebuilt, until the first
+    /// page, and until everything is decided. That of `one` shows the time from an edit until the partner has it.
     Policy(PolicyOptions),
     /// `comity audit verify` for a bundle of an access log, compared with one SHA-256 of the same file
     ///
@@ -79,19 +82,23 @@ pub enum Bench {
     ///
     /// A case is `real`, or `large` with generated records up to 150,000. An operation is a whole command.
     Search(Options),
-    /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same bytes
+    /// A list of 100,000 entries as a folder for the public, and the cost of a change, compared with writing the same
+    /// bytes
     ///
-    /// A case is pages, changes or files. An operation is a written entry. `prove` is the time before that, for every signature.
+    /// A case is pages, changes or files. An operation is a written entry. `prove` is the time before that, for every
+    /// signature.
     Publish(PublishOptions),
-    /// Pages of `comity console` and of a node's console, also with many people at once, the bytes of each page, and the console's memory
+    /// Pages of `comity console` and of a node's console, also with many people at once, the bytes of each page, and
+    /// the console's memory
     ///
-    /// A case is start, case, list or search: an operator's start page, an entry's case page, the first page of the list, and a name that is not on the list. An
-    /// operation is a page. For `console`, the memory is that of the console's process.
+    /// A case is start, case, list or search: an operator's start page, an entry's case page, the first page of the
+    /// list, and a name that is not on the list. An operation is a page. For `console`, the memory is that of the
+    /// console's process.
     Console(ConsoleOptions),
     /// Official lists read into designations, compared with their parsers alone
     ///
-    /// A case is a format, for example un-xml. An operation is a record, a latency is that of a whole list, and the memory is that of the
-    /// benchmark. Needs the official lists in COMITY_TEST_DATA.
+    /// A case is a format, for example un-xml. An operation is a record, a latency is that of a whole list, and the
+    /// memory is that of the benchmark. Needs the official lists in COMITY_TEST_DATA.
     Import(Options),
     /// `comity screen` for many customers against 37,000 listed names, compared with rapidfuzz
     ///
@@ -101,12 +108,13 @@ pub enum Bench {
     Screen(ScreenOptions),
     /// Durable records of the access log a second, compared with commits of SQLite alone
     ///
-    /// A case is the number of callers (1, 16, 64), or page: the record of a full page of an exchange. With --grow, also an append and an
-    /// inclusion proof in a long log; with --case grow, only these.
+    /// A case is the number of callers (1, 16, 64), or page: the record of a full page of an exchange. With --grow,
+    /// also an append and an inclusion proof in a long log; with --case grow, only these.
     Audit(AuditOptions),
     /// `comity-node backup` of a large store, compared with a synced copy of its file, while the node answers calls
     ///
-    /// Each is done three times. For `backup`, the memory is that of the command's process. --seconds and --case have no effect.
+    /// Each is done three times. For `backup`, the memory is that of the command's process. --seconds and --case have
+    /// no effect.
     Backup(BackupOptions),
 }
 
@@ -130,7 +138,12 @@ pub struct AgeOptions {
     #[command(flatten)]
     pub options: Options,
     /// How many members there are, 4 to 40
-    #[arg(long, value_name = "N", default_value_t = FORTY.len(), value_parser = RangedU64ValueParser::<usize>::new().range(4..=FORTY.len() as u64))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = FORTY.len(),
+        value_parser = RangedU64ValueParser::<usize>::new().range(4..=FORTY.len() as u64)
+    )]
     pub members: usize,
     /// How many entries were listed, 0 to 10000
     #[arg(long, value_name = "N", default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(..=10_000))]
@@ -145,8 +158,8 @@ pub struct AgeOptions {
 pub struct AuditOptions {
     #[command(flatten)]
     pub options: Options,
-    /// Measure appends and proofs at sizes up to N leaves: 1000, 1000000, 10000000 as far as they go; filling takes a while and some
-    /// 700 bytes of disk a leaf
+    /// Measure appends and proofs at sizes up to N leaves: 1000, 1000000, 10000000 as far as they go; filling takes a
+    /// while and some 700 bytes of disk a leaf
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub grow: u64,
     /// Where the stores lie: on the disk that is to be measured
@@ -187,7 +200,12 @@ pub struct BatchOptions {
     )]
     pub items: usize,
     /// How many members take part, 2 to 40
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = RangedU64ValueParser::<usize>::new().range(2..=FORTY.len() as u64))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 5,
+        value_parser = RangedU64ValueParser::<usize>::new().range(2..=FORTY.len() as u64)
+    )]
     pub members: usize,
 }
 
@@ -197,7 +215,12 @@ pub struct ConsoleOptions {
     #[command(flatten)]
     pub options: Options,
     /// How many entries the list has
-    #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(100..=200_000))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 10_000,
+        value_parser = clap::value_parser!(u64).range(100..=200_000)
+    )]
     pub entries: u64,
     /// How many members there are, each with a node on this machine
     #[arg(long, value_name = "N", default_value_t = 40, value_parser = clap::value_parser!(u8).range(3..=40))]
@@ -218,7 +241,8 @@ pub struct ExchangeOptions {
     /// Over lines of this round trip, 0 to 1000 ms, between the nodes; the bare stream has none
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(..=1000))]
     pub round_trip_ms: Option<u64>,
-    /// Then put the receiver's store back to before the exchange, and the sender's after that, and measure how the records are taken up
+    /// Then put the receiver's store back to before the exchange, and the sender's after that, and measure how the
+    /// records are taken up
     #[arg(long, conflicts_with = "round_trip_ms")]
     pub put_back: bool,
 }
@@ -241,11 +265,12 @@ pub struct CommitOptions {
     /// Every member requires its people's signatures: each command then carries three
     #[arg(long)]
     pub people: bool,
-    /// Measure each case over lines of these round trips, 0 to 1000 ms, between the nodes, and between them and the clients; with 1024
-    /// clients as one more case
+    /// Measure each case over lines of these round trips, 0 to 1000 ms, between the nodes, and between them and the
+    /// clients; with 1024 clients as one more case
     #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = clap::value_parser!(u64).range(..=1000))]
     pub round_trip_ms: Vec<u64>,
-    /// The `comity-node` of an earlier version: each case is measured with it, too, in turns. Not with distances, over which it may not work
+    /// The `comity-node` of an earlier version: each case is measured with it, too, in turns. Not with distances, over
+    /// which it may not work
     #[arg(long, value_name = "FILE", conflicts_with = "round_trip_ms")]
     pub released: Option<PathBuf>,
 }
@@ -289,7 +314,12 @@ pub struct PublishOptions {
     #[command(flatten)]
     pub options: Options,
     /// How many entries the list has
-    #[arg(long, value_name = "N", default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1_000..=1_000_000))]
+    #[arg(
+        long,
+        value_name = "N",
+        default_value_t = 100_000,
+        value_parser = clap::value_parser!(u32).range(1_000..=1_000_000)
+    )]
     pub entries: u32,
 }
 

@@ -1,5 +1,5 @@
-//! What a released version wrote for people without a node: a dossier, a delivery, an access bundle, a published folder,
-//! and a screening's receipt and decisions. Today's program accepts them on their own day and ten years later.
+//! What a released version wrote for people without a node: a dossier, a delivery, an access bundle, a published
+//! folder, and a screening's receipt and decisions. Today's program accepts them on their own day and ten years later.
 
 use std::process::Command;
 
