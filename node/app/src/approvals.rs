@@ -285,7 +285,7 @@ impl Approvals {
         match action {
             RecordAction::Share { records, parties, until } => self.records.share(records, parties, *until).await,
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
-                self.onward.grant(author, grant, (*id, *version, *grant_version), *salts).await
+                self.onward.grant(author, grant, *id, *version, *grant_version, *salts).await
             }
             RecordAction::Reply(planned) => self.inquiries.reply(author, planned).await,
             RecordAction::Dossier(selection) => {

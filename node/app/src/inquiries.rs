@@ -1,6 +1,7 @@
 //! Requests for assistance: who has replied, and which records may fit.
 //!
-//! INVARIANT: records are searched only in a call of this member's own people. A request that arrives is stored like any other copy.
+//! INVARIANT: records are searched only in a call of this member's own people. A request that arrives is stored like
+//! any other copy.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -67,7 +68,8 @@ impl Inquiries {
     #[boxed]
     pub async fn inquiries(&self, person: &SpiffeId) -> Result<Vec<InquiryView>, AppError> {
         let is_wanted = |it: &RecordView| matches!(it.kind(), RecordKind::Inquiry | RecordKind::InquiryReply);
-        let (mut views, mut replies) = (BTreeMap::new(), Vec::new());
+        let mut views = BTreeMap::new();
+        let mut replies = Vec::new();
         for record in self.in_force(person, RecordKind::Inquiry, &is_wanted).await? {
             match record.body() {
                 Some(ReadBody::Inquiry(Inquiry { case, due, .. })) => {
@@ -102,8 +104,9 @@ impl Inquiries {
         own.row.shares.keys().map(|party| (*party, state(*party))).collect()
     }
 
-    /// The proposals and the evidence on a request's entries, the incidents of that evidence, and the incidents of its dates and countries
-    /// with their evidence. For an own request, also what came with its answers. They are ordered by id.
+    /// The proposals and the evidence on a request's entries, the incidents of that evidence, and the incidents of its
+    /// dates and countries with their evidence. For an own request, also what came with its answers. They are ordered
+    /// by id.
     ///
     /// # Errors
     /// There is no such request that this person may see.
@@ -117,7 +120,6 @@ impl Inquiries {
         let is_meant = |it: &RecordView| matches!(it.body(), Some(ReadBody::Incident(body)) if inquiry.may_mean(&body));
         let mut found = self.in_force(person, RecordKind::Incident, &is_meant).await?;
         let attacks: BTreeSet<LinkTarget> = found.iter().map(|it| LinkTarget::Record(it.id())).collect();
-        let links_to = |it: &RecordView, targets: &BTreeSet<_>| it.links().iter().any(|link| targets.contains(link));
         let fits = |it: &RecordView| links_to(it, &on_entries) || links_to(it, &attacks);
         found.extend(self.in_force(person, RecordKind::Evidence, &fits).await?);
         let incidents = found.iter().filter(|it| links_to(it, &on_entries)).flat_map(RecordView::incidents);
@@ -125,8 +127,9 @@ impl Inquiries {
         for target in linked.difference(&attacks) {
             let LinkTarget::Record(id) = target else { continue };
             match self.records.visible(person, *id).await {
-                Err(AppError::NotFound(_)) => {}
-                record => found.extend(Some(record?).filter(|it| !it.is_taken_back())),
+                Ok(record) if !record.is_taken_back() => found.push(record),
+                Ok(_) | Err(AppError::NotFound(_)) => {}
+                Err(error) => return Err(error),
             }
         }
         if let RecordView::Own(own) = request {
@@ -144,21 +147,14 @@ impl Inquiries {
         id: RecordId,
         asked: Timestamp,
     ) -> Result<Vec<RecordView>, AppError> {
-        /// The records of an answer can arrive so much later than the answer itself.
-        const DELAY_MAX_S: i64 = 600;
         let is_answer = |it: &RecordView| match it.body() {
             Some(ReadBody::InquiryReply(reply)) => reply.about == id && !reply.declined,
             _ => false,
         };
         let answers =
             self.records.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
-        let came_with = |record: &RecordView, answer: &RecordView| {
-            let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };
-            record.record.originator() == answer.record.originator()
-                && record.received >= asked
-                && record.received.as_seconds() <= answer.received.as_seconds() + DELAY_MAX_S
-        };
-        let (fits, mut found) = (|it: &RecordView| answers.iter().any(|answer| came_with(it, answer)), Vec::new());
+        let fits = |record: &RecordView| answers.iter().any(|answer| came_with(record, answer, asked));
+        let mut found = Vec::new();
         for kind in [RecordKind::Evidence, RecordKind::Incident, RecordKind::Proposal] {
             found.extend(self.records.all_of(person, kind, &fits, Position::RECEIVED).await?);
         }
@@ -187,4 +183,18 @@ impl Inquiries {
         found.extend(self.records.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
         Ok(found)
     }
+}
+
+fn links_to(record: &RecordView, targets: &BTreeSet<LinkTarget>) -> bool {
+    record.links().iter().any(|link| targets.contains(link))
+}
+
+/// Whether a record came from the party that answered, between the request and that answer.
+fn came_with(record: &RecordView, answer: &RecordView, asked: Timestamp) -> bool {
+    /// The records of an answer can arrive so much later than the answer itself.
+    const DELAY_MAX_S: i64 = 600;
+    let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };
+    record.record.originator() == answer.record.originator()
+        && record.received >= asked
+        && record.received.as_seconds() <= answer.received.as_seconds() + DELAY_MAX_S
 }

@@ -2,8 +2,9 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod status;
+
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
 use comity_core::canonical::Hex32;
@@ -15,7 +16,7 @@ use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
 };
 use comity_store::NationalStore;
-use comity_store::records::{NewRecord, NewShare, Onward, StoredShare};
+use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredShare};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -25,7 +26,7 @@ use crate::members::Members;
 use crate::policies::Policies;
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::view::RecordView;
-use crate::records::{Position, Records, changed, ensure_not_taken_back};
+use crate::records::{Records, changed, ensure_not_taken_back};
 use crate::room::room;
 
 room! {
@@ -156,27 +157,9 @@ impl OnwardReleases {
             RecordKind::Request => Some(self.request(author, new.about).await?),
             _ => None,
         };
-        let missing = |field: &str| {
-            AppError::from(Violations::one(
-                field,
-                FieldProblem::Required.explained("is missing: there is no request that says it"),
-            ))
-        };
         let record = request.as_ref().map_or(new.about, |request| request.about);
         let to = new.to.or(request.as_ref().map(|request| request.to)).ok_or_else(|| missing("to"))?;
-        let requested = request.as_ref().map(|request| Purpose::from_text(&request.purpose));
-        let purpose = match new.decision {
-            GrantDecision::Granted => {
-                let requested_use = requested.as_ref().and_then(|requested| requested.intended_use);
-                let purpose = new.purpose.as_deref().map(Purpose::from_text).or(requested);
-                // Another text does not drop the use that was requested.
-                purpose.map(|it| Purpose { intended_use: new.intended_use.or(it.intended_use).or(requested_use), ..it })
-            }
-            // A refusal needs its own reason.
-            GrantDecision::Refused => new.purpose.map(|text| Purpose { intended_use: None, text }),
-        };
-        let purpose = purpose.ok_or_else(|| missing("purpose"))?;
-        let (intended_use, purpose) = (purpose.intended_use, purpose.to_text());
+        let purpose = purpose_of(&new, request.as_ref()).ok_or_else(|| missing("purpose"))?;
         let until = match new.decision {
             GrantDecision::Granted => new.until.or(request.as_ref().and_then(|request| request.until)),
             GrantDecision::Refused => None,
@@ -188,12 +171,9 @@ impl OnwardReleases {
         }
         self.members.ensure_in_roster(to, "to")?;
         if new.decision == GrantDecision::Granted {
-            ensure_use_allowed(record, row.document.marking(), intended_use)?;
-            // INVARIANT: a consent gives nobody access. A grant would, also beyond the marking.
-            let holds = row.shares.get(&to).is_some_and(|it| it.until.is_none_or(|end| end > comity_system::now()));
-            if to == new.about.originator() && !holds {
-                let problem = format!("{to} asks for consent, but {record} is not shared with it: refuse, or share it");
-                return Err(AppError::Precondition { reason: Reason::NotReleasable, problem });
+            ensure_use_allowed(record, row.document.marking(), purpose.intended_use)?;
+            if to == new.about.originator() {
+                ensure_is_holder(&row, to)?;
             }
             self.ensure_releasable_onward(record, to, until).await?;
         }
@@ -202,14 +182,10 @@ impl OnwardReleases {
             Some(request) => answer_marking(request, row.document.marking()),
             None => Marking { releasable_to: [].into(), ..row.document.marking().clone() },
         };
-        let grant = Grant { marking, about: record, request: asked, to, decision: new.decision, purpose, until };
+        let decision = new.decision;
+        let grant = Grant { marking, about: record, request: asked, to, decision, purpose: purpose.to_text(), until };
         Document::Grant(grant.clone()).check()?;
-        let end = until.map(|until| format!(", until {until}")).unwrap_or_default();
-        let used = intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
-        let summary = match new.decision {
-            GrantDecision::Granted => format!("release {record} onward to {to}{used}{end}"),
-            GrantDecision::Refused => format!("refuse to release {record} onward to {to}"),
-        };
+        let summary = summary_of(&grant, purpose.intended_use);
         let action = RecordAction::Grant {
             grant: Box::new(grant),
             id: fresh::record(self.members.member(), RecordKind::Grant)?,
@@ -247,23 +223,13 @@ impl OnwardReleases {
         let candidate = found.first().ok_or(AppError::NotFound("record"))?;
         let share = Share { until, granted: true };
         let header = self.policies.candidate_header(candidate);
-        let explained = self.policies.in_force.load().explain(
-            self.members.member(),
-            &party,
-            &header,
-            Some(&share),
-            comity_system::now(),
-        );
-        let level = self.policies.in_force.load().level(
-            self.members.member(),
-            &party,
-            &header,
-            Some(&share),
-            comity_system::now(),
-        );
-        if level.action.is_some() {
+        let in_force = self.policies.in_force.load();
+        let own = self.members.member();
+        let now = comity_system::now();
+        if in_force.level(own, &party, &header, Some(&share), now).action.is_some() {
             return Ok(());
         }
+        let explained = in_force.explain(own, &party, &header, Some(&share), now);
         let missing = explained.missing.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
         Err(AppError::Precondition {
             reason: Reason::NotReleasable,
@@ -271,14 +237,17 @@ impl OnwardReleases {
         })
     }
 
+    /// Carries out an approved grant or refusal: stores it as the record `id`, and shares what it releases. `version`
+    /// is that of the released record.
     pub(crate) async fn grant(
         &self,
         author: &SpiffeId,
         grant: &Grant,
-        ids: (RecordId, VersionId, VersionId),
+        id: RecordId,
+        version: VersionId,
+        grant_version: VersionId,
         salts: [Hex32; 2],
     ) -> Result<Outcome, AppError> {
-        let (id, version, grant_version) = ids;
         // INVARIANT: a refusal, too, has the marking of one version, and a later one may be more secret. The answer
         // exists if this is carried out again after a crash.
         let found = self.store.records().get_many(&[id, grant.about]).await.map_err(InternalError::Store)?;
@@ -318,120 +287,49 @@ impl OnwardReleases {
         let requester = grant.request.map(|request| request.originator());
         let reached = self.policies.reached(requester.as_slice(), &[id], Share::PLAIN).await?;
         let unseen_by = reached.iter().find(|it| it.sees.is_none()).map(|it| it.party);
-        let (record, to) = (grant.about, grant.to);
+        let record = grant.about;
+        let to = grant.to;
         Ok(match grant.decision {
             GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by },
             GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by },
         })
     }
-
-    /// Requests that this member made and those that reached it, each with its answer, newest first.
-    ///
-    /// # Errors
-    /// The store cannot be read.
-    #[boxed]
-    pub async fn onward_releases(&self, person: &SpiffeId) -> Result<Vec<OnwardView>, AppError> {
-        let now = comity_system::now();
-        let grants = self.all(person, RecordKind::Grant).await?;
-        let grants: Vec<(RecordId, RecordPosition, Grant)> = grants
-            .into_iter()
-            .filter_map(|(id, place, body)| match body {
-                ReadBody::Grant(grant) => Some((id, place, grant)),
-                _ => None,
-            })
-            .collect();
-        let mut answers: BTreeMap<RecordId, (RecordId, &Grant)> = BTreeMap::new();
-        for (id, _, grant) in grants.iter().rev() {
-            if let Some(request) = grant.request {
-                answers.insert(request, (*id, grant));
-            }
-        }
-        let mut views = Vec::new();
-        for (id, place, body) in self.all(person, RecordKind::Request).await? {
-            let ReadBody::Request(request) = body else { continue };
-            let answer = answers.get(&id);
-            let granted = answer.filter(|(_, grant)| grant.decision == GrantDecision::Granted);
-            let intended_use = Purpose::from_text(granted.map_or(&request.purpose, |(_, it)| &it.purpose)).intended_use;
-            views.push(OnwardView {
-                request: Some(id),
-                grant: answer.map(|(grant, _)| *grant),
-                record: request.about,
-                by: id.originator(),
-                to: answer.map_or(request.to, |(_, grant)| grant.to),
-                purpose: answer.map_or(request.purpose, |(_, grant)| grant.purpose.clone()),
-                intended_use,
-                until: answer.map_or(request.until, |(_, grant)| grant.until),
-                state: answer.map_or(OnwardState::Open, |(_, grant)| state_of(grant, now)),
-                place: (false, place),
-            });
-        }
-        let unasked = grants.iter().filter(|(_, _, grant)| grant.request.is_none());
-        views.extend(unasked.map(|(id, place, grant)| OnwardView {
-            request: None,
-            grant: Some(*id),
-            record: grant.about,
-            by: id.originator(),
-            to: grant.to,
-            purpose: grant.purpose.clone(),
-            intended_use: Purpose::from_text(&grant.purpose).intended_use,
-            until: grant.until,
-            state: state_of(grant, now),
-            place: (true, *place),
-        }));
-        for view in views.iter_mut().filter(|view| view.state == OnwardState::Granted) {
-            if self.has_ended(person, view).await? {
-                view.state = OnwardState::Ended;
-            }
-        }
-        Ok(views)
-    }
-
-    /// Whether this node knows that the receiver of a grant no longer has the record on its terms.
-    async fn has_ended(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
-        match self.records.visible(person, granted.record).await {
-            Ok(RecordView::Own(own)) => {
-                let in_force = own.row.shares.get(&granted.to).and_then(|now| Some(now.onward.as_ref()?.grant));
-                Ok(in_force != granted.grant || ensure_not_taken_back(&own.row).is_err())
-            }
-            Ok(RecordView::Received(copy)) => {
-                let now = copy.discover.terms.as_ref().map(|terms| (terms.purpose.as_ref(), terms.until));
-                Ok(granted.to == self.members.member() && now != Some((Some(&granted.purpose), granted.until)))
-            }
-            Err(AppError::NotFound(_)) => {
-                let is_erased = self.store.eraser().is_erased(granted.record).await.map_err(InternalError::Store)?;
-                Ok(granted.to == self.members.member()
-                    || (is_erased && self.records.may_know(person, granted.record).await?))
-            }
-            Err(error) => Err(error),
-        }
-    }
-
-    /// The bodies of every record of a kind that a person may see.
-    async fn all(
-        &self,
-        person: &SpiffeId,
-        kind: RecordKind,
-    ) -> Result<Vec<(RecordId, RecordPosition, ReadBody)>, AppError> {
-        let mut all = Vec::new();
-        for start in [Position::OWN, Position::RECEIVED] {
-            for record in self.records.all_of(person, kind, &|_| true, start).await? {
-                let place = match &record {
-                    RecordView::Own(own) => (false, Reverse(own.row.position)),
-                    RecordView::Received(copy) => (true, Reverse(copy.position)),
-                };
-                if let Some(body) = record.body() {
-                    all.push((record.id(), place, body));
-                }
-            }
-        }
-        Ok(all)
-    }
 }
 
-fn state_of(grant: &Grant, now: Timestamp) -> OnwardState {
-    match grant.decision {
-        GrantDecision::Refused => OnwardState::Refused,
-        GrantDecision::Granted if grant.until.is_some_and(|until| until <= now) => OnwardState::Ended,
-        GrantDecision::Granted => OnwardState::Granted,
+/// The purpose of a grant, or the reason for a refusal.
+fn purpose_of(new: &NewGrant, request: Option<&Request>) -> Option<Purpose> {
+    if new.decision == GrantDecision::Refused {
+        // A refusal needs its own reason.
+        return Some(Purpose { intended_use: None, text: new.purpose.clone()? });
     }
+    let requested = request.map(|request| Purpose::from_text(&request.purpose));
+    let requested_use = requested.as_ref().and_then(|requested| requested.intended_use);
+    let purpose = new.purpose.as_deref().map(Purpose::from_text).or(requested)?;
+    // Another text does not drop the use that was requested.
+    let intended_use = new.intended_use.or(purpose.intended_use).or(requested_use);
+    Some(Purpose { intended_use, ..purpose })
+}
+
+fn missing(field: &str) -> AppError {
+    Violations::one(field, FieldProblem::Required.explained("is missing: there is no request that says it")).into()
+}
+
+/// INVARIANT: a consent gives nobody access. A grant would, also beyond the marking.
+fn ensure_is_holder(row: &StoredRecord, party: MemberId) -> Result<(), AppError> {
+    let share = row.shares.get(&party);
+    if share.is_some_and(|share| share.until.is_none_or(|end| end > comity_system::now())) {
+        return Ok(());
+    }
+    let problem = format!("{party} asks for consent, but {} is not shared with it: refuse, or share it", row.id);
+    Err(AppError::Precondition { reason: Reason::NotReleasable, problem })
+}
+
+fn summary_of(grant: &Grant, intended_use: Option<IntendedUse>) -> String {
+    let Grant { about, to, .. } = grant;
+    if grant.decision == GrantDecision::Refused {
+        return format!("refuse to release {about} onward to {to}");
+    }
+    let used = intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
+    let end = grant.until.map(|until| format!(", until {until}")).unwrap_or_default();
+    format!("release {about} onward to {to}{used}{end}")
 }

@@ -28,7 +28,8 @@ impl Dossiers {
     /// The files, by their names. `selection` is the action of `approval`.
     ///
     /// # Errors
-    /// It is another person's or not approved, a record or the entry has changed, or the proof is not of the present list.
+    /// It is another person's or not approved, a record or the entry has changed, or the proof is not of the present
+    /// list.
     #[boxed]
     pub async fn export_dossier(
         &self,
@@ -46,22 +47,17 @@ impl Dossiers {
         }
         let exhibits = self.exhibits(person, selection, &enclosures.material).await?;
         let size_before = self.consensus.read(|list| list.public_log().size());
-        let (view, network) = (self.agreed_list.entry(&selection.entry).await?, self.agreed_list.network().await?);
-        let (list, history) = self.consensus.read(|list| {
-            let published =
-                view.entry.history.iter().filter_map(|leaf| Publication::from_bytes(list.publication(*leaf)?).ok());
-            (
-                ListDigest { size: list.public_log().size(), root: list.public_log().root() },
-                published.map(|it| (it.list_time, it.event)).collect(),
-            )
-        });
+        let view = self.agreed_list.entry(&selection.entry).await?;
+        let network = self.agreed_list.network().await?;
+        let (list, history) = self.consensus.read(|list| (digest_of(list), history_of(list, &view.entry)));
         // INVARIANT: an old proof cannot hide a delisting or an ended measure.
         if [size_before, list.size] != [enclosures.proof_size; 2] {
             let problem = "the latest decisions are not in the proof: try again when enough members have cosigned them"
                 .to_owned();
             return Err(AppError::Precondition { reason: Reason::NothingAgreed, problem });
         }
-        let (member, ties) = (self.members.member(), network.ties_also_if_delisted(&selection.entry));
+        let member = self.members.member();
+        let ties = network.ties_also_if_delisted(&selection.entry);
         let dossier = Dossier {
             genesis: self.members.genesis(),
             member,
@@ -89,21 +85,15 @@ impl Dossiers {
             proof_sha256: enclosures.proof_sha256,
         };
         let files = dossier.sign(&self.members.keys().node).map_err(not_made)?;
-        self.note_written(approval, (written, list.size), &ties).await?;
+        self.note_written(approval, written, list.size, &ties).await?;
         Ok(files)
     }
 
     /// `None` if the entry is listed.
     async fn delisting_statement(&self, entry: &Entry) -> Result<Option<String>, AppError> {
-        let of_delisting = |bytes: &[u8]| match Publication::from_bytes(bytes).ok()? {
-            Publication { event: PublishedEvent::Delisted { .. }, by: Authority::Ballot(it), .. } => {
-                Some(it.public_part)
-            }
-            _ => None,
-        };
-        let find = |list: &ListState| entry.history.iter().find_map(|leaf| of_delisting(list.publication(*leaf)?));
-        let Some(digest) = self.consensus.read(find) else { return Ok(None) };
-        Ok(Some(Statement::from_json(&self.agreed_list.public_bytes(digest).await?).map_err(not_made)?.statement))
+        let Some(digest) = self.consensus.read(|list| delisting_text(list, entry)) else { return Ok(None) };
+        let text = self.agreed_list.public_bytes(digest).await?;
+        Ok(Some(Statement::from_json(&text).map_err(not_made)?.statement))
     }
 
     async fn exhibits(
@@ -112,11 +102,16 @@ impl Dossiers {
         selection: &Selection,
         material: &BTreeMap<u32, String>,
     ) -> Result<Vec<Exhibit>, AppError> {
-        let (mut exhibits, mut enclosed) = (Vec::new(), 0);
+        let mut exhibits = Vec::new();
+        let mut enclosed = 0;
         for ((number, chosen), row) in selection.numbered().zip(self.exhibit_rows(person, selection).await?) {
             let document = self.records.show_document(person, row).await?;
             let mut exhibit = Exhibit::new(selection, number, chosen, &document).map_err(not_made)?;
-            enclosed += usize::from(material.get(&number).is_some_and(|ending| exhibit.enclose(ending)));
+            if let Some(ending) = material.get(&number)
+                && exhibit.enclose(ending)
+            {
+                enclosed += 1;
+            }
             exhibits.push(exhibit);
         }
         if enclosed < material.len() {
@@ -126,6 +121,26 @@ impl Dossiers {
         }
         Ok(exhibits)
     }
+}
+
+fn digest_of(list: &ListState) -> ListDigest {
+    ListDigest { size: list.public_log().size(), root: list.public_log().root() }
+}
+
+fn publications<'a>(list: &'a ListState, entry: &'a Entry) -> impl Iterator<Item = Publication> + 'a {
+    entry.history.iter().filter_map(|leaf| Publication::from_bytes(list.publication(*leaf)?).ok())
+}
+
+fn history_of(list: &ListState, entry: &Entry) -> Vec<(Timestamp, PublishedEvent)> {
+    publications(list, entry).map(|publication| (publication.list_time, publication.event)).collect()
+}
+
+/// The digest of the statement with which an entry was delisted.
+fn delisting_text(list: &ListState, entry: &Entry) -> Option<Hex32> {
+    publications(list, entry).find_map(|publication| match (publication.event, publication.by) {
+        (PublishedEvent::Delisted { .. }, Authority::Ballot(decided)) => Some(decided.public_part),
+        _ => None,
+    })
 }
 
 /// When it was approved, if this person may write it now.

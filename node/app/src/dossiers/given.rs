@@ -9,7 +9,7 @@ use comity_core::dossier::{Addressee, DossierChange, Selection, WhyOmitted};
 use comity_core::list::{Delisting, EntryId, ListState, Publication};
 use comity_core::network::Tie;
 use comity_core::task::Tick;
-use comity_core::{Marking, RecordId, SpiffeId, Timestamp, sha256};
+use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::named_entries;
 use comity_store::approvals::Approval;
 use comity_store::ticks::Ticked;
@@ -80,33 +80,45 @@ impl Dossiers {
             return Ok(Vec::new());
         }
         let mut ticks = self.store.ticks().of(Tick::AuthorityTold, person).await.map_err(InternalError::Store)?;
-        let (links, mut views) = (self.other_links(person).await?, Vec::<DossierView>::new());
+        let links = self.other_links(person).await?;
+        let mut views = Vec::new();
         for (approval, selection) in all {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
             let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
-            let (requested, approved) = (approval.created, approval.decided.unwrap_or(approval.created));
+            let approved = approval.decided.unwrap_or(approval.created);
             let written = self.records.notes::<Written>(&approval.id, 1).await?.pop();
             let is_given = written.is_some() || self.may_lack_note(approved).await?;
-            let mut found = Vec::new();
+            let mut changes = Vec::new();
             if is_given {
-                let changes = self.changes_of_list(&selection.entry, written.as_ref(), approved).await?.into_iter();
-                let changes = changes.chain(self.changes_of_exhibits(&selection).await?);
-                found.extend(changes.map(|(key, change)| (key, change, None)));
-                let newer = views.iter().filter(|it| it.is_given && it.selection.to == selection.to);
-                let sent = BTreeSet::from_iter(newer.flat_map(|it| &it.selection.exhibits).map(|it| it.version));
-                let omitted = self.omissions(person, &selection, requested, &links).await?.into_iter();
-                found.extend(omitted.filter(|it| it.is_later && !sent.contains(&it.version)).map(|it| {
-                    let key = format!("{}/{}/{}", it.id, it.version, it.why == WhyOmitted::TakenBack);
-                    (key, DossierChange::NewEvidence { record: it.id }, Some(it))
-                }));
+                let mut add = |key: &str, change, evidence| {
+                    let task = task_id(&approval, key);
+                    changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
+                };
+                for (key, change) in self.changes_of_list(&selection.entry, written.as_ref(), approved).await? {
+                    add(&key, change, None);
+                }
+                for (key, change) in self.changes_of_exhibits(&selection).await? {
+                    add(&key, change, None);
+                }
+                // The newest dossier comes first, so `views` has those that followed this one.
+                let sent_since = versions_given(&views, &selection.to);
+                for record in self.omissions(person, &selection, approval.created, &links).await? {
+                    if record.is_later && !sent_since.contains(&record.version) {
+                        let key = format!("{}/{}/{}", record.id, record.version, record.why == WhyOmitted::TakenBack);
+                        add(&key, DossierChange::NewEvidence { record: record.id }, Some(record));
+                    }
+                }
             }
-            let changes = found.into_iter().map(|(key, change, evidence)| {
-                let task = format!("{}/{:.10}", approval.id, Hex32(sha256(key.as_bytes())).to_string().to_uppercase());
-                ChangeView { told: ticks.remove(&task), task, change, evidence }
+            views.push(DossierView {
+                requested: approval.created,
+                approval: approval.id,
+                selection,
+                marking: basis.marking(),
+                approved,
+                written: written.map(|written| written.at),
+                is_given,
+                changes,
             });
-            let (changes, marking, written) = (changes.collect(), basis.marking(), written.map(|it| it.at));
-            let approval = approval.id;
-            views.push(DossierView { approval, selection, marking, requested, approved, written, is_given, changes });
         }
         views.reverse();
         Ok(views)
@@ -126,24 +138,17 @@ impl Dossiers {
                 ties.into_iter().filter_map(|tie| tie.end.entry).collect()
             }
         };
-        let read = |list: &ListState| {
-            let entries = with_successors(list, entry);
-            let leaves = entries.iter().filter_map(|id| list.entry(id)).flat_map(|it| it.history.iter().copied());
-            let published = BTreeSet::from_iter(leaves).into_iter().filter_map(|leaf| {
-                let Publication { event, list_time, .. } = Publication::from_bytes(list.publication(leaf)?).ok()?;
-                let is_later = written.map_or(list_time >= approved, |it| leaf >= it.list_size);
-                Some((leaf.to_string(), DossierChange::of_event(&event).filter(|it| is_later && it.is_task())?))
-            });
-            let is_annulled = |entry: &EntryId| {
-                Delisting::of(list, entry)
-                    .is_some_and(|it| it.ground.annuls() && (written.is_some() || it.at >= approved))
-            };
-            let annulled = network.into_iter().filter(is_annulled);
-            published
-                .chain(annulled.map(|entry| (entry.to_string(), DossierChange::NetworkAnnulled { entry })))
-                .collect()
-        };
-        Ok(self.consensus.read(read))
+        Ok(self.consensus.read(|list| {
+            let mut changes = published_since(list, entry, written, approved);
+            for entry in network {
+                let Some(delisting) = Delisting::of(list, &entry) else { continue };
+                // A note has only entries that were not annulled when the dossier was written.
+                if delisting.ground.annuls() && (written.is_some() || delisting.at >= approved) {
+                    changes.push((entry.to_string(), DossierChange::NetworkAnnulled { entry }));
+                }
+            }
+            changes
+        }))
     }
 
     async fn changes_of_exhibits(&self, selection: &Selection) -> Result<Vec<(String, DossierChange)>, AppError> {
@@ -158,14 +163,10 @@ impl Dossiers {
                     Some(row) => self.ensure_may_be_exhibit(row).is_err(),
                     None => self.store.eraser().is_erased(record).await.map_err(InternalError::Store)?,
                 };
-                match row {
-                    _ if is_withdrawn => {
-                        changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
-                    }
-                    Some(row) if row.version != chosen.version => {
-                        changes.push((row.version.to_string(), DossierChange::ExhibitChanged { exhibit, record }));
-                    }
-                    _ => {}
+                if is_withdrawn {
+                    changes.push((record.to_string(), DossierChange::ExhibitWithdrawn { exhibit, record }));
+                } else if let Some(row) = row.filter(|row| row.version != chosen.version) {
+                    changes.push((row.version.to_string(), DossierChange::ExhibitChanged { exhibit, record }));
                 }
             }
         }
@@ -176,7 +177,8 @@ impl Dossiers {
     pub(super) async fn note_written(
         &self,
         approval: &Approval,
-        (at, list_size): (Timestamp, u64),
+        at: Timestamp,
+        list_size: u64,
         ties: &[Tie],
     ) -> Result<(), AppError> {
         let first = self.records.notes::<Written>(&approval.id, 1).await?.pop();
@@ -203,7 +205,8 @@ impl Dossiers {
 
     /// Newest first.
     pub(crate) async fn approved_dossiers(&self) -> Result<Vec<(Approval, Selection)>, AppError> {
-        let (mut found, mut below) = (Vec::new(), None);
+        let mut found = Vec::new();
+        let mut below = None;
         loop {
             let page = self.store.approvals().done(ApprovalKind::Dossier, below, ROWS_PER_PAGE).await;
             let page = page.map_err(InternalError::Store)?;
@@ -238,4 +241,43 @@ impl Dossiers {
     pub(crate) async fn addressees_of(&self, record: RecordId) -> Result<Vec<Addressee>, AppError> {
         Ok(self.addressees(&[record]).await?.into_values().flatten().collect())
     }
+}
+
+/// Ticks are stored under this id, so it must be the same in every version.
+fn task_id(approval: &Approval, key_of_change: &str) -> String {
+    let digest = Hex32(sha256(key_of_change.as_bytes())).to_string().to_uppercase();
+    format!("{}/{digest:.10}", approval.id)
+}
+
+/// The versions of the exhibits that an authority got with these dossiers.
+fn versions_given(dossiers: &[DossierView], to: &Addressee) -> BTreeSet<VersionId> {
+    let given = dossiers.iter().filter(|dossier| dossier.is_given && dossier.selection.to == *to);
+    given.flat_map(|dossier| &dossier.selection.exhibits).map(|exhibit| exhibit.version).collect()
+}
+
+/// What was published after a dossier about its entry, or about those into which that was merged. Each with its leaf.
+fn published_since(
+    list: &ListState,
+    entry: &EntryId,
+    written: Option<&Written>,
+    approved: Timestamp,
+) -> Vec<(String, DossierChange)> {
+    let entries = with_successors(list, entry);
+    let histories = entries.iter().filter_map(|id| list.entry(id)).map(|entry| &entry.history);
+    let leaves: BTreeSet<u64> = histories.flatten().copied().collect();
+    let mut changes = Vec::new();
+    for leaf in leaves {
+        let Some(Ok(publication)) = list.publication(leaf).map(Publication::from_bytes) else { continue };
+        let is_later = match written {
+            Some(written) => leaf >= written.list_size,
+            None => publication.list_time >= approved,
+        };
+        if let Some(change) = DossierChange::of_event(&publication.event)
+            && is_later
+            && change.is_task()
+        {
+            changes.push((leaf.to_string(), change));
+        }
+    }
+    changes
 }

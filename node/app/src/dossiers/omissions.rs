@@ -15,6 +15,7 @@ use comity_store::records::StoredRecord;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
+use crate::records::related::Related;
 use crate::records::view::RecordView;
 use crate::records::{Position, ROWS_PER_PAGE};
 
@@ -38,6 +39,46 @@ pub(super) struct OtherLinks {
     arrivals: BTreeMap<RecordId, Timestamp>,
     /// The links that edits have removed from own evidence.
     dropped: Vec<(RecordId, LinkTarget)>,
+}
+
+impl OtherLinks {
+    /// Whether a partner's evidence, or a copy that it links to, has arrived after a time.
+    fn has_come_since(&self, time: Timestamp, links: &[LinkTarget], evidence: &RecordView) -> bool {
+        matches!(evidence, RecordView::Received(copy) if copy.received > time)
+            || records_among(links).any(|id| self.arrivals.get(&id).is_some_and(|arrival| *arrival > time))
+    }
+}
+
+/// What evidence must link to, to concern a dossier.
+struct Scope {
+    /// The entry, and what it came from.
+    related: Related,
+    /// The incidents of the evidence on those, each with whether it has only come in since the request.
+    incidents: BTreeMap<LinkTarget, bool>,
+    requested: Timestamp,
+}
+
+impl Scope {
+    /// Adds the incidents among one record's links.
+    fn add_incidents(&mut self, links: &[LinkTarget], is_new: bool) {
+        for incident in records_among(links).filter(|id| id.kind() == RecordKind::Incident) {
+            *self.incidents.entry(LinkTarget::Record(incident)).or_insert(true) &= is_new;
+        }
+    }
+
+    fn has(&self, link: &LinkTarget) -> bool {
+        self.related.targets.contains(link) || self.incidents.contains_key(link)
+    }
+
+    fn has_any(&self, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.has(link))
+    }
+
+    /// Whether evidence with these links concerns the dossier now, and did not at the request.
+    fn has_only_since_request(&self, links: &[LinkTarget]) -> bool {
+        let had_incident = links.iter().any(|link| self.incidents.get(link) == Some(&false));
+        self.has_any(links) && !self.related.has_any(links) && !had_incident
+    }
 }
 
 impl Dossiers {
@@ -81,61 +122,75 @@ impl Dossiers {
         person: &SpiffeId,
         selection: &Selection,
         requested: Timestamp,
-        OtherLinks { partners, arrivals, dropped }: &OtherLinks,
+        other: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
         let entry = self.consensus.read(|list| with_successors(list, &selection.entry).pop());
         let entry = LinkTarget::Entry(entry.unwrap_or_else(|| selection.entry.clone()));
         let related = self.records.related(person, &entry, None).await?;
-        let mut own =
-            self.all_visible(person, self.linking_to(related.targets.iter().cloned().collect()).await?).await?;
-        let has_come = |links: &[LinkTarget], view: &RecordView| {
-            matches!(view, RecordView::Received(copy) if copy.received > requested)
-                || records_among(links).any(|id| arrivals.get(&id).is_some_and(|at| *at > requested))
-        };
+        let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
+        let mut own = self.all_visible(person, on_entry).await?;
 
-        let mut incidents = {
-            let of_own = own.iter().map(|row| (row.document.links(), row.written > requested));
-            let of_partners = partners.iter().filter(|(links, _)| related.has_any(links));
-            let named = Vec::from_iter(selection.records().map(LinkTarget::Record));
-            let all = of_own.chain(of_partners.map(|(links, view)| (&links[..], has_come(links, view))));
-            incidents_of(all.chain([(&named[..], false)]))
-        };
-        let hidden = self.records.hidden_among(person, &Vec::from_iter(incidents.keys().cloned())).await?;
-        incidents.retain(|incident, _| !hidden.contains(incident));
-        let concerns = |link: &LinkTarget| related.targets.contains(link) || incidents.contains_key(link);
-        let concerned_before =
-            |link: &LinkTarget| related.targets.contains(link) || incidents.get(link) == Some(&false);
-        let concerns_since = |links: &[LinkTarget]| links.iter().any(concerns) && !links.iter().any(concerned_before);
-
-        let left_out = BTreeMap::from_iter(selection.left_out.iter().map(|it| (it.record, &it.why)));
-        let mut others = self.linking_to(incidents.keys().cloned().collect()).await?;
-        others.extend(dropped.iter().filter(|(_, link)| concerns(link)).map(|(id, _)| id).chain(left_out.keys()));
-        own.extend(self.all_visible(person, others).await?);
-        let (mut seen, mut found) = (BTreeSet::from_iter(selection.exhibits.iter().map(|it| it.record)), Vec::new());
-        for row in own.iter().filter(|row| seen.insert(row.id)) {
-            let (links, is_taken_back) = (row.document.links(), self.ensure_may_be_exhibit(row).is_err());
-            let is_later = row.written > requested || (concerns_since(links) && !left_out.contains_key(&row.id));
-            let why = match left_out.get(&row.id) {
-                Some(Omission::Unlinked) | None if is_taken_back => WhyOmitted::TakenBack,
-                Some(Omission::Unlinked) | None if !links.iter().any(concerns) => WhyOmitted::Unlinked,
-                Some(Omission::Unlinked) | None if !related.has_any(links) => WhyOmitted::OnIncident,
-                Some(Omission::Unlinked) | None if is_later => WhyOmitted::Later,
-                Some(why) => WhyOmitted::from(*why),
-                None => WhyOmitted::NotSeen,
-            };
-            let (title, marking) = (row.document.title(), row.document.marking().clone());
-            found.push(OmittedRecord { id: row.id, version: row.version, title, marking, why, is_later });
+        let mut scope = Scope { related, incidents: BTreeMap::new(), requested };
+        for row in &own {
+            scope.add_incidents(row.document.links(), row.written > requested);
         }
-        let of_partners = partners.iter().filter(|(links, _)| links.iter().any(concerns));
-        found.extend(of_partners.map(|(links, view)| OmittedRecord {
-            id: view.id(),
-            version: view.version(),
-            title: view.title(),
-            marking: view.marking().clone(),
-            why: WhyOmitted::OfPartner,
-            is_later: has_come(links, view) || concerns_since(links),
-        }));
+        for (links, copy) in &other.partners {
+            if scope.related.has_any(links) {
+                scope.add_incidents(links, other.has_come_since(requested, links, copy));
+            }
+        }
+        scope.add_incidents(&Vec::from_iter(selection.records().map(LinkTarget::Record)), false);
+        let incidents = Vec::from_iter(scope.incidents.keys().cloned());
+        for hidden in self.records.hidden_among(person, &incidents).await? {
+            scope.incidents.remove(&hidden);
+        }
+
+        let left_out = BTreeMap::from_iter(selection.left_out.iter().map(|omitted| (omitted.record, &omitted.why)));
+        let mut others = self.linking_to(scope.incidents.keys().cloned().collect()).await?;
+        others.extend(other.dropped.iter().filter(|(_, link)| scope.has(link)).map(|(id, _)| id));
+        others.extend(left_out.keys());
+        own.extend(self.all_visible(person, others).await?);
+
+        let mut seen = BTreeSet::from_iter(selection.exhibits.iter().map(|exhibit| exhibit.record));
+        let mut found = Vec::new();
+        for row in &own {
+            if seen.insert(row.id) {
+                found.push(self.own_omission(row, &scope, left_out.get(&row.id).copied()));
+            }
+        }
+        for (links, copy) in other.partners.iter().filter(|(links, _)| scope.has_any(links)) {
+            found.push(OmittedRecord {
+                id: copy.id(),
+                version: copy.version(),
+                title: copy.title(),
+                marking: copy.marking().clone(),
+                why: WhyOmitted::OfPartner,
+                is_later: other.has_come_since(requested, links, copy) || scope.has_only_since_request(links),
+            });
+        }
         Ok(found)
+    }
+
+    /// `stated` is why the request has left the record out, if it names the record.
+    fn own_omission(&self, row: &StoredRecord, scope: &Scope, stated: Option<&Omission>) -> OmittedRecord {
+        let links = row.document.links();
+        let is_later = row.written > scope.requested || (stated.is_none() && scope.has_only_since_request(links));
+        let why = match stated {
+            Some(Omission::Unlinked) | None if self.ensure_may_be_exhibit(row).is_err() => WhyOmitted::TakenBack,
+            Some(Omission::Unlinked) | None if !scope.has_any(links) => WhyOmitted::Unlinked,
+            Some(Omission::Unlinked) | None if !scope.related.has_any(links) => WhyOmitted::OnIncident,
+            Some(Omission::Unlinked) | None if is_later => WhyOmitted::Later,
+            Some(why) => WhyOmitted::from(why),
+            None => WhyOmitted::NotSeen,
+        };
+        OmittedRecord {
+            id: row.id,
+            version: row.version,
+            title: row.document.title(),
+            marking: row.document.marking().clone(),
+            why,
+            is_later,
+        }
     }
 
     async fn linking_to(&self, targets: Vec<LinkTarget>) -> Result<BTreeSet<RecordId>, AppError> {
@@ -153,18 +208,6 @@ impl Dossiers {
 
 fn records_among(links: &[LinkTarget]) -> impl Iterator<Item = RecordId> {
     links.iter().filter_map(|link| if let LinkTarget::Record(id) = link { Some(*id) } else { None })
-}
-
-/// The incidents among some records' links, each with whether all records that link to it are new.
-fn incidents_of<'a>(records: impl Iterator<Item = (&'a [LinkTarget], bool)>) -> BTreeMap<LinkTarget, bool> {
-    let mut incidents = BTreeMap::new();
-    for (links, is_new) in records {
-        for link in links.iter().filter(|it| matches!(it, LinkTarget::Record(id) if id.kind() == RecordKind::Incident))
-        {
-            *incidents.entry(link.clone()).or_insert(true) &= is_new;
-        }
-    }
-    incidents
 }
 
 /// An entry, and in their order those into which it was merged.

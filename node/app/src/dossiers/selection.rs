@@ -47,7 +47,9 @@ impl NewDossier {
     fn check(&self, selection: &Selection, rows: &[StoredRecord]) -> Result<(), Violations> {
         let exhibits = BTreeSet::from_iter(selection.exhibits.iter().map(|it| it.record));
         let documents = rows.iter().filter(|row| exhibits.contains(&row.id)).map(|row| row.document.to_json().len());
-        let (count, bytes, max) = (exhibits.len(), documents.sum::<usize>(), Selection::RECORDS_MAX);
+        let count = exhibits.len();
+        let bytes: usize = documents.sum();
+        let max = Selection::RECORDS_MAX;
         if count > max || bytes > Selection::MAX_BYTES {
             let problem = format!(
                 "has {count} records of {bytes} bytes: a dossier has at most {max}, of {} bytes, so leave some out",
@@ -79,6 +81,8 @@ impl NewDossier {
 }
 
 impl Dossiers {
+    /// Selects the own evidence on an entry, with its incidents, and asks that they be given to an authority.
+    ///
     /// # Errors
     /// The entry is unknown, annulled or merged, a text is invalid, or a named record does not belong to the dossier.
     #[boxed]
@@ -87,7 +91,8 @@ impl Dossiers {
         let mut related = self.records.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;
         let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
-        let (mut exhibits, mut left_out) = (Vec::new(), Vec::new());
+        let mut exhibits = Vec::new();
+        let mut left_out = Vec::new();
         for row in &rows {
             if let Some(why) = new.omission(self, row) {
                 left_out.push(Omitted { record: row.id, why });
@@ -121,19 +126,23 @@ impl Dossiers {
         Ok(Asked::new(author, RecordAction::Dossier(Box::new(selection)), summary, None))
     }
 
-    /// The own evidence, the oldest first, then the own incidents of that which goes in. Any other incident would show that more exists.
+    /// The own evidence, the oldest first, then the own incidents of that which goes in. Any other incident would show
+    /// that more exists.
     async fn candidates(
         &self,
         author: &SpiffeId,
         new: &NewDossier,
         related: &Related,
     ) -> Result<Vec<StoredRecord>, AppError> {
-        let (mut rows, mut incidents) = (Vec::new(), BTreeSet::new());
+        let mut rows = Vec::new();
+        let mut incidents = BTreeSet::new();
         let belongs = |view: &RecordView| related.has(view) || new.add.contains(&view.id());
         for view in self.records.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev()
         {
             if let RecordView::Own(own) = &view {
-                incidents.extend(view.incidents().filter(|_| new.omission(self, &own.row).is_none()));
+                if new.omission(self, &own.row).is_none() {
+                    incidents.extend(view.incidents());
+                }
                 rows.push(own.row.clone());
             }
         }
@@ -150,7 +159,8 @@ impl Dossiers {
     async fn unlinked(&self, author: &SpiffeId, related: &Related) -> Result<Vec<StoredRecord>, AppError> {
         let was_edited =
             |view: &RecordView| matches!(view, RecordView::Own(own) if own.row.ordinal > 1) && !related.has(view);
-        let (records, mut rows) = (self.store.records(), Vec::new());
+        let records = self.store.records();
+        let mut rows = Vec::new();
         for view in self.records.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
             let RecordView::Own(own) = view else { continue };
             for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {

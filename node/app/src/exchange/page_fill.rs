@@ -94,8 +94,8 @@ impl<Row> PageFill<Row> {
         self.taken.contains(&record)
     }
 
-    /// `last` is the last of all rows that were read, if there were any. `visible` are those of them, in order, that the
-    /// partner may get or once got.
+    /// `last` is the last of all rows that were read, if there were any. `visible` are those of them, in order, that
+    /// the partner may get or once got.
     pub(super) fn was_read(&mut self, last: Option<RecordId>, visible: Vec<(RecordId, Row)>) {
         for (record, row) in visible {
             if self.taken.insert(record) {

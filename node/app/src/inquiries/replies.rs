@@ -7,15 +7,14 @@ use comity_core::document::{Document, InquiryReply, answer_marking};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::release::Share;
-use comity_core::{Cause, FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
-use comity_store::records::{NewRecord, NewShare, StoredShare};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
+use comity_store::records::{NewRecord, NewShare, StoredRecord, StoredShare};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::inquiries::Inquiries;
-use crate::inquiries::InquiryState;
+use crate::inquiries::{Inquiries, InquiryState};
 use crate::records::sharing::ensure_use_allowed;
 use crate::records::{changed, ensure_not_taken_back};
 
@@ -25,7 +24,8 @@ impl Inquiries {
     /// Asks that a request be answered with these records. Without any, it is declined.
     ///
     /// # Errors
-    /// There is no such request, it has changed, a record would not reach the asker, or a decline would follow another reply.
+    /// There is no such request, it has changed, a record would not reach the asker, or a decline would follow another
+    /// reply.
     #[boxed]
     pub async fn ask_reply(
         &self,
@@ -33,7 +33,8 @@ impl Inquiries {
         (about, expected): (RecordId, Option<VersionId>),
         records: Vec<(RecordId, Option<VersionId>)>,
     ) -> Result<Asked, AppError> {
-        let ((copy, inquiry), asker) = (self.inquiry(author, about).await?, about.originator());
+        let (copy, inquiry) = self.inquiry(author, about).await?;
+        let asker = about.originator();
         if asker == self.members.member() {
             let problem =
                 FieldProblem::OwnRecord.explained(format!("{about} is this member's own: its partners reply"));
@@ -45,7 +46,8 @@ impl Inquiries {
         let mut marking = answer_marking(about, &self.records.marking_of(author, about).await?);
         // The asker's national wording may mean a higher tier, and in this member's record it would not.
         marking.tier = self.policies.equivalences.tier(asker, &marking, comity_system::now());
-        let (about_version, declined) = (expected.unwrap_or(copy.version()), records.is_empty());
+        let about_version = expected.unwrap_or(copy.version());
+        let declined = records.is_empty();
         let mut planned = PlannedReply {
             reply: InquiryReply { marking, about, about_version, declined },
             id: fresh::record(self.members.member(), RecordKind::InquiryReply)?,
@@ -74,7 +76,7 @@ impl Inquiries {
 
     /// Checked at the request, and again at the approval.
     async fn ensure_reply_is_possible(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
-        let (reply, asker) = (&planned.reply, planned.reply.about.originator());
+        let reply = &planned.reply;
         let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id == reply.about);
         let inquiry = inquiry.ok_or(AppError::NotFound("request"))?;
         if inquiry.record.version != reply.about_version {
@@ -84,45 +86,65 @@ impl Inquiries {
             let problem = format!("{} has this member's reply already", reply.about);
             return Err(AppError::Conflict { reason: Reason::AlreadyAnswered, problem });
         }
-        // INVARIANT: the asker is told of an answer only together with its records. Otherwise it would learn that hidden ones exist.
-        let hidden = |record: RecordId, why: &str| AppError::Precondition {
-            reason: Reason::NotReleasable,
-            problem: format!("{asker} would see nothing of {record}: {why}"),
-        };
+        self.ensure_records_reach_asker(author, planned).await
+    }
+
+    /// INVARIANT: the asker is told of an answer only together with its records. Otherwise it would learn that hidden
+    /// ones exist.
+    async fn ensure_records_reach_asker(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<(), AppError> {
+        let asker = planned.reply.about.originator();
         for shared in planned.all_records() {
             let row = self.records.current(author, shared.record, Some(shared.version)).await?;
             ensure_not_taken_back(&row)?;
-            if planned.shared_before.contains(shared) {
-                if !self.records.own(author, row).await?.is_seen_by(asker) {
-                    return Err(hidden(shared.record, "its earlier access has ended"));
-                }
-            // INVARIANT: an answer never lifts the end or the purpose of a share.
-            } else if row.shares.get(&asker).is_some_and(|share| share.until.is_some() || share.onward.is_some()) {
-                let problem = format!(
-                    "{} was given to {asker} with an end or a purpose, which an answer must not lift: renew that if it has ended, and answer again",
-                    shared.record
-                );
-                return Err(AppError::Precondition { reason: Reason::NotReleasable, problem });
+            if !planned.shared_before.contains(shared) {
+                ensure_no_terms(&row, asker)?;
+            } else if !self.records.own(author, row).await?.is_seen_by(asker) {
+                return Err(unseen(asker, shared.record, "its earlier access has ended"));
             }
         }
         let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
-        let reached = self.policies.reached(&[asker], &new, Share::PLAIN).await?;
-        reached.iter().find(|it| it.sees.is_none()).map_or(Ok(()), |it| Err(hidden(it.record, &it.missing.join("; "))))
+        for reached in self.policies.reached(&[asker], &new, Share::PLAIN).await? {
+            if reached.sees.is_none() {
+                return Err(unseen(asker, reached.record, &reached.missing.join("; ")));
+            }
+        }
+        Ok(())
     }
 
+    /// Carries out an approved reply: stores it, and shares it together with its records.
     pub(crate) async fn reply(&self, author: &SpiffeId, planned: &PlannedReply) -> Result<Outcome, AppError> {
-        let (&PlannedReply { id, version, salts, .. }, asker) = (planned, planned.reply.about.originator());
+        let &PlannedReply { id, version, salts, .. } = planned;
+        let asker = planned.reply.about.originator();
         let shared = planned.records.iter().map(|shared| (shared.record, shared.version));
         let records: Vec<(RecordId, VersionId)> = shared.chain([(id, version)]).collect();
         let ids: Vec<RecordId> = records.iter().map(|(record, _)| *record).collect();
         // It exists if this is carried out again after a crash.
         if self.store.records().get(id).await.map_err(InternalError::Store)?.is_none() {
             self.ensure_reply_is_possible(author, planned).await?;
-            let (document, at) = (Document::InquiryReply(planned.reply.clone()), comity_system::now());
+            let document = Document::InquiryReply(planned.reply.clone());
+            let at = comity_system::now();
             let new = NewRecord { id, version, document, author: author.clone(), at, salts, request_id: None };
             let share = NewShare { records, parties: [asker].into(), terms: StoredShare::PLAIN, at };
             self.store.records().create_and_share(vec![new], vec![share]).await?;
         }
         self.records.outcome_of_share(&ids, &[asker], None).await
     }
+}
+
+/// INVARIANT: an answer never lifts the end or the purpose of a share.
+fn ensure_no_terms(row: &StoredRecord, asker: MemberId) -> Result<(), AppError> {
+    if row.shares.get(&asker).is_none_or(|share| share.until.is_none() && share.onward.is_none()) {
+        return Ok(());
+    }
+    let problem = format!(
+        "{} was given to {asker} with an end or a purpose, which an answer must not lift: renew that if it has ended, \
+         and answer again",
+        row.id
+    );
+    Err(AppError::Precondition { reason: Reason::NotReleasable, problem })
+}
+
+fn unseen(asker: MemberId, record: RecordId, why: &str) -> AppError {
+    let problem = format!("{asker} would see nothing of {record}: {why}");
+    AppError::Precondition { reason: Reason::NotReleasable, problem }
 }

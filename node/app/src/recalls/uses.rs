@@ -73,39 +73,63 @@ impl Recalls {
         uses.extend(self.whole_of(row).await?.map(|record| ErasureObstacle::PartOf { record }));
         if ensure_not_taken_back(row).is_ok() {
             uses.extend(self.use_as_evidence(row, whom.reader()).await?);
-            for (approval, selection) in self.dossiers.approved_dossiers().await? {
-                if selection.exhibits.iter().any(|it| (it.record, it.version) == (row.id, row.version))
-                    && approval.decided.is_some_and(|at| !has_expired(at, comity_system::now()))
-                    && self.counts_for(whom, &approval, &RecordAction::Dossier(Box::new(selection)).into()).await?
-                {
-                    uses.push(ErasureObstacle::WritableDossier { approval: approval.id });
-                }
-            }
+            uses.extend(self.writable_dossiers(row, whom).await?);
         }
         if let Some(reader) = whom.reader() {
-            // This task follows from the record's links, so it would go with them.
-            let news = DossierChange::NewEvidence { record: row.id };
-            let dossiers = self.dossiers.dossiers(reader, &|_, _| true).await?.into_iter();
-            let untold = dossiers.filter(|it| it.changes.iter().any(|it| it.change == news && it.told.is_none()));
-            uses.extend(untold.map(|it| ErasureObstacle::UntoldAuthority { approval: it.approval }));
+            uses.extend(self.untold_authorities(row.id, reader).await?);
         }
-        let (erased, now, mut below) = (self.with_ballots(row.id), comity_system::now(), None);
+        uses.extend(self.waiting_approvals(row.id, whom).await?);
+        Ok(uses)
+    }
+
+    /// The approved dossiers with this version that their requester can still write.
+    async fn writable_dossiers(&self, row: &StoredRecord, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
+        let mut found = Vec::new();
+        for (approval, selection) in self.dossiers.approved_dossiers().await? {
+            let has_it = selection.exhibits.iter().any(|it| it.record == row.id && it.version == row.version);
+            let is_writable = approval.decided.is_some_and(|at| !has_expired(at, comity_system::now()));
+            let action = RecordAction::Dossier(Box::new(selection)).into();
+            if has_it && is_writable && self.counts_for(whom, &approval, &action).await? {
+                found.push(ErasureObstacle::WritableDossier { approval: approval.id });
+            }
+        }
+        Ok(found)
+    }
+
+    /// The task to tell an authority of new evidence follows from the record's links, so it would go with them.
+    async fn untold_authorities(&self, record: RecordId, reader: &SpiffeId) -> Result<Vec<ErasureObstacle>, AppError> {
+        let news = DossierChange::NewEvidence { record };
+        let mut found = Vec::new();
+        for dossier in self.dossiers.dossiers(reader, &|_, _| true).await? {
+            if dossier.changes.iter().any(|view| view.change == news && view.told.is_none()) {
+                found.push(ErasureObstacle::UntoldAuthority { approval: dossier.approval });
+            }
+        }
+        Ok(found)
+    }
+
+    async fn waiting_approvals(&self, record: RecordId, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
+        let erased = self.with_ballots(record);
+        let now = comity_system::now();
+        let mut found = Vec::new();
+        let mut below = None;
         loop {
-            let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
-            let found = found.map_err(InternalError::Store)?;
-            below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            for approval in found.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
+            let page = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
+            let page = page.map_err(InternalError::Store)?;
+            below = page.get(ROWS_PER_PAGE - 1).map(|last| last.position);
+            for approval in page.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
                 let action = approval.action().map_err(InternalError::Store)?;
                 if erased.concerns(&action) && self.counts_for(whom, &approval, &action).await? {
-                    uses.push(ErasureObstacle::WaitingApproval { approval: approval.id });
+                    found.push(ErasureObstacle::WaitingApproval { approval: approval.id });
                 }
             }
             if below.is_none() {
-                return Ok(uses);
+                return Ok(found);
             }
         }
     }
 
+    /// Whether an approval is an obstacle that they are told of.
     async fn counts_for(&self, whom: UsesFor<'_>, approval: &Approval, action: &Action) -> Result<bool, AppError> {
         if matches!(action, Action::Recall(RecallAction::Erase(_))) && !matches!(whom, UsesFor::Requester(_)) {
             return Ok(false);
@@ -132,7 +156,8 @@ impl Recalls {
         row: &StoredRecord,
         reader: Option<&SpiffeId>,
     ) -> Result<Option<ErasureObstacle>, AppError> {
-        let (records, mut evidence) = (self.store.records(), vec![row.clone()]);
+        let records = self.store.records();
+        let mut evidence = vec![row.clone()];
         if row.id.kind() == RecordKind::Incident {
             let ids = records.linking_to(&[LinkTarget::Record(row.id)]).await.map_err(InternalError::Store)?;
             evidence = records.get_many(&Vec::from_iter(ids)).await.map_err(InternalError::Store)?;
@@ -153,7 +178,8 @@ impl Recalls {
 
     /// The own and received records that answer a record, link to it or release it, and that the person may see.
     pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
-        let (related, mut found) = (self.records.related(person, &LinkTarget::Record(id), None).await?, Vec::new());
+        let related = self.records.related(person, &LinkTarget::Record(id), None).await?;
+        let mut found = Vec::new();
         let refers = |view: &RecordView| match view.body() {
             Some(ReadBody::Grant(grant)) if grant.about == id => true,
             Some(ReadBody::DelistingRefusal(refusal)) if refusal.request == id => true,

@@ -50,7 +50,9 @@ impl Records {
 
     async fn cautions_of_text(&self, id: RecordId, document: &Document) -> Result<Vec<Attention>, AppError> {
         let Document::Proposal(proposal) = document else { return Ok(Vec::new()) };
-        let (part, records, mut earlier) = (proposal.public_part(), self.store.records(), Vec::new());
+        let part = proposal.public_part();
+        let records = self.store.records();
+        let mut earlier = Vec::new();
         if !part.translations.is_empty() {
             for it in records.versions(id).await.map_err(InternalError::Store)?.iter().rev() {
                 let document = records.version(id, it.version).await.map_err(InternalError::Store)?;

@@ -35,7 +35,8 @@ impl Records {
             )
             .into());
         }
-        let (sent, document) = (document, self.read_document(author, kind, document).await?);
+        let sent = document;
+        let document = self.read_document(author, kind, sent).await?;
         // As it was sent: on a second try, more of its links may get numbers.
         let request =
             request_id.map(|text| Document::from_json(kind, sent).map(|it| RequestId::of_document(text, &it)));

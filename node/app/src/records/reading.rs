@@ -41,9 +41,11 @@ impl Records {
         token: &str,
         size: usize,
     ) -> Result<RecordPage, AppError> {
-        let (kind, about) = (filter.kind, filter.about.as_ref());
-        let list =
-            format!("{}/{}", kind.map_or("", RecordKind::as_str), about.map(|a| a.to_string()).unwrap_or_default());
+        let kind = filter.kind;
+        let about = filter.about.as_ref();
+        // A token is only good for the list for which it was made.
+        let about_text = about.map(ToString::to_string).unwrap_or_default();
+        let list = format!("{}/{about_text}", kind.map_or("", RecordKind::as_str));
         let mut place = match token {
             "" => Position::OWN,
             token => self
@@ -57,10 +59,9 @@ impl Records {
             None => None,
         };
         let mut records = Vec::new();
-        let next = |place: Position| self.tokens.seal(&list, person.name(), place.number());
         loop {
             let rows = self.rows_from(person, kind.map(RecordKind::base), place).await?;
-            let last = rows.len() < ROWS_PER_PAGE;
+            let is_last_step = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
                 if filter.wants(&record)
                     && related.as_ref().is_none_or(|it| it.has(&record))
@@ -68,19 +69,21 @@ impl Records {
                 {
                     // A further visible record shows that there is another page.
                     if records.len() >= size {
-                        return Ok(RecordPage { records, next: next(place) });
+                        let next = self.tokens.seal(&list, person.name(), place.number());
+                        return Ok(RecordPage { records, next });
                     }
                     records.push(shown);
                 }
                 place.below = Some(position);
             }
-            match (last, place.received) {
-                (false, _) => {}
-                (true, false) if filter.standing.is_none_or(|it| it == RecordStanding::Received) => {
-                    place = Position::RECEIVED;
-                }
-                (true, _) => return Ok(RecordPage { records, next: String::new() }),
+            if !is_last_step {
+                continue;
             }
+            let wants_copies = filter.standing.is_none_or(|standing| standing == RecordStanding::Received);
+            if place.received || !wants_copies {
+                return Ok(RecordPage { records, next: String::new() });
+            }
+            place = Position::RECEIVED;
         }
     }
 }

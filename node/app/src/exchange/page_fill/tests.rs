@@ -140,7 +140,7 @@ proptest! {
     }
 
     #[test]
-    fn a_page_is_full_or_has_every_change_that_waited(records in records(), pulls in prop::collection::vec(pull(), 1..6)) {
+    fn a_page_is_full_or_has_every_change(records in records(), pulls in prop::collection::vec(pull(), 1..6)) {
         let mut outbox = Outbox::new(&records, true);
         for pull in &pulls {
             outbox.enqueue(&pull.queued);

@@ -1,0 +1,191 @@
+//! What has become of each request for delisting. That follows from the records and the list, and is not stored.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::delisting::DelistingRequest;
+use comity_core::document::ReadBody;
+use comity_core::list::{Ballot, BallotState, ListState, Motion};
+use comity_core::reason::Reason;
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+
+use crate::boxed::boxed;
+use crate::delistings::{DelistingState, DelistingView, Delistings, Undelivered};
+use crate::error::AppError;
+use crate::policies::releases::NoAccess;
+use crate::records::Position;
+use crate::records::view::RecordView;
+
+impl Delistings {
+    /// Requests that this member registered, and those that it has to answer, as far as a person may see them. The one
+    /// that is due first comes first.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn delisting_requests(&self, person: &SpiffeId) -> Result<Vec<DelistingView>, AppError> {
+        let messages = self.messages(person).await?;
+        let refusals = Refusals::among(&messages);
+        let petitioners = self.petitioners().await?;
+        let mut views = Vec::new();
+        for message in &messages {
+            let ReadBody::DelistingRequest(request) = &message.content else { continue };
+            let petitioner = petitioners.get(&message.id.to_string()).cloned().unwrap_or_default();
+            views.extend(self.consensus.read(|list| view_of(list, message, request, &refusals, petitioner)));
+        }
+        views.sort_by_key(|view| (view.due, view.id));
+        Ok(views)
+    }
+
+    /// Refuses to write again what is held back from `to`, which would get both records after its upgrade.
+    pub(super) async fn ensure_not_held_back(
+        &self,
+        author: &SpiffeId,
+        to: MemberId,
+        is_same: impl Fn(&ReadBody) -> bool,
+    ) -> Result<(), AppError> {
+        for earlier in self.messages(author).await? {
+            if earlier.blind.get(&to) == Some(&NoAccess::HeldBack) && is_same(&earlier.content) {
+                let problem =
+                    format!("this was approved already as {}, which {to} gets once its node is upgraded", earlier.id);
+                return Err(AppError::Conflict { reason: Reason::HeldBack, problem });
+            }
+        }
+        Ok(())
+    }
+
+    /// This member's and partners', unless they were withdrawn or recalled, as far as a person may see them.
+    async fn messages(&self, person: &SpiffeId) -> Result<Vec<Message>, AppError> {
+        let mut messages = Vec::new();
+        for start in [Position::OWN, Position::RECEIVED] {
+            // In either form, they have the id of an opinion.
+            let in_force = self.records.all_of(person, RecordKind::Opinion, &|it| !it.is_taken_back(), start).await?;
+            messages.extend(in_force.into_iter().filter_map(Message::of));
+        }
+        Ok(messages)
+    }
+}
+
+/// A request or a refusal, in either form.
+struct Message {
+    id: RecordId,
+    content: ReadBody,
+    /// When it was written or received.
+    at: Timestamp,
+    /// For this member's record, the partners that see it. `None` for a received one.
+    seen_by: Option<BTreeSet<MemberId>>,
+    /// The partners with which it is shared, and that see nothing of it.
+    blind: BTreeMap<MemberId, NoAccess>,
+}
+
+impl Message {
+    /// `None` for any other record.
+    fn of(record: RecordView) -> Option<Self> {
+        let id = record.id();
+        let content = record.body()?.upgraded();
+        if !matches!(content, ReadBody::DelistingRequest(_) | ReadBody::DelistingRefusal(_)) {
+            return None;
+        }
+        Some(match record {
+            RecordView::Own(own) => {
+                // INVARIANT: a share that gives no access does not count as sent.
+                let seen_by = own.row.shares.keys().copied().filter(|party| own.is_seen_by(*party)).collect();
+                Self { id, content, at: own.row.created, seen_by: Some(seen_by), blind: own.blind }
+            }
+            RecordView::Received(copy) => {
+                Self { id, content, at: copy.received, seen_by: None, blind: BTreeMap::new() }
+            }
+        })
+    }
+
+    fn undelivered_to(&self, to: MemberId) -> Option<Undelivered> {
+        let is_held_back = *self.blind.get(&to)? == NoAccess::HeldBack;
+        let is_refusal = matches!(self.content, ReadBody::DelistingRefusal(_));
+        Some(Undelivered { to, is_refusal, is_held_back })
+    }
+
+    /// Whether a member knows this record. Only then does it have an effect for that member.
+    fn is_visible_to(&self, member: MemberId) -> bool {
+        self.id.originator() == member || self.seen_by.as_ref().is_none_or(|parties| parties.contains(&member))
+    }
+}
+
+#[derive(Default)]
+struct Refusals<'a> {
+    /// The reason and the time of each that counts, by its request and the proposal of the entry.
+    given: BTreeMap<(RecordId, RecordId), (&'a str, Timestamp)>,
+    /// By their requests.
+    undelivered: BTreeMap<RecordId, Undelivered>,
+}
+
+impl<'a> Refusals<'a> {
+    fn among(messages: &'a [Message]) -> Self {
+        let mut refusals = Self::default();
+        for message in messages {
+            let ReadBody::DelistingRefusal(refusal) = &message.content else { continue };
+            let asker = refusal.request.originator();
+            // INVARIANT: a refusal counts only if it is the proposer's, and is visible to the member that asked.
+            if message.id.originator() == refusal.about.originator() && message.is_visible_to(asker) {
+                refusals.given.insert((refusal.request, refusal.about), (&refusal.reason, message.at));
+            }
+            if let Some(undelivered) = message.undelivered_to(asker) {
+                refusals.undelivered.insert(refusal.request, undelivered);
+            }
+        }
+        refusals
+    }
+}
+
+/// `None` if the request is not about the entry's own proposal, and so has no effect.
+fn view_of(
+    list: &ListState,
+    message: &Message,
+    request: &DelistingRequest,
+    refusals: &Refusals<'_>,
+    petitioner: String,
+) -> Option<DelistingView> {
+    let entry = list.entry(&request.entry).filter(|entry| entry.proposal == request.about)?;
+    let ballot = ballot_since(list, request);
+    let mut undelivered = None;
+    let mut refused = None;
+    let state = if ballot.is_some_and(|ballot| !matches!(ballot.state, BallotState::Rejected(_))) {
+        DelistingState::Tabled
+    } else if !entry.is_listed() {
+        DelistingState::LeftList
+    } else if let Some(&(reason, at)) = refusals.given.get(&(message.id, request.about)) {
+        refused = Some(at);
+        DelistingState::Refused(reason.to_owned())
+    } else if !message.is_visible_to(entry.proposer) {
+        undelivered = message.undelivered_to(entry.proposer);
+        DelistingState::NotSent
+    } else {
+        undelivered = refusals.undelivered.get(&message.id).copied();
+        DelistingState::Waiting
+    };
+    Some(DelistingView {
+        id: message.id,
+        marking: request.marking.clone(),
+        entry: request.entry.clone(),
+        proposal: request.about,
+        received: request.received,
+        due: request.due,
+        due_time: request.due_time(),
+        note: request.note.clone(),
+        proposer: entry.proposer,
+        from: petitioner,
+        state,
+        ballot: ballot.map(|ballot| ballot.id),
+        has_left_list: !entry.is_listed(),
+        undelivered,
+        refused,
+    })
+}
+
+/// The latest ballot on the entry's delisting that was tabled after the request, and not withdrawn.
+fn ballot_since<'a>(list: &'a ListState, request: &DelistingRequest) -> Option<&'a Ballot> {
+    let asked = request.received.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok()?.timestamp();
+    let mut newest_first = list.ballots().rev().take_while(|ballot| ballot.tabled_at.to_jiff() >= asked);
+    newest_first.find(|ballot| {
+        let delists_it = matches!(&ballot.motion, Motion::Delist { entry, .. } if *entry == request.entry);
+        delists_it && ballot.state != BallotState::Withdrawn
+    })
+}
