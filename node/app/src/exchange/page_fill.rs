@@ -1,8 +1,8 @@
 //! Which rows of a partner's queue go into its next page: a state machine without the store.
 //!
-//! It goes round the queue once, beginning after the last record that was sent, so that every record gets its turn. It
-//! gathers the rows that the partner may hear of, and has them released together. A row can turn out to change nothing
-//! for the partner, and then more are gathered.
+//! It reads the queue after the last record that was sent, so that every record gets its turn, and then from its
+//! beginning. It gathers the rows that the partner may hear of, and has them released together. A row can turn out to
+//! change nothing for the partner, and then more are gathered.
 //!
 //! INVARIANT: rows that the partner never got and may not get change neither what is released together nor where the
 //! queue is read on. That matters because a release queues the records that link to it.

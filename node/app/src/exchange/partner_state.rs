@@ -1,7 +1,7 @@
 //! The in-memory state of the exchange with each partner.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -77,6 +77,7 @@ pub(super) struct Refusals {
     waiting: Mutex<BTreeMap<RecordId, Refused>>,
     /// One at a time, so that nothing is recorded twice.
     pub(super) recording: tokio::sync::Mutex<()>,
+    dismissals: AtomicU64,
 }
 
 #[derive(Debug, Clone)]
@@ -114,7 +115,13 @@ impl Refusals {
         self.waiting().iter().take(STEP).map(|(record, refused)| (*record, refused.clone())).collect()
     }
 
+    /// How often refusals were recorded and their rows taken off the queue.
+    pub(super) fn dismissals(&self) -> u64 {
+        self.dismissals.load(Ordering::Relaxed)
+    }
+
     pub(super) fn done(&self, recorded: &[(RecordId, Refused)]) {
+        self.dismissals.fetch_add(1, Ordering::Relaxed);
         let mut waiting = self.waiting();
         for (record, refused) in recorded {
             if waiting.get(record).is_some_and(|waits| waits.ticket == refused.ticket) {

@@ -11,6 +11,8 @@ use tokio::task::JoinHandle;
 pub(super) struct QueueReader {
     /// The record after which the background task reads, and that task.
     ahead: Option<(RecordId, JoinHandle<Result<ReadAhead, StoreError>>)>,
+    /// How often refused rows had left the queue at the last look.
+    dismissals: u64,
 }
 
 #[derive(Debug)]
@@ -21,6 +23,13 @@ struct ReadAhead {
 }
 
 impl QueueReader {
+    /// Forgets what was read ahead if refused rows have left the queue since. They would be refused a second time.
+    pub(super) fn note_dismissals(&mut self, dismissals: u64) {
+        if std::mem::replace(&mut self.dismissals, dismissals) != dismissals {
+            self.ahead = None;
+        }
+    }
+
     /// The next rows after a record: about `limit`, and none only at the end of the queue. If there may be more, it
     /// begins to read `next_limit` of them.
     pub(super) async fn read(
@@ -76,28 +85,57 @@ mod tests {
     use super::*;
     use crate::test_node::{TestNode, operator};
 
-    #[tokio::test]
-    async fn a_row_that_is_queued_after_the_reading_ahead_is_not_skipped() {
-        let node = TestNode::new().await;
-        let partner = member("DE");
+    /// Three drafts in the order of the queue.
+    async fn drafts(node: &TestNode) -> Vec<RecordId> {
         let mut ids = Vec::new();
         for _ in 0..3 {
             ids.push(node.draft().await.id);
         }
         ids.sort_by_key(RecordId::to_string);
-        let share = async |id| {
-            let asked = node.records.ask_share(&operator(), vec![(id, None)], vec![partner], None).await;
-            node.approve(asked.unwrap()).await;
-        };
-        share(ids[0]).await;
-        share(ids[2]).await;
+        ids
+    }
 
+    async fn share(node: &TestNode, id: RecordId) {
+        let asked = node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], None).await;
+        node.approve(asked.unwrap()).await;
+    }
+
+    /// A reader that has given the first row, and has read the others ahead.
+    async fn after_first_row(node: &TestNode) -> QueueReader {
         let mut reader = QueueReader::default();
-        reader.read(node.store.outbox(), partner, None, 1, 5).await.unwrap();
+        reader.read(node.store.outbox(), member("DE"), None, 1, 5).await.unwrap();
         wait_until("the reading ahead", async || reader.ahead.as_ref().unwrap().1.is_finished()).await;
-        share(ids[1]).await;
+        reader
+    }
 
-        let rows = reader.read(node.store.outbox(), partner, Some(ids[0]), 5, 5).await.unwrap();
+    #[tokio::test]
+    async fn a_row_that_is_queued_after_the_reading_ahead_is_not_skipped() {
+        let node = TestNode::new().await;
+        let ids = drafts(&node).await;
+        share(&node, ids[0]).await;
+        share(&node, ids[2]).await;
+        let mut reader = after_first_row(&node).await;
+
+        share(&node, ids[1]).await;
+
+        let rows = reader.read(node.store.outbox(), member("DE"), Some(ids[0]), 5, 5).await.unwrap();
         assert_eq!(Vec::from_iter(rows.iter().map(|row| row.record)), ids[1..]);
+    }
+
+    #[tokio::test]
+    async fn a_row_that_was_refused_after_the_reading_ahead_is_not_given_again() {
+        let node = TestNode::new().await;
+        let partner = member("DE");
+        let ids = drafts(&node).await;
+        for id in &ids {
+            share(&node, *id).await;
+        }
+        let mut reader = after_first_row(&node).await;
+
+        assert!(node.exchange.next_page(partner, 0).await.unwrap().is_none());
+        node.exchange.record_refusals(partner).await.unwrap();
+        reader.note_dismissals(node.exchange.partner_state(partner).unwrap().refusals.dismissals());
+
+        assert!(reader.read(node.store.outbox(), partner, Some(ids[0]), 5, 5).await.unwrap().is_empty());
     }
 }

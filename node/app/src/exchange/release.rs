@@ -111,6 +111,7 @@ impl Exchange {
         loop {
             match fill.next_step() {
                 Step::Read { after, limit } => {
+                    paging.queue.note_dismissals(state.refusals.dismissals());
                     let read = paging.queue.read(self.store.outbox(), party.member, after, limit, paging.fits);
                     let mut rows = read.await.map_err(InternalError::Store)?;
                     let last = rows.last().map(|row| row.record);
