@@ -46,7 +46,7 @@ impl Inner {
             return false;
         }
         tracing::error!(?own, ?now, "the members count another node of this member: set up a new one as that");
-        if let Err(error) = self.raft.shutdown().await {
+        if let Err(error) = self.raft.try_shutdown().await {
             tracing::warn!(%error, "raft did not stop cleanly");
         }
         true

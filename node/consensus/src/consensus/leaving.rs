@@ -26,7 +26,7 @@ impl Consensus {
         part.puller.stop();
         let successor = part.hand_over().await;
         // It has stopped in both cases.
-        if let Err(error) = part.raft.shutdown().await {
+        if let Err(error) = part.raft.try_shutdown().await {
             tracing::warn!(%error, "raft did not stop cleanly");
         }
         successor
