@@ -23,6 +23,7 @@ pub(crate) async fn pull(genesis: &Genesis, asker: &Host, asked: &Host) -> Resul
         cursor: Vec::new(),
         last_number: None,
         document_version: None,
+        paced: false,
     };
     let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
     // Keep the stream of requests open. Otherwise the node would end the exchange.

@@ -10,9 +10,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use comity_app::{Fetch, Node, VerifiedPage};
+use comity_consensus::time_to_carry;
 use comity_core::MemberId;
 use comity_core::document::DocumentVersion;
 use comity_core::peer_problem::ExchangeProblem;
+use comity_core::view::ITEM_MAX_BYTES;
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Ask;
 use comity_proto::v1::exchange_response::Message as Answer;
@@ -33,8 +35,9 @@ use crate::serve::MESSAGE_MAX_BYTES;
 const BACKOFF_MIN: Duration = Duration::from_millis(500);
 /// The timeout of calls that are normally answered at once.
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a stream may be silent: its sender says at least every ten seconds that there is nothing new.
-const SILENCE_MAX: Duration = Duration::from_secs(45);
+/// How long a stream may be silent. Its sender says at least every ten seconds that there is nothing new, but the
+/// largest record takes longer on the slowest line.
+const SILENCE_MAX: Duration = time_to_carry(ITEM_MAX_BYTES).saturating_add(Duration::from_secs(20));
 /// A message of held copies ends when it reaches this size. Its last copy may exceed it.
 const HELD_FULL_BYTES: usize = 1024 * 1024;
 /// Pages that are verified ahead of the one that is being stored.
@@ -159,6 +162,7 @@ impl Stream {
             cursor,
             last_number: Some(last_number),
             document_version: Some(DocumentVersion::CURRENT.get()),
+            paced: true,
         });
         asks.send(v1::ExchangeRequest { message: Some(open) }).await.map_err(|_| ExchangeProblem::Closed)?;
         let answers = tokio::time::timeout(CALL_TIMEOUT, client.exchange(ReceiverStream::new(outgoing))).await;

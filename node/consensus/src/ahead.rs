@@ -16,10 +16,10 @@ use crate::consensus::Inner;
 use crate::pull::PullError;
 use crate::types::{Keys, NodeId};
 use crate::verify;
-use crate::wire::{self, InvalidMessage};
+use crate::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 
-/// How long a node may take for the next page.
-const PAGE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a node may take to begin its answer.
+const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// How many leaves are requested at one time. The rest is requested the next time.
 const CALL_MAX_LEAVES: u64 = 65_536;
 
@@ -67,7 +67,7 @@ impl Inner {
             v1::ReadCommandsRequest { sender: Some(self.peers.own().into()), first_leaf, max: CALL_MAX_LEAVES };
         let mut pages = self
             .peers
-            .call(node, PAGE_TIMEOUT, message, |mut client, request| async move { client.read_commands(request).await })
+            .call(node, CALL_TIMEOUT, message, |mut client, request| async move { client.read_commands(request).await })
             .await?;
         let mut list = None;
         loop {

@@ -10,6 +10,7 @@ mod ahead;
 mod annulled;
 mod applied;
 mod archiver;
+mod bandwidth;
 mod boxed;
 mod config;
 mod consensus;
@@ -66,9 +67,11 @@ mod underway;
 mod verify;
 #[cfg(feature = "simulation")]
 mod votes_given;
+mod watched_line;
 mod wire;
 
 pub use applied::Position;
+pub use bandwidth::{SendWindow, time_to_carry};
 pub use config::{ConsensusConfig, FARTHEST_ROUND_TRIP_MS, Timing, Tuning};
 pub use consensus::Consensus;
 pub use consensus::history::History;

@@ -15,6 +15,7 @@ use openraft::raft::{AppendResult, SnapshotResponse};
 use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory};
 use tonic::metadata::MetadataValue;
 
+use crate::bandwidth::SendWindow;
 use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
 use crate::peer_answer::{self, ImplausibleAnswer, SentEntries};
@@ -40,6 +41,7 @@ const BACKOFF_MAX_MS: u64 = 1_000;
 type RpcError = RPCError<TypeConfig>;
 
 /// Makes a [`PeerNetwork`] for each other node.
+#[derive(Clone)]
 pub(crate) struct PeerNetworks {
     pub(crate) peers: Peers,
     pub(crate) log: LogStore,
@@ -50,7 +52,8 @@ impl RaftNetworkFactory<TypeConfig> for PeerNetworks {
     type Network = PeerNetwork;
 
     async fn new_client(&mut self, target: NodeId, _node: &BasicNode) -> PeerNetwork {
-        PeerNetwork { peers: self.peers.clone(), log: self.log.clone(), quorum_age: self.quorum_age.clone(), target }
+        let Self { peers, log, quorum_age } = self.clone();
+        PeerNetwork { peers, log, quorum_age, target, window: SendWindow::default() }
     }
 }
 
@@ -61,6 +64,8 @@ pub(crate) struct PeerNetwork {
     log: LogStore,
     quorum_age: QuorumAge,
     target: NodeId,
+    /// It outlives each stream of entries, so that the next one does not begin slowly.
+    window: SendWindow,
 }
 
 impl PeerNetwork {
@@ -175,7 +180,8 @@ impl NetStreamAppend<TypeConfig> for PeerNetwork {
     where
         S: Stream<Item = AppendRequest> + OptionalSend + Unpin + 'static,
     {
-        let answers: BoxStream<'s, _> = Box::pin(underway::answers(self.clone(), input, option));
+        let follower = self.clone();
+        let answers: BoxStream<'s, _> = Box::pin(underway::answers(follower, &mut self.window, input, option));
         Box::pin(std::future::ready(Ok(answers)))
     }
 }

@@ -15,7 +15,7 @@ use crate::log_store::LogStore;
 use crate::old_roots;
 use crate::rejection::PeerRejection;
 use crate::segment::MissingSegment;
-use crate::wire::{self, BATCH_MAX_BYTES, MAX_ENTRIES};
+use crate::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 
 /// How many such streams there are at one time.
 pub(crate) const MAX_STREAMS: usize = 64;
@@ -46,7 +46,7 @@ pub(crate) fn of(
                 return Ok(None);
             }
             let limit = usize::try_from(end - next).unwrap_or(usize::MAX).min(MAX_ENTRIES);
-            let found = log.commands(next, limit, BATCH_MAX_BYTES).await.map_err(unreadable)?;
+            let found = log.commands(next, limit, PAGE_FULL_BYTES).await.map_err(unreadable)?;
             let root = match (is_first, found.as_slice()) {
                 (false, []) => return Ok(None),
                 (false, _) => None,

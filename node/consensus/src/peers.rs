@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error as _;
 use std::fmt;
 use std::pin::Pin;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
@@ -24,18 +24,19 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
+use crate::bandwidth::time_to_carry;
 use crate::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 use crate::random::jitter;
 use crate::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::types::NodeId;
+use crate::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 
 /// How long to wait before trying to reach a node again, in milliseconds. [`jitter`] shortens each wait.
 const BACKOFF_MIN_MS: u64 = 50;
 const BACKOFF_MAX_MS: u64 = 1_000;
-/// How often an open connection is checked, and how long the answer may take.
-const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
-const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the answer to a ping may take on a line on which other data arrives meanwhile.
+const BUSY_PING_TIMEOUT: Duration = Duration::from_secs(120);
 /// After this time a node is asked again to relay connections, although its version could not do that.
 const RELAY_RETRY: Duration = Duration::from_secs(600);
 /// The message of hyper for a call whose connection ended first.
@@ -77,6 +78,8 @@ impl Dial {
                 let connector = MemberConnector::new(credentials, trust.clone(), expectation, limits);
                 let route = connector
                     .map(|connector| Route::new(row.member, connector.through(proxy.clone()), trust, others, detour));
+                // The route notices a silent line by itself.
+                let endpoint = endpoint.clone().keep_alive_timeout(BUSY_PING_TIMEOUT);
                 route.map(|route| endpoint.connect_with_connector_lazy(route)).map_err(|e| e.to_string())
             }
             #[cfg(feature = "simulation")]
@@ -172,6 +175,32 @@ struct Peer {
     channel: Channel,
     detour: SharedDetour,
     backoff: Mutex<CallBackoff>,
+    /// The size of the requests that are not answered yet.
+    unanswered_bytes: AtomicUsize,
+}
+
+/// Counts a request as unanswered until it is dropped.
+struct Unanswered<'a> {
+    total: &'a AtomicUsize,
+    bytes: usize,
+}
+
+impl<'a> Unanswered<'a> {
+    fn new(total: &'a AtomicUsize, bytes: usize) -> Self {
+        total.fetch_add(bytes, Ordering::Relaxed);
+        Self { total, bytes }
+    }
+
+    /// How long the slowest line needs for this request and those before it.
+    fn time_to_arrive(&self) -> Duration {
+        time_to_carry(self.total.load(Ordering::Relaxed))
+    }
+}
+
+impl Drop for Unanswered<'_> {
+    fn drop(&mut self) {
+        self.total.fetch_sub(self.bytes, Ordering::Relaxed);
+    }
 }
 
 /// Delays calls to a peer that cannot be reached.
@@ -270,14 +299,14 @@ impl Peers {
         // The connector makes the TLS connection. The scheme `http` prevents tonic from adding its own.
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
             .map_err(|_| format!("`{address}` in the roster is no address"))?
-            .http2_keep_alive_interval(KEEPALIVE_INTERVAL)
-            .keep_alive_timeout(KEEPALIVE_TIMEOUT)
+            .http2_keep_alive_interval(PING_INTERVAL)
+            .keep_alive_timeout(PING_TIMEOUT)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES);
         let detour = SharedDetour::default();
         let channel = self.dial.channel(row, &endpoint, role, self.relay_candidates(member), Arc::clone(&detour))?;
-        Ok(Peer { member, address, role, channel, detour, backoff: Mutex::default() })
+        Ok(Peer { member, address, role, channel, detour, backoff: Mutex::default(), unanswered_bytes: 0.into() })
     }
 
     /// The nodes that may relay a connection to this member's node.
@@ -360,8 +389,8 @@ impl Peers {
         confirmed.entry(node).or_default().append_answer(asked, answer)
     }
 
-    /// Makes one call with a time limit.
-    pub(crate) async fn call<Q, R, F>(
+    /// Makes one call. `timeout` is extended by the time that the request needs on the slowest line.
+    pub(crate) async fn call<Q: prost::Message, R, F>(
         &self,
         node: NodeId,
         timeout: Duration,
@@ -378,6 +407,8 @@ impl Peers {
         let client = ConsensusServiceClient::new(peer.channel.clone())
             .max_decoding_message_size(MESSAGE_MAX_BYTES)
             .max_encoding_message_size(MESSAGE_MAX_BYTES);
+        let unanswered = Unanswered::new(&peer.unanswered_bytes, message.encoded_len());
+        let timeout = timeout + unanswered.time_to_arrive();
         let answer = self.dial.answer(timeout, Request::new(message), |request| call(client, request));
         match tokio::time::timeout(timeout, answer).await {
             Ok(Ok(response)) => {

@@ -25,12 +25,10 @@ use crate::snapshot::SnapshotData;
 use crate::staged::Staged;
 use crate::types::{Command, Keys, NodeId};
 use crate::verify;
-use crate::wire::{self, InvalidMessage};
+use crate::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 
 /// How long the sender of a snapshot waits for an answer about the progress.
 const WAIT: Duration = Duration::from_secs(10);
-/// How long the sender may take for the next page.
-const PAGE_TIMEOUT: Duration = Duration::from_secs(15);
 /// How many leaves are asked for in one call.
 const CALL_MAX_LEAVES: u64 = 65_536;
 /// How many other nodes are asked for commands that the sender does not send.

@@ -23,6 +23,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Status};
 
 use crate::relayed;
+use crate::watched_line::WatchedLine;
 
 /// How long only the direct connection is tried. Most nodes that cannot be reached are just restarting.
 const DIRECTLY_ALONE: Duration = Duration::from_secs(3);
@@ -225,7 +226,7 @@ impl AsyncWrite for Near {
 }
 
 impl tower::Service<Uri> for Route {
-    type Response = TokioIo<Line>;
+    type Response = TokioIo<WatchedLine<Line>>;
     type Error = io::Error;
     type Future = Pin<Box<dyn Future<Output = io::Result<Self::Response>> + Send>>;
 
@@ -236,6 +237,6 @@ impl tower::Service<Uri> for Route {
     fn call(&mut self, uri: Uri) -> Self::Future {
         let address = uri.authority().map(|authority| authority.as_str().to_owned()).unwrap_or_default();
         let route = self.clone();
-        Box::pin(async move { route.connect(address).await.map(TokioIo::new) })
+        Box::pin(async move { route.connect(address).await.map(WatchedLine::new).map(TokioIo::new) })
     }
 }

@@ -320,7 +320,7 @@ fn before_memberships(message: AppendRequest) -> Vec<AppendRequest> {
 }
 
 /// How long a message that arrived too early waits for the one before it.
-const OVERTAKEN_TIMEOUT: Duration = Duration::from_secs(1);
+const OVERTAKEN_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a new membership or a snapshot waits until everything committed before it is applied.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 

@@ -10,24 +10,26 @@ use std::time::Duration;
 use comity_core::WeakKnownSync;
 use comity_core::canonical::Hex32;
 use comity_core::list::PublicText;
+use comity_core::proposal::PublicPart;
 use comity_proto::v1;
-use futures::future::join_all;
+use futures::StreamExt as _;
 
+use crate::bandwidth::time_to_carry;
 use crate::consensus::Inner;
 use crate::peers::CallError;
 use crate::types::NodeId;
 use crate::wire;
 
-/// How long a node may take to answer.
-const TIMEOUT: Duration = Duration::from_secs(5);
+/// How long a node may take to answer. On the slowest line, all other texts that were asked for may come first.
+const TIMEOUT: Duration = time_to_carry(CONCURRENT_TEXTS * PublicPart::MAX_BYTES);
 /// After how many election timeouts the others are asked again if none of them had the text.
 const RETRY_ELECTIONS: u32 = 6;
 /// How many election timeouts to wait first, because one of the next commands may erase the text.
 const DELAY_ELECTIONS: u32 = 2;
 /// After how many texts that nobody has a search ends.
 const UNFOUND_MAX_TEXTS: usize = 256;
-/// How many texts are asked for at one time.
-const CONCURRENT_TEXTS: usize = 8;
+/// How many texts are asked for at one time: with short ones, enough to keep the slowest line busy.
+const CONCURRENT_TEXTS: usize = 12;
 
 /// Searches for missing texts, at the start and whenever a command came without its text, until this node stops.
 pub(crate) async fn run(inner: WeakKnownSync<Inner>, election: Duration) {
@@ -66,16 +68,13 @@ impl Inner {
         // The newest first: open ballots need theirs soonest, and the other node reads each archive once.
         missing.sort_unstable_by_key(|(leaf, _)| std::cmp::Reverse(*leaf));
         let (mut found, mut unfound) = (0, 0);
-        for part in missing.chunks(CONCURRENT_TEXTS) {
-            if unfound >= UNFOUND_MAX_TEXTS || self.stopped().is_some() {
-                break;
-            }
-            let searches: Vec<_> = part.iter().map(|(leaf, digest)| self.find_text(*digest, *leaf)).collect();
-            for ((leaf, digest), is_found) in part.iter().zip(join_all(searches).await) {
-                if is_found? {
-                    found += 1;
-                    continue;
-                }
+        let searches: Vec<_> = missing.iter().map(|(leaf, digest)| self.find_text(*digest, *leaf)).collect();
+        let mut results =
+            futures::stream::iter(searches).buffered(CONCURRENT_TEXTS).zip(futures::stream::iter(&missing));
+        while let Some((is_found, (leaf, digest))) = results.next().await {
+            if is_found? {
+                found += 1;
+            } else {
                 unfound += 1;
                 if told.insert(*digest) {
                     tracing::warn!(
@@ -83,6 +82,9 @@ impl Inner {
                         "a command came without its text, and nobody who was asked has that: they are asked again"
                     );
                 }
+            }
+            if unfound >= UNFOUND_MAX_TEXTS || self.stopped().is_some() {
+                break;
             }
         }
         if found > 0 {

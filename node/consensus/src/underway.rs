@@ -1,6 +1,7 @@
 //! Sends messages to a follower before earlier ones are answered.
 //!
 //! Otherwise a command that arrives just after a message was sent would wait for its answer, which takes a whole round trip.
+//! The follower's [`SendWindow`] says how large the messages are, and how many of them are under way.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -12,6 +13,7 @@ use openraft::network::RPCOption;
 use openraft::raft::{AppendError, AppendResult};
 use tokio::time::Instant;
 
+use crate::bandwidth::SendWindow;
 use crate::peer_answer::SentEntries;
 use crate::types::{Command, LogId, TypeConfig};
 use crate::wire::{AppendRequest, AppendResponse};
@@ -19,7 +21,7 @@ use crate::wire::{AppendRequest, AppendResponse};
 /// The shortest time between two messages. A near follower answers sooner. Then each message has all commands that arrived meanwhile, and
 /// the follower syncs its disk once for them.
 const APART: Duration = Duration::from_millis(20);
-/// How many bytes of messages may be unanswered. The last message may exceed it.
+/// How many bytes of messages may be unanswered on the fastest line. The last message may exceed it.
 const UNDERWAY_MAX_BYTES: usize = 2 * 1024 * 1024;
 
 type RpcError = RPCError<TypeConfig>;
@@ -54,6 +56,8 @@ struct Answer {
     prev: Option<LogId>,
     last: Option<LogId>,
     bytes: usize,
+    /// The unanswered bytes when it was sent, with its own.
+    underway: usize,
     /// Whether an earlier message was still unanswered when it was sent.
     follows: bool,
     said: Result<FollowerAnswer, RpcError>,
@@ -61,11 +65,14 @@ struct Answer {
 }
 
 /// The unanswered messages to one follower.
-struct Underway<F, S> {
+struct Underway<'w, F, S> {
     follower: F,
+    window: &'w mut SendWindow,
     option: RPCOption,
     /// The messages that are still to be sent. `None` after the last one.
     messages: Option<S>,
+    /// The entries that did not fit into the last message. They are sent before `messages`.
+    rest: Option<AppendRequest>,
     calls: FuturesOrdered<Call>,
     bytes: usize,
     next_at: Instant,
@@ -76,14 +83,20 @@ struct Underway<F, S> {
 }
 
 /// Sends messages, and returns the answers in the same order. Ends with the first message that the follower does not accept.
-pub(crate) fn answers<F, S>(follower: F, messages: S, option: RPCOption) -> impl Stream<Item = Answered> + Send
+pub(crate) fn answers<F, S>(
+    follower: F,
+    window: &mut SendWindow,
+    messages: S,
+    option: RPCOption,
+) -> impl Stream<Item = Answered> + Send
 where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
     let (messages, calls, next_at) = (Some(messages), FuturesOrdered::new(), Instant::now());
     let (bytes, quickest, in_order) = (0, Duration::MAX, false);
-    let underway = Underway { follower, option, messages, calls, bytes, next_at, quickest, in_order };
+    let underway =
+        Underway { follower, window, option, messages, rest: None, calls, bytes, next_at, quickest, in_order };
     futures::stream::unfold(Some(underway), |underway| async move {
         let mut underway = underway?;
         let answered = underway.next().await?;
@@ -92,7 +105,7 @@ where
     })
 }
 
-impl<F, S> Underway<F, S>
+impl<F, S> Underway<'_, F, S>
 where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
@@ -101,12 +114,13 @@ where
     async fn next(&mut self) -> Option<Answered> {
         loop {
             let is_due = self.calls.is_empty() || Instant::now() >= self.next_at;
-            let is_room = self.calls.is_empty() || (self.is_far() && self.bytes < UNDERWAY_MAX_BYTES);
+            let window = self.window.bytes().min(UNDERWAY_MAX_BYTES);
+            let is_room = self.calls.is_empty() || (self.is_far() && self.bytes < window);
             let (is_open, next_at) = (is_room && self.messages.is_some(), self.next_at);
             tokio::select! {
                 biased;
                 Some(answer) = self.calls.next(), if !self.calls.is_empty() => return self.judge(answer),
-                message = next_of(&mut self.messages), if is_open && is_due => match message {
+                message = next_of(&mut self.rest, &mut self.messages), if is_open && is_due => match message {
                     Some(message) => self.send(message),
                     None => self.messages = None,
                 },
@@ -122,29 +136,35 @@ where
         self.in_order && self.quickest > leaving
     }
 
-    fn send(&mut self, message: AppendRequest) {
+    fn send(&mut self, mut message: AppendRequest) {
+        // A message that is alone under way may fill the window.
+        let is_alone = !self.in_order || self.quickest <= APART;
+        let full_bytes = if is_alone { self.window.bytes() } else { self.window.message_bytes() };
+        self.rest = split_off_rest(&mut message, full_bytes);
         let (asked, prev) = (SentEntries::from(&message), message.prev_log_id);
         let last = message.entries.last().map(|entry| entry.log_id).or(prev);
-        let bytes = message.entries.iter().map(|entry| bytes_of(&entry.payload)).sum();
+        let bytes: usize = message.entries.iter().map(|entry| bytes_of(&entry.payload)).sum();
+        let underway = self.bytes + bytes;
         let follows = !self.calls.is_empty();
         let (follower, option) = (self.follower.clone(), self.option.clone());
         self.calls.push_back(Box::pin(async move {
             let begun = Instant::now();
             let said = follower.append(message, option, follows).await;
-            Answer { asked, prev, last, bytes, follows, said, took: begun.elapsed() }
+            Answer { asked, prev, last, bytes, underway, follows, said, took: begun.elapsed() }
         }));
-        self.bytes += bytes;
+        self.bytes = underway;
         self.next_at = Instant::now() + APART;
     }
 
     /// Converts an answer for openraft. `None` if openraft gets nothing.
     fn judge(&mut self, answer: Answer) -> Option<Answered> {
-        let Answer { asked, prev, last, bytes, follows, said, took } = answer;
+        let Answer { asked, prev, last, bytes, underway, follows, said, took } = answer;
         self.bytes = self.bytes.saturating_sub(bytes);
         self.quickest = self.quickest.min(took);
         let answer = match said {
             Ok(FollowerAnswer { answer, in_order }) => {
                 self.in_order = in_order;
+                self.window.answered(underway, took);
                 answer
             }
             Err(error) => return Some(Err(error)),
@@ -166,8 +186,24 @@ where
     }
 }
 
-async fn next_of<S: Stream + Unpin>(messages: &mut Option<S>) -> Option<S::Item> {
-    messages.as_mut()?.next().await
+async fn next_of<S: Stream + Unpin>(rest: &mut Option<S::Item>, messages: &mut Option<S>) -> Option<S::Item> {
+    match rest.take() {
+        Some(rest) => Some(rest),
+        None => messages.as_mut()?.next().await,
+    }
+}
+
+/// Ends a message with the entry that makes it full, and returns the message that continues it.
+fn split_off_rest(message: &mut AppendRequest, full_bytes: usize) -> Option<AppendRequest> {
+    let mut bytes = 0;
+    let (at, last) = message.entries.iter().enumerate().find(|(_, entry)| {
+        bytes += bytes_of(&entry.payload);
+        bytes >= full_bytes
+    })?;
+    let prev_log_id = Some(last.log_id);
+    let entries = message.entries.split_off(at + 1);
+    let rest = AppendRequest { vote: message.vote, prev_log_id, entries, leader_commit: message.leader_commit };
+    (!rest.entries.is_empty()).then_some(rest)
 }
 
 fn bytes_of(payload: &crate::types::Payload) -> usize {

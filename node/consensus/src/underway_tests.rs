@@ -71,7 +71,8 @@ async fn taken(follower: &FakeFollower) -> Vec<Result<u64, u64>> {
         leader_commit: None,
     };
     let messages = futures::stream::iter((0..100).map(message));
-    let answers = answers(follower.clone(), messages, RPCOption::new(Duration::from_millis(600)));
+    let mut window = SendWindow::default();
+    let answers = answers(follower.clone(), &mut window, messages, RPCOption::new(Duration::from_millis(600)));
     let taken = answers.map(|answer| match answer.unwrap() {
         Ok(last) => Ok(last.unwrap().index),
         Err(AppendError::Conflict { log_id: at, .. }) => Err(at.index),

@@ -1,6 +1,7 @@
 //! Converts between `comity.v1` and the types of this crate.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use comity_core::canonical::Hex32;
 use comity_core::dsse::Envelope;
@@ -10,6 +11,7 @@ use comity_proto::v1;
 use openraft::raft::{AppendError, AppendResult};
 use openraft::{BasicNode, EntryPayload};
 
+use crate::bandwidth::time_to_carry;
 use crate::snapshot::SnapshotData;
 use crate::types::{
     Command, Entry, LogId, Membership, NodeId, RaftLeaderId, SnapshotMeta, StoredMembership, TypeConfig, Vote,
@@ -26,6 +28,10 @@ pub(crate) type TransferError = openraft::raft::TransferLeaderError<TypeConfig>;
 pub(crate) const MAX_ENTRIES: usize = 4_096;
 /// How many bytes of commands one message may have. A single command may be larger.
 pub(crate) const BATCH_MAX_BYTES: usize = 1024 * 1024;
+/// A page of the command log ends when it reaches this size. Its last command may exceed it.
+pub(crate) const PAGE_FULL_BYTES: usize = 256 * 1024;
+/// How long the receiver waits for the next page: the slowest line carries the largest one, and the sender reads it.
+pub(crate) const PAGE_TIMEOUT: Duration = time_to_carry(3 * PAGE_FULL_BYTES).saturating_add(Duration::from_secs(10));
 /// The largest message that is accepted.
 pub(crate) const MESSAGE_MAX_BYTES: usize = 4 * 1024 * 1024;
 /// The most commands that are announced in one message.

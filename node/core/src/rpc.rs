@@ -265,7 +265,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_nodes("WitnessService/CompareCheckpoint", ["compared checkpoints of a partner’s access log", "comparaison des points de contrôle du journal d’un partenaire"]).counted().needs_list().before_serving(),
     Rpc::for_nodes("WitnessService/GetWitnessed", ["asked how much of its access log we have seen", "question sur ce que nous avons vu de son journal des accès"]).counted().needs_list().when_suspended().before_serving(),
 
-    Rpc::for_nodes("ConsensusService/AppendEntries", ["sent decisions of the states", "envoi de décisions des États"]).counted().needs_list().while_needed(),
+    Rpc::for_nodes("ConsensusService/AppendEntries", ["sent decisions of the states", "envoi de décisions des États"]).counted().needs_list().while_needed().within_ms(30_000),
     Rpc::for_nodes("ConsensusService/Vote", ["participated in electing the leader node", "participation à l’élection du nœud directeur"]).counted().needs_list().while_needed(),
     Rpc::for_nodes("ConsensusService/PreVote", ["participated in electing the leader node", "participation à l’élection du nœud directeur"]).counted().needs_list().while_needed(),
     Rpc::for_nodes("ConsensusService/TransferLeader", ["transferred the leadership to another node", "transmission de la direction à un autre nœud"]).counted().needs_list().while_needed(),

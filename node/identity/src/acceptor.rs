@@ -303,8 +303,7 @@ impl Shared {
         remote: SocketAddr,
         refused: &mut Option<TcpStream>,
     ) -> Result<Connection, (&'static str, Option<Box<Presented>>)> {
-        // Otherwise small frames wait for acknowledgements. This fails only if the socket is already closed.
-        socket.set_nodelay(true).map_err(|_| ("closed", None))?;
+        crate::socket::avoid_delays(&socket).map_err(|_| ("closed", None))?;
         let timeout = Duration::from_millis(self.limits.handshake_timeout_ms);
         let accepting = async {
             self.tls.accept(socket).into_fallible().await.map_err(|(error, socket)| {

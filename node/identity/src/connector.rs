@@ -122,7 +122,7 @@ impl MemberConnector {
         tokio::time::timeout(Duration::from_millis(timeout_ms), TcpStream::connect(address))
             .await
             .map_err(|_| ConnectError::TimedOut { address: owned(), timeout_ms })?
-            .and_then(|socket| socket.set_nodelay(true).map(|()| socket))
+            .and_then(|socket| crate::socket::avoid_delays(&socket).map(|()| socket))
             .map_err(|source| ConnectError::Tcp { address: owned(), source })
     }
 

@@ -40,6 +40,7 @@ pub mod verifier;
 
 #[cfg(test)]
 mod fixtures;
+mod socket;
 
 pub use acceptor::{Acceptor, AcceptorLimits, Connection, ConnectionPermit, RefusedHandshake, RefusedHandshakes};
 pub use anchors::{InvalidTrust, MemberAnchors, SharedTrust, TrustStore};

@@ -113,7 +113,7 @@ impl Proxy {
         let socket = tokio::time::timeout(limit, TcpStream::connect(self.address())).await;
         let socket = socket.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into()));
         let mut socket = socket.map_err(ProxyProblem::Unreachable)?;
-        socket.set_nodelay(true).map_err(ProxyProblem::Unreachable)?;
+        crate::socket::avoid_delays(&socket).map_err(ProxyProblem::Unreachable)?;
         let status = tokio::time::timeout(limit, status_of(&mut socket, self.request(address))).await;
         match status.map_err(|_| ProxyProblem::TimedOut { timeout_ms })?.ok_or(ProxyProblem::NotHttp)? {
             200..=299 => Ok(socket),

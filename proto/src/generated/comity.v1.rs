@@ -17267,6 +17267,9 @@ pub struct ExchangeOpen {
     /// are sent when the caller names it.
     #[prost(uint32, optional, tag = "4")]
     pub document_version: ::core::option::Option<u32>,
+    /// The caller sends each receipt as soon as it can. The sender then fits the size of pages to how long receipts take.
+    #[prost(bool, tag = "5")]
+    pub paced: bool,
 }
 /// Copies of the sender's records, with the proof that its node released them to the caller.
 #[derive(Clone, PartialEq, ::prost::Message)]

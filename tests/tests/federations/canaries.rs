@@ -207,6 +207,7 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
             cursor: b"no cursor".to_vec(),
             last_number: None,
             document_version: None,
+            paced: false,
         };
         let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
         let statuses: [Option<Status>; 3] = [

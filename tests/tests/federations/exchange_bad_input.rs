@@ -103,6 +103,7 @@ impl Partner {
             cursor: cursor.to_vec(),
             last_number: None,
             document_version: None,
+            paced: false,
         };
         v1::ExchangeRequest { message: Some(Ask::Open(open)) }
     }
@@ -241,7 +242,8 @@ async fn version_zero_is_refused_and_an_unknown_version_gets_no_more_than_the_ne
     staff.draft(v1::RecordKind::Incident, &denied).await.unwrap();
     let opening = |version: u32, cursor: &[u8]| {
         let (federation, cursor) = (de.federation.0.to_vec(), cursor.to_vec());
-        let open = v1::ExchangeOpen { federation, cursor, last_number: None, document_version: Some(version) };
+        let open =
+            v1::ExchangeOpen { federation, cursor, last_number: None, document_version: Some(version), paced: false };
         v1::ExchangeRequest { message: Some(Ask::Open(open)) }
     };
     let proposal: RecordId = setup.draft("FR", &["DE"]).await.parse().unwrap();
@@ -290,7 +292,13 @@ async fn invalid_requests_are_refused_and_lose_no_data() {
     let nothing = de.open_with(v1::ExchangeRequest { message: None }).await.err().unwrap();
     assert_eq!((nothing.code(), violated(&nothing).as_str()), (Code::InvalidArgument, "open"));
     for federation in [vec![], vec![9; 32], de.federation.0[..31].to_vec()] {
-        let open = v1::ExchangeOpen { federation, cursor: Vec::new(), last_number: None, document_version: None };
+        let open = v1::ExchangeOpen {
+            federation,
+            cursor: Vec::new(),
+            last_number: None,
+            document_version: None,
+            paced: false,
+        };
         let refused = de.open_with(v1::ExchangeRequest { message: Some(Ask::Open(open)) }).await.err().unwrap();
         assert_eq!(reason(&refused), "OTHER_FEDERATION");
     }

@@ -1,10 +1,10 @@
 //! `PeerService`: calls between nodes.
 
-use std::collections::VecDeque;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+mod underway;
+
 use std::time::Duration;
 
-use comity_app::{AppError, LossNotice, Page, SentPage};
+use comity_app::{AppError, LossNotice, Page};
 use comity_core::access::{self, AccessRecord, ExchangedPage, Touched};
 use comity_core::document::DocumentVersion;
 use comity_core::{FieldProblem, MemberId};
@@ -12,20 +12,18 @@ use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Asked;
 use comity_proto::v1::exchange_response::Message as Answer;
 use futures::StreamExt as _;
-use tokio::sync::{Notify, OwnedSemaphorePermit, mpsc};
+use tokio::sync::{OwnedSemaphorePermit, mpsc};
 use tokio::time::Instant;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::{Request, Response, Status, Streaming};
 
+use self::underway::Underway;
 use crate::caller::{Caller, context};
 use crate::convert;
 use crate::services::chunks::{Answers, within};
 use crate::services::service::service;
 use crate::status;
 
-/// The most pages in flight without a receipt: enough to keep both sides busy over a round trip of 400 ms. This node
-/// keeps only their numbers; the bytes wait in the HTTP/2 windows.
-const PAGES_UNDERWAY: usize = 16;
 /// How often an idle stream sends a notice, so that both sides know that the connection works.
 const HEARTBEAT: Duration = Duration::from_secs(10);
 
@@ -78,7 +76,7 @@ impl v1::peer_service_server::PeerService for Peers {
         let sent = self.node.exchange.resume(partner, &open.cursor, open.last_number).await.map_err(status::of)?;
         let (answers, outgoing) = mpsc::channel(1);
         let lifetime = caller.lifetime.clone();
-        let underway = Underway::default();
+        let underway = Underway::new(open.paced, self.node.exchange.receipt_timeout());
         let sender = Sender { node: std::sync::Arc::clone(&self.node), caller, partner, answers, underway };
         tokio::spawn(sender.run(sent, asked, permit));
         Ok(Response::new(within(lifetime, ReceiverStream::new(outgoing))))
@@ -115,34 +113,6 @@ struct Sender {
     partner: MemberId,
     answers: mpsc::Sender<Result<v1::ExchangeResponse, Status>>,
     underway: Underway,
-}
-
-/// The pages that are on their way, and until when each waits for its receipt.
-#[derive(Default)]
-struct Underway {
-    pages: Mutex<VecDeque<(SentPage, Instant)>>,
-    receipted: Notify,
-}
-
-impl Underway {
-    fn pages(&self) -> MutexGuard<'_, VecDeque<(SentPage, Instant)>> {
-        self.pages.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn len(&self) -> usize {
-        self.pages().len()
-    }
-
-    /// The receipt deadline of the oldest page.
-    fn overdue(&self) -> Option<Instant> {
-        self.pages().front().map(|(_, until)| *until)
-    }
-
-    /// Everything up to this number has arrived.
-    fn arrived(&self, last: u64) {
-        self.pages().retain(|(sent, _)| sent.last_number > last);
-        self.receipted.notify_one();
-    }
 }
 
 /// Why the sender wakes up.
@@ -189,7 +159,7 @@ impl Sender {
                     ));
                 }
             };
-            let sent: Vec<SentPage> = self.underway.pages().iter().map(|(sent, _)| *sent).collect();
+            let sent = self.underway.pages();
             let last = self.node.exchange.acknowledge(self.partner, &receipt, sent).await.map_err(status::of)?;
             self.underway.arrived(last);
         }
@@ -223,7 +193,7 @@ impl Sender {
                     self.notice(v1::ExchangeNotice { recalls: true, ..Default::default() }).await?;
                 }
             }
-            let quiet = self.underway.len() == 0;
+            let quiet = self.underway.is_empty();
             if quiet && !idle {
                 idle = true;
                 self.up_to_date(false).await?;
@@ -235,7 +205,7 @@ impl Sender {
             let overdue = self.underway.overdue();
             let event = tokio::select! {
                 () = self.underway.receipted.notified() => Event::Receipt,
-                changed = news.changed(), if self.underway.len() < PAGES_UNDERWAY => match changed {
+                changed = news.changed(), if self.underway.has_room(None) => match changed {
                     Ok(()) => Event::News,
                     Err(_) => Event::End,
                 },
@@ -269,11 +239,12 @@ impl Sender {
     async fn send_pages(&self, mut sent: u64) -> Result<u64, Status> {
         let mut ready: Option<Page> = None;
         loop {
-            let (taken, made) = ready.as_ref().map_or((0, sent), |page| (1, page.sent.last_number));
-            let room = self.underway.len() + taken < PAGES_UNDERWAY;
+            let made = ready.as_ref().map_or(sent, |page| page.sent.last_number);
+            let room = self.underway.has_room(ready.as_ref().map(Page::bytes));
+            let full_bytes = self.underway.page_bytes();
             let next = async {
                 match room {
-                    true => self.node.exchange.next_page(self.partner, made).await.map_err(status::of),
+                    true => self.node.exchange.next_page_of(self.partner, made, full_bytes).await.map_err(status::of),
                     false => Ok(None),
                 }
             };
@@ -295,12 +266,13 @@ impl Sender {
 
     /// Records a page, then sends it.
     async fn record_and_send(&self, page: Page) -> Result<(), Status> {
+        let bytes = page.bytes();
         // INVARIANT: a page leaves only after its access record is durable.
         self.record(page.sent.exchanged(), page.touched).await?;
         let items = page.items.into_iter().map(|i| v1::SealedItem { salt: i.salt.0.to_vec(), item: i.bytes }).collect();
         let message = v1::Page { envelope: page.envelope, items, next_cursor: page.next_cursor };
         // Before it is sent: its receipt may come at once.
-        self.underway.pages().push_back((page.sent, Instant::now() + self.node.exchange.receipt_timeout()));
+        self.underway.add(page.sent, bytes);
         self.send(Answer::Page(message)).await
     }
 

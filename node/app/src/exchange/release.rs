@@ -23,7 +23,7 @@ use crate::exchange::partner_state::{PagingState, PartnerState, Refusal};
 use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 use crate::fresh;
 
-/// A page ends when it reaches this size. Its last item may exceed it.
+/// A page ends when it reaches this size, at the latest. Its last item may exceed it.
 const PAGE_FULL_BYTES: usize = 1024 * 1024;
 
 /// A signed page.
@@ -38,6 +38,13 @@ pub struct Page {
     pub sent: SentPage,
     /// For the access record, which must be durable before the page leaves.
     pub touched: Vec<Touched>,
+}
+
+impl Page {
+    /// Its size on the line, roughly.
+    pub fn bytes(&self) -> usize {
+        self.envelope.len() + self.items.iter().map(|item| item.salt.0.len() + item.bytes.len()).sum::<usize>()
+    }
 }
 
 /// A page that was sent, as its receipt names it.
@@ -61,8 +68,21 @@ impl Exchange {
     ///
     /// # Errors
     /// The partner is no longer active.
-    #[boxed]
     pub async fn next_page(&self, partner: MemberId, sent: u64) -> Result<Option<Page>, AppError> {
+        self.next_page_of(partner, sent, PAGE_FULL_BYTES).await
+    }
+
+    /// As [`Self::next_page`], for a line on which a page should end when it has `full_bytes`.
+    ///
+    /// # Errors
+    /// The partner is no longer active.
+    #[boxed]
+    pub async fn next_page_of(
+        &self,
+        partner: MemberId,
+        sent: u64,
+        full_bytes: usize,
+    ) -> Result<Option<Page>, AppError> {
         // INVARIANT: a suspended or expelled partner gets nothing. TLS has already rejected all callers but members'
         // nodes.
         let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
@@ -86,7 +106,7 @@ impl Exchange {
         let full = count >= paging.fits;
         let page = match released.is_empty() {
             true => None,
-            false => Some(self.page(partner, released).await?),
+            false => Some(self.page(partner, released, full_bytes.min(PAGE_FULL_BYTES)).await?),
         };
         if let Some(page) = &page {
             paging.update_page_size(count, page.items.len());
@@ -181,7 +201,7 @@ impl Exchange {
         Ok(released.collect())
     }
 
-    async fn page(&self, partner: MemberId, released: Vec<Released>) -> Result<Page, AppError> {
+    async fn page(&self, partner: MemberId, released: Vec<Released>, full_bytes: usize) -> Result<Page, AppError> {
         let (mut items, mut touched) = (Vec::with_capacity(released.len()), Vec::with_capacity(released.len()));
         let (mut bytes, mut record_bytes) = (0, 0);
         let first_number = released.first().map_or(0, |r| r.row.number);
@@ -206,7 +226,7 @@ impl Exchange {
             items.push(sealed);
             touched.push(access);
             last_number = row.number;
-            if bytes >= PAGE_FULL_BYTES || record_bytes >= RECORD_FULL_BYTES {
+            if bytes >= full_bytes || record_bytes >= RECORD_FULL_BYTES {
                 break;
             }
         }

@@ -158,6 +158,7 @@ impl Peer {
             cursor: cursor.to_vec(),
             last_number: None,
             document_version: None,
+            paced: false,
         }))
         .await
     }
@@ -168,6 +169,7 @@ impl Peer {
             cursor: Vec::new(),
             last_number: None,
             document_version: None,
+            paced: false,
         }))
         .await
     }

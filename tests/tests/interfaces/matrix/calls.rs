@@ -582,8 +582,13 @@ impl Caller<'_> {
             "NodeService/GetNodeStatus" => v1::GetNodeStatusRequest {}.encode_to_vec(),
             "NodeService/RotateStoreKey" => v1::RotateStoreKeyRequest::default().encode_to_vec(),
             "PeerService/Exchange" => {
-                let open =
-                    v1::ExchangeOpen { federation, cursor: Vec::new(), last_number: None, document_version: None };
+                let open = v1::ExchangeOpen {
+                    federation,
+                    cursor: Vec::new(),
+                    last_number: None,
+                    document_version: None,
+                    paced: false,
+                };
                 v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) }.encode_to_vec()
             }
             "PeerService/FetchRecalls" => v1::FetchRecallsRequest { federation, after: 0 }.encode_to_vec(),
