@@ -131,17 +131,15 @@ async fn greet(channel: Channel, member: MemberId, revocations: &Revocations) ->
                 election_max_ms: it.election_max_ms,
             });
             let certificate_ends = convert::from_time("certificate_ends", answer.certificate_ends).ok().flatten();
-            Ok(Greeting { round_trip, clock, timing, certificate_ends })
+            Ok(Greeting { round_trip, clock, timing, certificate_ends, stays_behind: answer.stays_behind })
         }
         Ok(Err(status)) if status.source().is_none() && status.code() == Code::Unimplemented => {
             revocations.note_answer(member, None);
-            let clock = date_of(status.metadata());
-            Err(NoGreeting::Older(Greeting { round_trip, clock, timing: None, certificate_ends: None }))
+            Err(NoGreeting::Older(of_refusal(&status, round_trip)))
         }
         // A refusal is an answer, too.
         Ok(Err(status)) if status.source().is_none() && !comity_consensus::ran_out_of_time(&status) => {
-            let clock = date_of(status.metadata());
-            Ok(Greeting { round_trip, clock, timing: None, certificate_ends: None })
+            Ok(of_refusal(&status, round_trip))
         }
         Ok(Err(status)) if comity_identity::own_certificate_was_out_of_date(&status) => {
             Err(NoGreeting::CertificateRefused)
@@ -149,6 +147,12 @@ async fn greet(channel: Channel, member: MemberId, revocations: &Revocations) ->
         Ok(Err(status)) => Err(NoGreeting::Unanswered(why(&status))),
         Err(_) => Err(NoGreeting::Unanswered(Unanswered::Slow)),
     }
+}
+
+/// A refusal gives only round trip and clock.
+fn of_refusal(status: &Status, round_trip: Duration) -> Greeting {
+    let clock = date_of(status.metadata());
+    Greeting { round_trip, clock, timing: None, certificate_ends: None, stays_behind: false }
 }
 
 /// A timeout does not show that the connection is broken.

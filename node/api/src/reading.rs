@@ -13,6 +13,8 @@ pub const READ_HEADER: &str = "comity-read";
 /// The header with the maximum age of the data, in milliseconds. It is 0 for a linearizable read, and absent if this
 /// node never saw a quorum.
 pub const AGE_HEADER: &str = "comity-list-age-ms";
+/// Metadata of an answer without a roster: the member's own is unconfirmed, or is newer and not cosigned yet.
+pub(crate) const ROSTER_UNCONFIRMED: &str = "comity-roster-unconfirmed";
 
 /// The consistency of a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

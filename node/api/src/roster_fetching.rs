@@ -1,6 +1,6 @@
 //! A recipient's node asks the members' nodes in turn for a newer roster. One that answers honestly is enough, and none is trusted.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,6 +17,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
+use crate::reading::ROSTER_UNCONFIRMED;
 use crate::serve::MESSAGE_MAX_BYTES;
 
 /// The time between two calls, each to another member.
@@ -27,6 +28,35 @@ const PROOF_TIMEOUT: Duration = Duration::from_secs(300);
 const UNPROVEN_PAUSE: Duration = Duration::from_secs(600);
 /// The pause for older nodes that lack this call. It is long because they record each one as refused.
 const OLDER_NODE_PAUSE: Duration = Duration::from_secs(3_600);
+/// For how long a confirmation counts, beyond the time in which every member has its turn.
+const CONFIRMED_FOR: Duration = Duration::from_secs(3);
+/// How many members must confirm the roster after a start. One alone could be the member that was expelled.
+const CONFIRMATIONS_AT_START: usize = 2;
+
+/// What a member's node has answered.
+enum Fetched {
+    Newer(Arc<KeptRoster>),
+    /// It knows that there is no newer roster.
+    Confirmed,
+    /// It has none to give, or did not answer in time.
+    Nothing,
+}
+
+/// The answers since the node started.
+#[derive(Default)]
+struct StartCheck {
+    answered: BTreeSet<MemberId>,
+    confirming: BTreeSet<MemberId>,
+}
+
+impl StartCheck {
+    /// Notes how a call to a member has ended. Returns whether enough of the `voters` were asked.
+    fn is_done_after(&mut self, member: MemberId, is_confirmed: bool, voters: &[MemberId]) -> bool {
+        self.answered.insert(member);
+        self.confirming.extend(is_confirmed.then_some(member));
+        self.confirming.len() >= CONFIRMATIONS_AT_START || voters.iter().all(|voter| self.answered.contains(voter))
+    }
+}
 
 /// Puts each newer roster in force that is proven, until shutdown. It does nothing on a member's node.
 pub async fn fetch_rosters_forever(node: Arc<Node>, shutdown: CancellationToken) {
@@ -37,6 +67,7 @@ pub async fn fetch_rosters_forever(node: Arc<Node>, shutdown: CancellationToken)
     // From when on each member may be asked again. The one that has waited longest is next.
     let mut due: BTreeMap<MemberId, Instant> = BTreeMap::new();
     let mut answers = JoinSet::new();
+    let mut start_check = StartCheck::default();
     let mut turn = tokio::time::interval(INTERVAL);
     turn.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
@@ -49,10 +80,19 @@ pub async fn fetch_rosters_forever(node: Arc<Node>, shutdown: CancellationToken)
                 due.insert(member, now + PROOF_TIMEOUT + INTERVAL);
                 let Some(channel) = consensus.channel(member) else { continue };
                 let fetched = tokio::time::timeout(PROOF_TIMEOUT, fetch(consensus.clone(), channel, version));
-                answers.spawn(async move { (member, version, fetched.await.unwrap_or(Ok(None))) });
+                answers.spawn(async move { (member, version, fetched.await.unwrap_or(Ok(Fetched::Nothing))) });
             }
             Some(Ok((member, version, answer))) = answers.join_next() => {
+                let is_confirmed = matches!(answer, Ok(Fetched::Confirmed | Fetched::Newer(_)));
                 due.insert(member, Instant::now() + take_up(consensus, member, version, answer));
+                let voters = consensus.roster(|roster| Vec::from_iter(roster.voters().keys().copied()));
+                if is_confirmed {
+                    let round = INTERVAL.saturating_mul(u32::try_from(voters.len()).unwrap_or(u32::MAX));
+                    consensus.note_roster_confirmed(round + CONFIRMED_FOR);
+                }
+                if start_check.is_done_after(member, is_confirmed, &voters) {
+                    consensus.note_start_checked();
+                }
             }
             () = shutdown.cancelled() => return,
         }
@@ -65,19 +105,14 @@ enum NoRoster {
 }
 
 /// Uses the answer to a call that was made with this version in force. Returns the pause before the member is asked again.
-fn take_up(
-    consensus: &Consensus,
-    member: MemberId,
-    version: u64,
-    answer: Result<Option<KeptRoster>, NoRoster>,
-) -> Duration {
+fn take_up(consensus: &Consensus, member: MemberId, version: u64, answer: Result<Fetched, NoRoster>) -> Duration {
     match answer {
         // INVARIANT: a roster replaces only the one against which it was proven.
         _ if consensus.roster(Roster::version) != version => {}
-        Ok(None) => {}
-        Ok(Some(roster)) => {
+        Ok(Fetched::Confirmed | Fetched::Nothing) => {}
+        Ok(Fetched::Newer(roster)) => {
             tracing::info!(from = %member, commands = roster.commands(), "a newer roster is in force");
-            consensus.remember_roster(Arc::new(roster));
+            consensus.remember_roster(roster);
         }
         Err(NoRoster::Call(status)) if status.code() == Code::Unimplemented => return OLDER_NODE_PAUSE,
         Err(NoRoster::Call(status)) => tracing::debug!(%member, code = ?status.code(), "sent no roster"),
@@ -89,12 +124,17 @@ fn take_up(
     Duration::ZERO
 }
 
-/// `None` if the node has no newer roster. Only one publication is in memory at a time.
-async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Result<Option<KeptRoster>, NoRoster> {
+/// Only one publication is in memory at a time.
+async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Result<Fetched, NoRoster> {
     let mut client = CheckpointServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);
     let request = v1::GetRosterRequest { federation: consensus.genesis().federation().0.to_vec(), known_version };
-    let mut messages = client.get_roster(request).await.map_err(NoRoster::Call)?.into_inner();
-    let Some(first) = messages.message().await.map_err(NoRoster::Call)? else { return Ok(None) };
+    let response = client.get_roster(request).await.map_err(NoRoster::Call)?;
+    let without_roster = match response.metadata().contains_key(ROSTER_UNCONFIRMED) {
+        true => Fetched::Nothing,
+        false => Fetched::Confirmed,
+    };
+    let mut messages = response.into_inner();
+    let Some(first) = messages.message().await.map_err(NoRoster::Call)? else { return Ok(without_roster) };
     let begin =
         move || RosterProof::new(consensus.genesis(), consensus.recipients_roster(), &first.roster, &first.note);
     let mut proof = verifying(begin).await?;
@@ -102,7 +142,7 @@ async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Re
         let exported = ExportedPublication { leaf: message.publication, text: None, evidence: message.evidence };
         proof = verifying(move || proof.follow(&exported)).await?;
     }
-    proof.finish().map(Some).map_err(NoRoster::Unproven)
+    proof.finish().map(Arc::new).map(Fetched::Newer).map_err(NoRoster::Unproven)
 }
 
 async fn verifying(

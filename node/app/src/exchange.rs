@@ -23,7 +23,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use comity_consensus::Consensus;
+use comity_consensus::{Consensus, RosterStanding};
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::reason::Reason;
 use comity_core::{KnownSync, MemberId, Timestamp};
@@ -104,6 +104,11 @@ impl Exchange {
     /// How long a page waits for its receipt before the stream ends.
     pub fn receipt_timeout(&self) -> Duration {
         self.receipt_timeout
+    }
+
+    /// Waits until this node follows the roster, and so may release what is new.
+    pub async fn until_releases_allowed(&self) {
+        self.consensus.until_roster_standing(RosterStanding::allows_releases).await;
     }
 
     /// The state that a partner's streams share; `None` if it is not an active partner.

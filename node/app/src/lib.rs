@@ -74,7 +74,7 @@ pub use exchange::Exchange;
 pub use exchange::held::LossNotice;
 pub use exchange::partner_state::PeerHealth;
 pub use exchange::receive::{HeldPosition, VerifiedPage};
-pub use exchange::release::{Page, SentPage};
+pub use exchange::release::{NextPage, Page, SentPage};
 pub use holdings::{Holding, Holdings};
 pub use inquiries::{Inquiries, InquiryState, InquiryView};
 pub use members::{Keys, MemberView, Members, MembersView};

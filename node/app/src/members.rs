@@ -200,6 +200,10 @@ impl Members {
         [&keys.node, &keys.decision].map(|key| PublicKey(key.verifying_key())) == [row.node_key, row.decision_key]
     }
 
+    pub(crate) fn consensus(&self) -> &Consensus {
+        &self.consensus
+    }
+
     pub(crate) fn list_time(&self) -> Timestamp {
         self.consensus.read(|list| list.list_time())
     }

@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod amended;
-mod annulled;
+pub(crate) mod annulled;
 pub(crate) mod approval_basis;
 mod arrivals;
 mod cautions;

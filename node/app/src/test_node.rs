@@ -72,6 +72,7 @@ impl TestNode {
         let (policies, people) = load_policies(&store).await.unwrap();
         let cosigner = Cosigner::open(path, own.clone(), keys.node.clone()).await.unwrap();
         let consensus = started_consensus(&federation).await;
+        consensus.check_start_with_leader().await;
         let node = Node::new(NodeParts {
             own,
             genesis: Arc::clone(&federation.genesis),

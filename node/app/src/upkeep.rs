@@ -3,6 +3,7 @@
 
 pub(crate) mod ends;
 pub(crate) mod fetches;
+mod following;
 pub(crate) mod greetings;
 mod list_time;
 pub(crate) mod quorum;
@@ -11,8 +12,9 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use comity_consensus::Detour;
 use comity_consensus::cosign::Agreed;
+use comity_consensus::{Detour, RosterStanding};
+use comity_core::approval::Attention;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
 use comity_core::task::OwnCertificate;
@@ -27,6 +29,9 @@ use crate::upkeep::ends::{DAY_S, Ends, Expiries};
 use crate::upkeep::fetches::{FailingFetches, Fetch};
 use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
 use crate::upkeep::quorum::Quorum;
+
+/// How long a request or an approval waits for a node that has just started to find out what it has missed.
+const START_WAIT: Duration = Duration::from_secs(3);
 
 room! {
     /// Collects the warnings for administrators.
@@ -155,7 +160,23 @@ impl Upkeep {
         warnings.extend(self.disks().iter().filter_map(DiskUsage::warning));
         warnings.extend(self.members.missing_segments());
         warnings.extend(self.members.list_stopped().map(|cause| Warning::ListStopped { cause: cause.to_string() }));
+        // Nobody confirms the roster to a node that is not admitted yet, or not any more.
+        if self.members.takes_part(self.members.member()) {
+            warnings.extend(following::warning(self.members.consensus().roster_standing(), comity_system::now()));
+        }
         warnings
+    }
+
+    /// Whether the other nodes should warn that this one does not follow the list.
+    pub fn stays_behind(&self) -> bool {
+        following::stays_behind(self.members.consensus().roster_standing())
+    }
+
+    /// What those who request or approve a release must know about the roster.
+    pub(crate) async fn caution_of_release(&self) -> Option<Attention> {
+        let started = self.members.consensus().until_roster_standing(|standing| standing != RosterStanding::Starting);
+        let standing = tokio::time::timeout(START_WAIT, started).await.unwrap_or(RosterStanding::Starting);
+        following::caution(standing, comity_system::now())
     }
 
     /// Whether this node's clock agrees with the others, and whether all partners' clocks agree with it, as far as is

@@ -46,6 +46,7 @@ use crate::node_user::NodeUser;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 use comity_identity::revocation::RevocationStore;
@@ -60,7 +61,6 @@ pub use local_status::ask::AskError;
 pub use materials::{DnsMaterials, Materials};
 pub use metrics::tls::MetricsTlsError;
 pub use open::{Opened, open};
-pub use run::run;
 pub use signing_keys::UnfitKey;
 pub use start_error::StartError;
 pub use whole_databases::HalfCopied;
@@ -319,7 +319,12 @@ fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
 const STACK_BYTES: usize = 16 * 1024 * 1024;
 
 /// How long to wait for running tasks after the node failed.
-const AFTER_FAILURE: std::time::Duration = std::time::Duration::from_secs(1);
+const AFTER_FAILURE: Duration = Duration::from_secs(1);
+
+/// How long a node that has stopped following the list serves on before it starts again. The pause doubles while the
+/// cause keeps coming back, because each start ends all connections.
+const RESTART_PAUSE_MIN: Duration = Duration::from_secs(1);
+const RESTART_PAUSE_MAX: Duration = Duration::from_secs(600);
 
 fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartError> {
     let config = load(path)?;
@@ -335,30 +340,34 @@ fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartEr
         shutdown::asked(until_stdin_closes).await;
         asked.cancel();
     });
+    let mut pause = RESTART_PAUSE_MIN;
     let result = loop {
-        match run_on_new_runtime(&config, &stop) {
-            Err(error) if was_rolled_back(&error) && stop.is_cancelled() => break Ok(()),
-            Err(error) if was_rolled_back(&error) => tracing::info!("starting again"),
+        let began = std::time::Instant::now();
+        match run_on_new_runtime(&config, pause, &stop) {
+            Err(error) if starts_again(&error) && stop.is_cancelled() => break Ok(()),
+            Err(error) if starts_again(&error) => tracing::info!(cause = %error, "starting again"),
             result => break result,
         }
+        let has_worked = began.elapsed() > pause + RESTART_PAUSE_MAX;
+        pause = if has_worked { RESTART_PAUSE_MIN } else { (pause * 2).min(RESTART_PAUSE_MAX) };
     };
     signals.shutdown_background();
     result
 }
 
-/// Whether the store was rolled back, so that the node must forget what it has read from it.
-fn was_rolled_back(error: &StartError) -> bool {
-    matches!(error, StartError::Store(OpenError::Store(StoreError::WentBack)))
+/// Whether the node must forget what it has in memory: its store was rolled back, or its log could not be written.
+fn starts_again(error: &StartError) -> bool {
+    matches!(error, StartError::Store(OpenError::Store(StoreError::WentBack)) | StartError::ListStopped { .. })
 }
 
 /// INVARIANT: no task and nothing that the node had in memory is left afterwards.
-fn run_on_new_runtime(config: &Config, stop: &CancellationToken) -> Result<(), StartError> {
+fn run_on_new_runtime(config: &Config, restart_pause: Duration, stop: &CancellationToken) -> Result<(), StartError> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_stack_size(STACK_BYTES).build();
     let runtime = runtime.map_err(StartError::Runtime)?;
-    let deadline = std::time::Duration::from_millis(config.shutdown_deadline_ms);
-    let result = runtime.block_on(run(config.clone(), stop.cancelled()));
+    let deadline = Duration::from_millis(config.shutdown_deadline_ms);
+    let result = runtime.block_on(run::run(config.clone(), restart_pause, stop.cancelled()));
     // After a failed start, nothing needs an orderly shutdown.
-    runtime.shutdown_timeout(if result.as_ref().err().is_none_or(was_rolled_back) { deadline } else { AFTER_FAILURE });
+    runtime.shutdown_timeout(if result.as_ref().err().is_none_or(starts_again) { deadline } else { AFTER_FAILURE });
     result
 }
 

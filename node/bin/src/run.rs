@@ -42,11 +42,15 @@ const READ_AGAIN_AFTER: Duration = Duration::from_secs(1);
 /// How often to check for shares and policies that have expired.
 const VALIDITY_EVERY: Duration = Duration::from_millis(500);
 
-/// Runs a node until `stop` resolves.
+/// Runs a node until `stop` resolves. If it stops following the list, it serves on for at least `restart_pause`.
 ///
 /// # Errors
 /// Why it did not start, or why it cannot go on. Nothing is served then.
-pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), StartError> {
+pub(crate) async fn run(
+    config: Config,
+    restart_pause: Duration,
+    stop: impl Future<Output = ()>,
+) -> Result<(), StartError> {
     // From here on, SIGHUP reloads files and does not end the process.
     let hangups = signal(SignalKind::hangup()).map_err(StartError::Runtime)?;
     let mut stop = std::pin::pin!(stop);
@@ -197,6 +201,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         }
         // INVARIANT: only one node serves a store, and only while the store has all that it acknowledged.
         end = store.lost() => without_store(end),
+        cause = consensus.until_restart_helps(restart_pause) => Err(StartError::ListStopped { cause }),
     };
     let deadline = Duration::from_millis(config.shutdown_deadline_ms);
     let orderly = async {
@@ -294,6 +299,10 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     }
     // A recipient neither cosigns nor attests time.
     if !node.agreed_list.consensus().observes() {
+        let (consensus, stopping) = (node.agreed_list.consensus().clone(), shutdown.clone());
+        tasks.spawn(async move {
+            stopping.run_until_cancelled(consensus.check_start_with_leader()).await;
+        });
         let cosign_pause = Duration::from_millis(config.list.cosign_interval_ms);
         tasks.spawn(node.approvals.clone().follow_annulments(shutdown.clone()));
         tasks.spawn(node.agreed_list.clone().follow_erasures(shutdown.clone()));

@@ -100,6 +100,8 @@ pub enum StartError {
          the node again: it reports what is missing, and serves nothing until that is restored or, for the access log, declared lost"
     )]
     Behind,
+    #[error("this node has stopped following the list, and must open its log again: {cause}")]
+    ListStopped { cause: String },
     #[error(transparent)]
     AccessLog(#[from] InternalError),
     #[error("the runtime cannot be started: {0}")]

@@ -24,9 +24,11 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         }
         Warning::ChangesNotConfirmed { partner_is_recipient: true, .. }
         | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "comity member invite",
-        Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } | Warning::NotAgreed { .. } => {
-            "see the table of partners in  comity node status"
-        }
+        Warning::ChangesNotFetched { .. }
+        | Warning::ChangesNotConfirmed { .. }
+        | Warning::NotAgreed { .. }
+        | Warning::ListBehind { .. }
+        | Warning::RosterUnconfirmed { .. } => "see the table of partners in  comity node status",
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
         Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
         Warning::BackupDamaged { .. } => {
@@ -57,6 +59,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         | Warning::TimingUnfit { .. }
         | Warning::ListTimeAhead { .. }
         | Warning::ListStopped { .. }
+        | Warning::PartnerBehind { .. }
         | Warning::DiskFullSoon { .. }
         | Warning::RetentionFailed { .. }
         | Warning::KeysReplaced { .. }

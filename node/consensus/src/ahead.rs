@@ -34,32 +34,39 @@ pub(crate) async fn run(inner: WeakKnownSync<Inner>, quiet: Duration) {
         inner.applied.forget_what_is_behind();
         let leads = inner.raft.server_metrics().borrow_watched().current_leader == Some(inner.peers.own().node);
         let quiet_ms = u64::try_from(quiet.as_millis()).unwrap_or(u64::MAX);
-        if leads || inner.leader_contact.ms_ago().is_some_and(|ago| ago < quiet_ms) {
-            continue;
+        let is_led = leads || inner.leader_contact.ms_ago().is_some_and(|ago| ago < quiet_ms);
+        if !is_led {
+            inner.ask_all_for_newer().await;
         }
-        for node in inner.peers.others() {
-            let mut read = inner.read_ahead(node).await;
+        // Either a leader says what is committed, or the others were asked.
+        inner.applied.roster_checks().note_start_checked();
+    }
+}
+
+impl Inner {
+    /// Asks the other nodes in turn, until one has newer commands.
+    async fn ask_all_for_newer(&self) {
+        for node in self.peers.others() {
+            let mut read = self.read_ahead(node).await;
             // The commands found earlier came from a node with another log. Start again from the applied list.
             if let Err(PullError::OtherHistory { own, .. }) = &read
-                && inner.applied.forget_ahead(*own)
+                && self.applied.forget_ahead(*own)
             {
-                read = inner.read_ahead(node).await;
+                read = self.read_ahead(node).await;
             }
             match read {
                 Ok(None) => {}
                 Ok(Some(list)) => {
                     let (commands, version) = (list.commands().size(), list.roster().version());
                     tracing::info!(node, commands, version, "no leader is heard: what was missed says who decides now");
-                    inner.applied.ahead(Arc::new(list));
+                    self.applied.ahead(Arc::new(list));
                     break;
                 }
                 Err(problem) => tracing::debug!(node, %problem, "what was missed could not be read"),
             }
         }
     }
-}
 
-impl Inner {
     /// The list after the newer commands of a peer. `None` if it has none.
     async fn read_ahead(&self, node: NodeId) -> Result<Option<ListState>, PullError> {
         let (first_leaf, own) = self.applied.furthest(|list| (list.commands().size(), list.commands().root()));

@@ -13,6 +13,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use crate::annulled::Annulled;
 use crate::log_store::Leaves;
+use crate::roster_standing::RosterChecks;
 use crate::types::{Command, Keys, LogId, NodeId, Outcome};
 
 /// How much of the log this node has applied.
@@ -55,6 +56,7 @@ struct Shared {
     ahead: RwLock<Option<Arc<ListState>>>,
     /// The roster from `roster.json`, or a recipient's from the members. It is used while it is newer than all lists here.
     kept: RwLock<Option<Arc<KeptRoster>>>,
+    roster_checks: RosterChecks,
 }
 
 /// The callers that wait for one command.
@@ -70,7 +72,31 @@ impl Applied {
         let (genesis, list, ahead) = (Arc::clone(list.genesis()), RwLock::new(list), RwLock::new(bootstrap));
         let (waiting, texts_due, needed) = (Mutex::default(), Arc::default(), RwLock::default());
         let (kept, annulled) = Default::default();
-        Self(Arc::new(Shared { genesis, list, leaves, position, waiting, texts_due, annulled, needed, ahead, kept }))
+        let roster_checks = RosterChecks::new();
+        Self(Arc::new(Shared {
+            genesis,
+            list,
+            leaves,
+            position,
+            waiting,
+            texts_due,
+            annulled,
+            needed,
+            ahead,
+            kept,
+            roster_checks,
+        }))
+    }
+
+    pub(crate) fn roster_checks(&self) -> &RosterChecks {
+        &self.0.roster_checks
+    }
+
+    /// Whether a file or another node has shown commands that are not applied here.
+    pub(crate) fn knows_newer_list(&self) -> bool {
+        let kept = self.kept().map_or(0, |kept| kept.commands());
+        let newest = self.furthest(|list| list.commands().size()).max(kept);
+        newest > self.read(|list| list.commands().size())
     }
 
     pub(crate) fn annulled(&self) -> &Annulled {

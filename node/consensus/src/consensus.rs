@@ -1,5 +1,6 @@
 //! This node's part in the replicated list.
 
+mod following;
 pub(crate) mod history;
 mod leaving;
 pub(crate) mod opening;

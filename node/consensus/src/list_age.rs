@@ -21,6 +21,10 @@ struct ContactTimes {
     current: Option<Instant>,
     /// A later such time, which counts once this many entries are applied.
     next: Option<(Instant, u64)>,
+    /// How many entries are committed, by the last message of a leader.
+    committed: u64,
+    /// Since when this node has known that so many entries are committed, without having applied them.
+    lacking: Option<(Instant, u64)>,
 }
 
 impl ContactTimes {
@@ -43,6 +47,11 @@ impl LeaderContact {
         let now = Instant::now();
         let mut times = self.times();
         times.heard = Some(now);
+        times.committed = committed;
+        times.lacking.take_if(|(_, needed)| *needed <= applied || *needed > committed);
+        if applied < committed {
+            times.lacking.get_or_insert((now, committed));
+        }
         let quorum = quorum_age_ms.and_then(|age| now.checked_sub(Duration::from_millis(age)));
         if let Some(quorum) = quorum {
             times.applied(applied);
@@ -57,6 +66,17 @@ impl LeaderContact {
     pub(crate) fn was_current(&self, at: Instant) {
         let mut times = self.times();
         times.current = times.current.max(Some(at));
+    }
+
+    /// How many entries are committed, by the last message of a leader.
+    pub(crate) fn committed(&self) -> u64 {
+        self.times().committed
+    }
+
+    /// For how long this node has lacked entries of which a leader has told it.
+    pub(crate) fn lacking_for(&self, applied: u64) -> Duration {
+        let lacking = self.times().lacking.filter(|(_, needed)| *needed > applied);
+        lacking.map_or(Duration::ZERO, |(since, _)| since.elapsed())
     }
 
     /// The time since the last message of a leader.

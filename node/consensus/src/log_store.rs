@@ -397,6 +397,16 @@ impl LogStore {
         }
     }
 
+    /// Why nothing is written any more, if a write has failed.
+    pub(crate) fn failure(&self) -> Option<String> {
+        lock(&self.0.state).failure.clone()
+    }
+
+    /// Finds out whether the file can be written and synced now. It changes nothing, and does not end a failure.
+    pub(crate) async fn try_writing(&self) -> io::Result<()> {
+        self.written(Write::Probe).await
+    }
+
     async fn send(&self, write: Write) -> io::Result<()> {
         self.0.writer.send(write).await.map_err(|_| gone())
     }

@@ -36,7 +36,7 @@ pub enum ReadError {
         problem: String,
     },
     /// This node has stopped taking part.
-    #[error("this node takes no part in consensus until it is restarted: {0}")]
+    #[error("this node takes no part in consensus at present: {0}")]
     Stopped(String),
     /// A recipient's node never takes part.
     #[error(transparent)]

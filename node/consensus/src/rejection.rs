@@ -86,7 +86,7 @@ pub(crate) enum PeerRejection {
     )]
     TimedOut(u128),
     /// This node's Raft has stopped.
-    #[error("this node takes no part in consensus until it is restarted: {0}")]
+    #[error("this node takes no part in consensus at present: {0}")]
     Stopped(String),
     /// This node's log cannot be read.
     #[error("this node cannot read its log: {0}")]

@@ -61,7 +61,7 @@ pub enum SubmitError {
         limit: usize,
     },
     /// This node has stopped taking part.
-    #[error("this node takes no part in consensus until it is restarted: {0}")]
+    #[error("this node takes no part in consensus at present: {0}")]
     Stopped(String),
     /// A recipient's node never takes part.
     #[error(transparent)]

@@ -35,7 +35,14 @@ texts! { struct Words {
     backups_not_deleted: "Backups of your ministry’s node are kept for longer than partners are told.", "Les sauvegardes du nœud de votre ministère sont conservées plus longtemps que ce qui est indiqué aux partenaires.";
     renewal_failed: "Your ministry’s node could not renew its certificate. It will try again.", "Le nœud de votre ministère n’a pas pu renouveler son certificat. Il réessaiera.";
     retention_failed: "Your ministry’s node cannot archive old entries of its access log. Nothing is lost.", "Le nœud de votre ministère ne peut pas archiver les anciennes entrées de son journal des accès. Rien n’est perdu.";
-    list_stopped: "Your ministry’s node has stopped following the agreed list. Your ministry cannot take part in decisions until it is restarted.", "Le nœud de votre ministère ne suit plus la liste commune. Votre ministère ne peut prendre part à aucune décision avant son redémarrage.";
+    list_stopped: "Your ministry’s node has stopped following the agreed list. For now your ministry cannot take part in decisions, and nothing new reaches partners.",
+        "Le nœud de votre ministère ne suit plus la liste commune. Pour l’instant, votre ministère ne peut prendre part à aucune décision, et rien de nouveau ne parvient aux partenaires.";
+    list_behind: "Your ministry’s node has lacked decisions of the states since {}. Nothing new reaches partners until it has them.",
+        "Il manque des décisions des États au nœud de votre ministère depuis le {}. Rien de nouveau ne parvient aux partenaires tant qu’il ne les a pas.";
+    partner_behind: "{}: its node lacks decisions of the states, and sends nothing new meanwhile.",
+        "{} : il manque des décisions des États à son nœud, qui n’envoie rien de nouveau en attendant.";
+    roster_unconfirmed: "The list of members has been unconfirmed at least since {}. Your ministry’s node would not know of a suspension or expulsion.",
+        "La liste des membres n’est plus confirmée au moins depuis le {}. Le nœud de votre ministère ignorerait une suspension ou une exclusion.";
     old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
     keys_replaced: "The states have agreed on different keys for your ministry’s node, and reject its signatures.", "Les États ont convenu d’autres clés pour le nœud de votre ministère, et refusent ce qu’il signe.";
     node_replaced: "Your ministry’s node has been replaced by another. What is shared here reaches nobody.", "Le nœud de votre ministère a été remplacé par un autre. Ce qui est partagé ici ne parvient à personne.";
@@ -128,6 +135,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::RenewalFailed { .. } => (words.renewal_failed, vec![]),
         Warning::RetentionFailed { .. } => (words.retention_failed, vec![]),
         Warning::ListStopped { .. } => (words.list_stopped, vec![]),
+        Warning::ListBehind { since } => (words.list_behind, vec![time(since)]),
+        Warning::PartnerBehind { partner } => (words.partner_behind, vec![name(partner)]),
+        Warning::RosterUnconfirmed { since, .. } => (words.roster_unconfirmed, vec![time(since)]),
         Warning::RosterOfGenesis { members } | Warning::RosterMayBeOld { members } => {
             (words.old_roster, vec![members.iter().map(name).collect::<Vec<_>>().join(", ")])
         }

@@ -60,6 +60,12 @@ crate::code::codes! {
         },
         ListTimeAhead = "LIST_TIME_AHEAD" { ahead_s: i64 },
         ListStopped = "LIST_STOPPED" { cause: String },
+        /// This node knows of decisions that it has not applied, and so releases nothing new.
+        ListBehind = "LIST_BEHIND" { since: Timestamp },
+        /// A partner's node says that it stays behind, or has stopped following the list.
+        PartnerBehind = "PARTNER_BEHIND" { partner: MemberId },
+        /// With `or_earlier`, `since` is the start of the node.
+        RosterUnconfirmed = "ROSTER_UNCONFIRMED" { since: Timestamp, or_earlier: bool },
         /// `days` are whole days at the present growth.
         DiskFullSoon = "DISK_FULL_SOON" { path: String, free_bytes: u64, days: u64 },
         /// Old leaves or checkpoints of the access log could not be removed from the store.

@@ -7793,6 +7793,7 @@ pub mod checkpoint_service_client {
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// For recipients: the present roster with its proof. The stream is empty if the node has no newer one that is cosigned.
+        /// Its metadata then has `comity-roster-unconfirmed` if the node cannot tell that the caller's roster is the newest.
         pub async fn get_roster(
             &mut self,
             request: impl tonic::IntoRequest<super::GetRosterRequest>,
@@ -7852,6 +7853,7 @@ pub mod checkpoint_service_server {
             + std::marker::Send
             + 'static;
         /// For recipients: the present roster with its proof. The stream is empty if the node has no newer one that is cosigned.
+        /// Its metadata then has `comity-roster-unconfirmed` if the node cannot tell that the caller's roster is the newest.
         async fn get_roster(
             &self,
             request: tonic::Request<super::GetRosterRequest>,
@@ -13776,6 +13778,9 @@ pub struct GreetResponse {
     /// Unset if the node's version does not enforce revocations.
     #[prost(message, optional, tag = "4")]
     pub revocations: ::core::option::Option<RevocationSummary>,
+    /// The node has lacked committed entries for some time, or has stopped following the list.
+    #[prost(bool, tag = "5")]
+    pub stays_behind: bool,
 }
 /// The revocation lists that a node passes on.
 #[derive(Clone, PartialEq, ::prost::Message)]

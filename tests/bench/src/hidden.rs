@@ -116,6 +116,8 @@ impl Side {
         let mut config = Config::load(&host.config(), std::iter::empty())?;
         config.exchange.answer_tick_ms = tick_ms;
         let opened = open(&config).await?;
+        // It runs without the other nodes.
+        opened.consensus.note_start_checked();
         let mut side = Self { opened, partner, tick_ms, sent: 0, hidden, _federation: federation, _folder: folder };
         side.answer().await?;
         Ok(side)

@@ -45,7 +45,10 @@ impl Setup {
         }
         let mut config = Config::load(&federation.host("FR").unwrap().config(), std::iter::empty()).unwrap();
         config.exchange.answer_tick_ms = 0;
-        Self { opened: open(&config).await.unwrap(), partner, ids, sent: 0, _folder: folder }
+        let opened = open(&config).await.unwrap();
+        // It runs without the other nodes.
+        opened.consensus.note_start_checked();
+        Self { opened, partner, ids, sent: 0, _folder: folder }
     }
 
     async fn policy(&self, text: &str) {

@@ -53,7 +53,7 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
         fs::read_to_string(setup.federation.hosts[FR].log()).unwrap().contains("consensus.db cannot be written")
     })
     .await;
-    // The node takes no part in the list until it is restarted, and its status says so.
+    // The node takes no part in the list while its syncs fail, and its status says so.
     let warned = |status: &Value| {
         let warnings = status["warnings"].as_array().unwrap();
         warnings.iter().any(|it| it["reason"] == "LIST_STOPPED" && it["message"].as_str().unwrap().contains("disk I/O"))

@@ -5,15 +5,18 @@ use std::time::Duration;
 
 use comity_app::AppError;
 use comity_consensus::DigestKind;
+use comity_consensus::RosterStanding;
 use comity_consensus::cosign::{CosignError, Heads};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
+use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
+use crate::reading::ROSTER_UNCONFIRMED;
 use crate::services::chunks::{Answers, within};
 use crate::services::peers::ensure_federation;
 use crate::services::service::service;
@@ -146,7 +149,13 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         let request = request.into_inner();
         ensure_federation(&self.node, &request.federation)?;
         let Some((roster, note, publications)) = self.node.agreed_list.roster_proof(request.known_version).await else {
-            return Ok(Response::new(within(caller.lifetime.clone(), futures::stream::empty())));
+            let mut response = Response::new(within(caller.lifetime.clone(), futures::stream::empty()));
+            let consensus = self.node.agreed_list.consensus();
+            let is_current = consensus.settled_roster_standing().await == RosterStanding::Confirmed;
+            if !is_current || consensus.roster(|roster| roster.version()) > request.known_version {
+                response.metadata_mut().insert(ROSTER_UNCONFIRMED, MetadataValue::from_static("1"));
+            }
+            return Ok(response);
         };
         let first = v1::GetRosterResponse { roster, note: note.to_bytes(), ..Default::default() };
         let publications = publications.map_err(status::of).map_ok(|exported| v1::GetRosterResponse {

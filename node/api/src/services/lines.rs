@@ -95,7 +95,8 @@ impl v1::line_service_server::LineService for Lines {
         });
         let clock = convert::time(comity_system::now());
         let certificate_ends = convert::time(self.credentials.load().valid_until(&self.trust));
-        Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations }))
+        let stays_behind = self.node.upkeep.stays_behind();
+        Ok(Response::new(v1::GreetResponse { clock, timing, certificate_ends, revocations, stays_behind }))
     }
 
     async fn fetch_revocation_lists(

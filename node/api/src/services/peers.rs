@@ -4,7 +4,7 @@ mod underway;
 
 use std::time::Duration;
 
-use comity_app::{AppError, LossNotice, Page};
+use comity_app::{AppError, LossNotice, NextPage, Page};
 use comity_core::access::{self, AccessRecord, ExchangedPage, Touched};
 use comity_core::document::DocumentVersion;
 use comity_core::{FieldProblem, MemberId};
@@ -115,6 +115,15 @@ struct Sender {
     underway: Underway,
 }
 
+/// How far a round of sending came.
+struct Sent {
+    last_number: u64,
+    /// More may be due once this node follows the roster.
+    is_holding_back: bool,
+    /// False if the round ended because too much was under way. The next receipt begins another one.
+    had_room: bool,
+}
+
 /// Why the sender wakes up.
 enum Event {
     Receipt,
@@ -175,6 +184,7 @@ impl Sender {
         let mut stopping = self.node.stopping();
         let mut beat = tokio::time::interval(HEARTBEAT);
         let mut idle = false;
+        let mut has_held_back = false;
         // The position of the last recall that the partner was told on this stream to fetch.
         let mut told = 0;
         loop {
@@ -182,9 +192,9 @@ impl Sender {
             news.borrow_and_update();
             let recalled = recalls.has_changed().unwrap_or(false);
             recalls.borrow_and_update();
-            let before = sent;
-            sent = self.send_pages(sent).await?;
-            idle &= sent == before;
+            let Sent { last_number, is_holding_back, had_room } = self.send_pages(sent).await?;
+            idle &= sent == last_number && !is_holding_back;
+            sent = last_number;
             // INVARIANT: a partner gets a notice only for its own recalls, and learns nothing of others'.
             if recalled {
                 let awaited = self.node.recalls.awaits_answer(self.partner).await.map_err(status::of)?.unwrap_or(0);
@@ -193,8 +203,12 @@ impl Sender {
                     self.notice(v1::ExchangeNotice { recalls: true, ..Default::default() }).await?;
                 }
             }
-            let quiet = self.underway.is_empty();
-            if quiet && !idle {
+            let quiet = had_room && self.underway.is_empty();
+            if is_holding_back && !std::mem::replace(&mut has_held_back, true) {
+                // Usually it ends before a heartbeat is needed.
+                beat.reset();
+            }
+            if quiet && !idle && !is_holding_back {
                 idle = true;
                 self.up_to_date(false).await?;
             }
@@ -217,6 +231,7 @@ impl Sender {
                     }
                     Err(_) => Event::End,
                 },
+                () = self.node.exchange.until_releases_allowed(), if is_holding_back => Event::News,
                 _ = beat.tick(), if quiet => Event::Beat,
                 () = tokio::time::sleep_until(overdue.unwrap_or_else(Instant::now)), if overdue.is_some() => Event::End,
                 _ = stopping.wait_for(|stopping| *stopping) => Event::End,
@@ -227,16 +242,20 @@ impl Sender {
                 Event::Beat => {
                     // Announce recalls until they are answered, because fetching them may have failed.
                     let recalls = self.node.recalls.awaits_answer(self.partner).await.map_err(status::of)?.is_some();
-                    self.up_to_date(recalls).await?;
+                    match is_holding_back {
+                        // INVARIANT: it does not say that all was sent, on which a restored partner relies.
+                        true => self.notice(v1::ExchangeNotice { recalls, ..Default::default() }).await?,
+                        false => self.up_to_date(recalls).await?,
+                    }
                 }
                 Event::End => return Ok(()),
             }
         }
     }
 
-    /// Sends pages after number `sent` until the limit in flight is reached or none is left. Returns the last number
-    /// sent. The next page is built while the previous one's access record is written.
-    async fn send_pages(&self, mut sent: u64) -> Result<u64, Status> {
+    /// Sends pages after number `sent` until the limit in flight is reached or none is left. The next page is
+    /// built while the previous one's access record is written.
+    async fn send_pages(&self, mut sent: u64) -> Result<Sent, Status> {
         let mut ready: Option<Page> = None;
         loop {
             let made = ready.as_ref().map_or(sent, |page| page.sent.last_number);
@@ -245,7 +264,7 @@ impl Sender {
             let next = async {
                 match room {
                     true => self.node.exchange.next_page_of(self.partner, made, full_bytes).await.map_err(status::of),
-                    false => Ok(None),
+                    false => Ok(NextPage { page: None, is_holding_back: false }),
                 }
             };
             let record_and_send = async {
@@ -257,9 +276,10 @@ impl Sender {
             let (left, next) = tokio::join!(record_and_send, next);
             left?;
             sent = made;
-            ready = next?;
+            let NextPage { page, is_holding_back } = next?;
+            ready = page;
             if ready.is_none() {
-                return Ok(sent);
+                return Ok(Sent { last_number: sent, is_holding_back, had_room: room });
             }
         }
     }

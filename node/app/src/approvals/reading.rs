@@ -1,6 +1,6 @@
 //! Lists and shows the approvals that a person may see.
 
-use comity_core::action::{Action, CommandAction};
+use comity_core::action::{Action, CommandAction, RecordAction};
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -12,8 +12,8 @@ use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::annulled::releases_records;
 use crate::records::approval_basis::Basis;
-use comity_core::action::RecordAction;
 
 /// A page of approvals ends when its sets have so many items.
 const PAGE_MAX_ITEMS: usize = 20_000;
@@ -57,6 +57,9 @@ impl Approvals {
                 warnings.markings = markings;
                 warnings.cautions =
                     [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
+                if releases_records(action) {
+                    warnings.cautions.extend(self.upkeep.caution_of_release().await);
+                }
             }
         }
         let set = self.set_view(&approval, &action).await?;

@@ -2,6 +2,9 @@
 //!
 //! INVARIANT: nothing is sent without a release decision. Each queued row is decided again when its page is built. The
 //! sender makes the page's access record durable before sending ([`crate::AccessLog::record_access`]).
+//!
+//! INVARIANT: a node that does not follow the roster sends only withdrawals. All other rows stay queued and undecided,
+//! because a denial would delete the partner's copy.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -40,6 +43,22 @@ pub struct Page {
     pub touched: Vec<Touched>,
 }
 
+/// What there is to send to a partner.
+#[derive(Debug)]
+pub struct NextPage {
+    pub page: Option<Page>,
+    /// The node does not follow the roster, so more may be due once it does.
+    pub is_holding_back: bool,
+}
+
+/// Which rows of the queue get their turn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Turn {
+    All,
+    /// Those of withdrawn and recalled records, which no roster can allow.
+    TakenBack,
+}
+
 impl Page {
     /// Its size on the line, roughly.
     pub fn bytes(&self) -> usize {
@@ -69,7 +88,7 @@ impl Exchange {
     /// # Errors
     /// The partner is no longer active.
     pub async fn next_page(&self, partner: MemberId, sent: u64) -> Result<Option<Page>, AppError> {
-        self.next_page_of(partner, sent, PAGE_FULL_BYTES).await
+        Ok(self.next_page_of(partner, sent, PAGE_FULL_BYTES).await?.page)
     }
 
     /// As [`Self::next_page`], for a line on which a page should end when it has `full_bytes`.
@@ -77,31 +96,19 @@ impl Exchange {
     /// # Errors
     /// The partner is no longer active.
     #[boxed]
-    pub async fn next_page_of(
-        &self,
-        partner: MemberId,
-        sent: u64,
-        full_bytes: usize,
-    ) -> Result<Option<Page>, AppError> {
+    pub async fn next_page_of(&self, partner: MemberId, sent: u64, full_bytes: usize) -> Result<NextPage, AppError> {
         // INVARIANT: a suspended or expelled partner gets nothing. TLS has already rejected all callers but members'
         // nodes.
         let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let began = tokio::time::Instant::now();
         let mut paging = state.paging.lock().await;
+        // Before the roster is read, so that it has all that this node knew to be decided.
+        let is_holding_back = !self.consensus.settled_roster_standing().await.allows_releases();
         let steady = self.policies.lock_pages(partner).await;
+        self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
-        let last = self.store.outbox().last_number(partner).await.map_err(InternalError::Store)?;
-        let mut released = match sent < last {
-            true => self.release_again(&party, sent, paging.fits).await?,
-            false => Vec::new(),
-        };
-        if released.is_empty() {
-            released = self.release_pending(&party, &state, &mut paging).await?;
-            // Numbers from a lost store are sent before the new ones.
-            if released.first().is_some_and(|first| first.row.number != sent + 1) {
-                released = self.release_again(&party, sent, paging.fits).await?;
-            }
-        }
+        let turn = if is_holding_back { Turn::TakenBack } else { Turn::All };
+        let released = self.release_after(&party, sent, &state, &mut paging, turn).await?;
         let count = released.len();
         let full = count >= paging.fits;
         let page = match released.is_empty() {
@@ -116,7 +123,37 @@ impl Exchange {
         if !full {
             self.ticks.wait(began).await;
         }
-        Ok(page)
+        Ok(NextPage { page, is_holding_back })
+    }
+
+    /// The items after number `sent`: those that have a number already, or else new ones from the queue.
+    async fn release_after(
+        &self,
+        party: &Party,
+        sent: u64,
+        state: &PartnerState,
+        paging: &mut PagingState,
+        turn: Turn,
+    ) -> Result<Vec<Released>, AppError> {
+        if sent < self.store.outbox().last_number(party.member).await.map_err(InternalError::Store)? {
+            // Numbers have no gaps, so a withdrawal waits behind those that are held back.
+            if turn == Turn::TakenBack {
+                return Ok(Vec::new());
+            }
+            let released = self.release_again(party, sent, paging.fits).await?;
+            if !released.is_empty() {
+                return Ok(released);
+            }
+        }
+        let released = self.release_pending(party, state, paging, turn).await?;
+        // Numbers from a lost store are sent before the new ones.
+        if released.first().is_some_and(|first| first.row.number != sent + 1) {
+            return match turn {
+                Turn::All => self.release_again(party, sent, paging.fits).await,
+                Turn::TakenBack => Ok(Vec::new()),
+            };
+        }
+        Ok(released)
     }
 
     /// Numbers the queued changes that [`PageFill`] chooses for the next page.
@@ -125,6 +162,7 @@ impl Exchange {
         party: &Party,
         state: &PartnerState,
         paging: &mut PagingState,
+        turn: Turn,
     ) -> Result<Vec<Released>, AppError> {
         let mut fill = PageFill::new(paging.after, paging.fits);
         let mut released = Vec::new();
@@ -135,7 +173,7 @@ impl Exchange {
                     let read = paging.queue.read(self.store.outbox(), party.member, after, limit, paging.fits);
                     let mut rows = read.await.map_err(InternalError::Store)?;
                     let last = rows.last().map(|row| row.record);
-                    rows.retain(|row| !fill.has_taken(row.record));
+                    rows.retain(|row| !fill.has_taken(row.record) && (turn == Turn::All || row.taken_back));
                     let visible = self.decide_queued(party, state, rows).await?;
                     fill.was_read(last, visible.into_iter().map(|row| (row.0.record, row)).collect());
                 }

@@ -92,6 +92,11 @@ impl Records {
     }
 }
 
+/// Whether an action gives a partner something that it does not have.
+pub(crate) fn releases_records(action: &RecordAction) -> bool {
+    matches!(action, RecordAction::Custody { .. }) || !shared_by(action).1.is_empty()
+}
+
 /// The existing records that an action shares, and with whom.
 pub(super) fn shared_by(action: &RecordAction) -> (Vec<RecordId>, Vec<MemberId>) {
     match action {

@@ -27,6 +27,8 @@ pub struct Greeting {
     pub timing: Option<Timing>,
     /// When its certificate expires; `None` if it does not report it.
     pub certificate_ends: Option<Timestamp>,
+    /// Whether it says that it does not follow the list.
+    pub stays_behind: bool,
 }
 
 /// Why a partner's node did not answer.
@@ -79,6 +81,7 @@ pub(super) struct Known {
     timing: Option<Timing>,
     /// Since its last answer it has refused this node's certificate as out of date, which by this node's clock it was not.
     refuses_certificate: bool,
+    stays_behind: bool,
     pub(super) detour: Option<Detour>,
 }
 
@@ -105,6 +108,7 @@ impl Greetings {
         partner.last = Some(Err(why));
         if why == Unanswered::Unreachable {
             partner.round_trips.clear();
+            partner.stays_behind = false;
         }
     }
 
@@ -128,6 +132,7 @@ impl Greetings {
             partner.clock = Some((clock, now.checked_sub(greeting.round_trip / 2).unwrap_or(now)));
         }
         partner.timing = greeting.timing;
+        partner.stays_behind = greeting.stays_behind;
     }
 
     pub(super) fn connection(&self, member: MemberId, now: Moment) -> PartnerConnection {
@@ -205,6 +210,7 @@ impl Greetings {
                 through: *through,
                 cause: problem.clone(),
             }));
+            warnings.extend(partner.stays_behind.then_some(Warning::PartnerBehind { partner: *member }));
         }
         let Some(own) = own else { return warnings };
         for (member, partner) in self.known().iter() {
@@ -273,7 +279,7 @@ mod tests {
             let round_trip = Duration::from_millis(*round_trip_ms);
             greetings.answered(
                 member(code),
-                Greeting { round_trip, clock: Some(clock), timing, certificate_ends: None },
+                Greeting { round_trip, clock: Some(clock), timing, certificate_ends: None, stays_behind: false },
                 now().instant,
             );
         }
@@ -323,7 +329,13 @@ mod tests {
         other.refused_certificate(member("DE"));
         assert_eq!(reasons(&other, Timing::default()), ["CLOCK_WRONG"]);
         for code in ["DE", "CA"] {
-            let greeting = Greeting { round_trip: Duration::ZERO, clock: None, timing: None, certificate_ends: None };
+            let greeting = Greeting {
+                round_trip: Duration::ZERO,
+                clock: None,
+                timing: None,
+                certificate_ends: None,
+                stays_behind: false,
+            };
             other.answered(member(code), greeting, now().instant);
         }
         assert_eq!(other.clocks_agree(now()), (true, true));

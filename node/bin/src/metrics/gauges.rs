@@ -16,7 +16,7 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that do not depend on records, approvals, people or queues.
-const WARNINGS: [&str; 19] = [
+const WARNINGS: [&str; 22] = [
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",
@@ -25,15 +25,18 @@ const WARNINGS: [&str; 19] = [
     "DISK_FULL_SOON",
     "FILE_REFUSED",
     "KEYS_REPLACED",
+    "LIST_BEHIND",
     "LIST_STOPPED",
     "LIST_TIME_AHEAD",
     "NODE_REPLACED",
+    "PARTNER_BEHIND",
     "PARTNER_RELAYED",
     "PARTNER_TOO_FAR",
     "RENEWAL_FAILED",
     "RETENTION_FAILED",
     "REVOCATIONS_NOT_ENFORCED",
     "REVOCATION_LIST_OVERDUE",
+    "ROSTER_UNCONFIRMED",
     "TIMING_DIFFERS",
     "TIMING_UNFIT",
 ];

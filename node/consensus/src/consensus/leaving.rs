@@ -77,6 +77,8 @@ impl Inner {
 
     /// Why this node has stopped taking part, if it has.
     pub(crate) fn stopped(&self) -> Option<String> {
-        self.raft.metrics().borrow_watched().running_state.clone().err().map(|fatal| fatal.to_string())
+        let fatal = self.raft.metrics().borrow_watched().running_state.clone().err();
+        // Raft hears of a failed write only with its own next one.
+        self.log.failure().or(fatal.map(|fatal| fatal.to_string()))
     }
 }

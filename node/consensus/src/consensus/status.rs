@@ -41,7 +41,7 @@ pub struct ListStatus {
     pub changing: bool,
     /// The voting members whose nodes this node cannot reach, and why.
     pub unreachable: BTreeMap<MemberId, String>,
-    /// Why this node has stopped taking part, if it has. It must be restarted.
+    /// Why this node has stopped taking part, if it has.
     pub stopped: Option<String>,
 }
 
@@ -81,7 +81,7 @@ impl Consensus {
             changing: membership.get_joint_config().len() > 1,
             deciding,
             unreachable: self.peers.problems(),
-            stopped: metrics.running_state.err().map(|fatal| fatal.to_string()),
+            stopped: part.stopped(),
         }
     }
 }

@@ -168,7 +168,7 @@ impl SimulatedDisk {
                 Write::Text { digest, text, .. } if !disk.erased.contains(digest) => {
                     disk.texts.insert(*digest, text.clone());
                 }
-                Write::Text { .. } | Write::Archive { .. } | Write::Compact(_) => {}
+                Write::Text { .. } | Write::Archive { .. } | Write::Compact(_) | Write::Probe(_) => {}
                 Write::Committed | Write::Mark { .. } | Write::Witnessed { .. } | Write::Close(_) => {}
             }
         }

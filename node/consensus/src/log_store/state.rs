@@ -24,6 +24,8 @@ pub(super) struct State {
     /// How many purges are running, and how many have finished, so that a reader notices them.
     pub(super) cutting: u32,
     pub(super) cuts: u64,
+    /// Why nothing is written any more.
+    pub(super) failure: Option<String>,
 }
 
 impl State {

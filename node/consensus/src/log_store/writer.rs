@@ -101,6 +101,8 @@ pub(super) enum Write {
     },
     /// Gives the free pages of the file back, after the transaction.
     Compact(Done),
+    /// Finds out whether the file can be written, also after a failure.
+    Probe(Done),
     Close(Done),
 }
 
@@ -139,6 +141,7 @@ impl Write {
             | Self::Witnessed { done, .. }
             | Self::Archive { done, .. }
             | Self::Compact(done)
+            | Self::Probe(done)
             | Self::Close(done) => drop(done.send(result)),
             Self::Committed | Self::Purge { done: None, .. } => {}
         }
@@ -161,6 +164,10 @@ pub(super) async fn run(mut writer: Writer, mut queue: mpsc::Receiver<Write>) {
         let mut batch = match next {
             Ok(Some(Write::Committed)) => {
                 committed_due.get_or_insert_with(|| Instant::now() + COMMITTED_DELAY);
+                continue;
+            }
+            Ok(Some(probe @ Write::Probe(_))) => {
+                probe.answer(writer.probe().await);
                 continue;
             }
             Ok(Some(write)) => vec![write],
@@ -244,7 +251,8 @@ impl Writer {
             self.checkpoint_due = Some(Instant::now());
         }
         if let Err(error) = &result {
-            tracing::error!(%error, "consensus.db cannot be written: this node takes no further part until it is restarted");
+            tracing::error!(%error, "consensus.db cannot be written: this node takes no part until it can be again");
+            lock(&self.state).failure = Some(error.to_string());
             self.failed = Some(clone(error));
             return result;
         }
@@ -253,6 +261,13 @@ impl Writer {
             self.forget_erased().await;
         }
         Ok(())
+    }
+
+    /// Locks the file, and writes and syncs one page with the content that it has.
+    async fn probe(&mut self) -> io::Result<()> {
+        // A failed transaction may still be open. If not, this is an error that means nothing.
+        let _ = sqlx::raw_sql("ROLLBACK").execute(&mut self.db).await;
+        sqlx::raw_sql("PRAGMA user_version = 0").execute(&mut self.db).await.map(drop).map_err(rows::failed)
     }
 
     /// INVARIANT: this is tried until it works, even if nothing more is written. The list does not wait for it, because any program
@@ -318,7 +333,7 @@ impl Writer {
                 Write::Mark { mark, .. } => mark::save(&mut *db, mark).await?,
                 Write::Witnessed { head, .. } => mark::save_witnessed(&mut *db, head).await?,
                 Write::Archive { archived, .. } => archive_rows::save(&mut *db, archived).await?,
-                Write::Committed | Write::Compact(_) | Write::Close(_) => {}
+                Write::Committed | Write::Compact(_) | Write::Probe(_) | Write::Close(_) => {}
             }
         }
         let reached =

@@ -147,6 +147,15 @@ crate::code::codes! {
             Vec::from_iter(.entries.iter().map(EntryId::to_string)).join(", ")
         )]
         NameStays = "NAME_STAYS" { entries: Vec<EntryId> },
+        /// With `or_earlier`, `since` is the start of the node.
+        #[error(
+            "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \
+             or expelled a receiver",
+            if *or_earlier { " or earlier" } else { "" }
+        )]
+        RosterUnconfirmed = "ROSTER_UNCONFIRMED" { since: Timestamp, or_earlier: bool },
+        #[error("this node does not have the members' newest decisions: what is shared leaves only once it has them")]
+        ReleasesWait = "RELEASES_WAIT",
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
         /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.

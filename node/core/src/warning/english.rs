@@ -8,6 +8,7 @@ use crate::member::MemberId;
 use crate::timestamp::Timestamp;
 
 const REPLACE_FILE: &str = "issue a new one and replace the file; the node reloads it";
+const LEAST_BANDWIDTH: &str = "at least 256 kbit/s";
 const SET_CLOCK: &str = "set it, and synchronize it by NTP";
 const USE_DEFAULT_TIMING: &str =
     "leave heartbeat_ms, election_min_ms and election_max_ms out of the configuration: the default works for all";
@@ -126,8 +127,20 @@ impl fmt::Display for Warning {
                  and the node tries again every hour: {cause}"
             ),
             Self::ListStopped { cause } => format!(
-                "this node does not participate in the list until it is restarted: nothing can be decided here, and its copy of the list \
-                 becomes outdated. Fix the cause, then restart it: {cause}"
+                "this node has stopped following the list: nothing can be decided here, and it releases nothing new. \
+                 It continues by itself once the cause is gone, unless it needs an upgrade or was replaced: {cause}"
+            ),
+            Self::ListBehind { since } => format!(
+                "this node has lacked decisions of the members since {since}, and releases nothing new until it has \
+                 them. If that lasts, check its line: it needs {LEAST_BANDWIDTH}"
+            ),
+            Self::PartnerBehind { partner } => format!(
+                "{partner}'s node stays behind the list, and releases nothing new meanwhile: tell its administrator"
+            ),
+            Self::RosterUnconfirmed { since, or_earlier } => format!(
+                "nobody has confirmed this node's roster since {since}{}. It goes on sharing, but would not know of a \
+                 suspension or expulsion: check its connections to the members",
+                if *or_earlier { " or earlier" } else { "" }
             ),
             Self::RosterOfGenesis { members } => old_roster(members, "no file here has a newer roster than the genesis"),
             Self::RosterMayBeOld { members } => {

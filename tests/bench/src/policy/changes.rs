@@ -159,6 +159,8 @@ impl StockedNode {
         let ids = initial_data.put(&federation).await?;
         let host = federation.host("FR").ok_or("no host")?;
         let opened = open(&Config::load(&host.config(), std::iter::empty())?).await?;
+        // It runs without the other nodes.
+        opened.consensus.note_start_checked();
         let mut field = Self { node: Arc::clone(&opened.node), opened, partner, ids, sent: 0, _folder: folder };
         let pulled = field.pull(begin).await?;
         if pulled.items != records {

@@ -128,6 +128,8 @@ impl TestNode {
         // The test checks what a partner gets, not when.
         config.exchange.answer_tick_ms = 0;
         let opened = open(&config).await.unwrap();
+        // It runs without the other nodes.
+        opened.consensus.note_start_checked();
         opened.node.exchange.apply_equivalences().await.unwrap();
         let domain = format!("{}.comity.example", host.member.as_str().to_lowercase());
         let person = |path: &str| format!("spiffe://{domain}/{path}").parse().unwrap();

@@ -68,6 +68,12 @@ texts! { struct Words {
         "Il comporte des dates de liens, des rôles, des attributions, des événements ou des langues. Les États \
         doivent d’abord adopter la version {} des règles. Les partenaires dont le nœud est plus ancien ne le \
         reçoivent pas.";
+    roster_unconfirmed: "The list of members is unconfirmed", "La liste des membres n’est pas confirmée";
+    unconfirmed_since: "Since {}. Your ministry’s node would not know if a receiver had been suspended or expelled.",
+        "Depuis le {}. Le nœud de votre ministère ignorerait la suspension ou l’exclusion d’un destinataire.";
+    or_earlier: "{} or earlier", "{} ou avant";
+    releases_wait: "It will leave only once your ministry’s node has the states’ newest decisions",
+        "L’envoi attendra que le nœud de votre ministère ait reçu les dernières décisions des États";
     behind: "Some recipients have not upgraded", "Certains destinataires n’ont pas effectué la mise à niveau";
     until_upgrade: "{}. Until they do, they learn of no suspension or expulsion, and go on sharing with such \
         states.",
@@ -168,6 +174,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::OutdatedTranslation { .. }) => words.outdated,
         Some(Attention::NeedsRules { .. }) => words.needs_rules,
         Some(Attention::RecipientsBehind { .. }) => words.behind,
+        Some(Attention::RosterUnconfirmed { .. }) => words.roster_unconfirmed,
+        Some(Attention::ReleasesWait) => words.releases_wait,
         Some(Attention::ReadersMustUpgrade { .. }) => words.readers,
         Some(Attention::ErasesText { .. }) => words.erases,
         Some(Attention::NameStays { .. }) => words.name_stays,
@@ -224,6 +232,12 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(Attention::RecipientsBehind { parties }) => {
             fill(Words::of(language).until_upgrade, &[&named(parties)]).into()
         }
+        Some(Attention::RosterUnconfirmed { since, or_earlier }) => {
+            let words = Words::of(language);
+            let time = language.time(Some(since.to_jiff()));
+            let since = if *or_earlier { fill(words.or_earlier, &[&time]) } else { time };
+            fill(words.unconfirmed_since, &[&since]).into()
+        }
         Some(Attention::ReadersMustUpgrade { program }) => format!("comity {program}").into(),
         Some(Attention::ErasesText { number, ballot, lost, .. }) => {
             let text = fill(Words::of(language).erased_text, &[&number.to_string(), &parts(lost)]);
@@ -265,6 +279,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             | Attention::NoMeasureLeft
             | Attention::NamesAnnulled { .. }
             | Attention::NoOwnReasons
+            | Attention::ReleasesWait
             | Attention::VoteAdopts
             | Attention::VoteRejects
             | Attention::ChangedAndSubmitted
