@@ -134,7 +134,7 @@ impl PeerService for Told {
         let told = self.clone();
         tokio::spawn(async move {
             let first = asked.next().await;
-            if let Some(Ok(v1::ExchangeRequest { message: Some(Asked::Open(open)) })) = first {
+            if let Some(Ok(v1::ExchangeRequest { message: Some(Asked::Open(open)), .. })) = first {
                 let _ = told.heard.send(Heard::Opened(open.cursor));
             }
             let saying = async {

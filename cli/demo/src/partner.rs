@@ -25,7 +25,7 @@ pub(crate) async fn pull(genesis: &Genesis, asker: &Host, asked: &Host) -> Resul
         document_version: None,
         paced: false,
     };
-    let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
+    let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)), ..Default::default() };
     // Keep the stream of requests open. Otherwise the node would end the exchange.
     let said = futures::stream::iter([open]).chain(futures::stream::pending());
     let mut answers = PeerServiceClient::new(channel).exchange(said).await?.into_inner();

@@ -153,6 +153,7 @@ mod tests {
             sees_nothing: false,
             is_held_back: false,
             is_annulled: false,
+            is_refused: false,
         };
         assert_eq!(note(&[Share { until: Some(Default::default()), ..share("DE") }]), None);
         let (grant, intended_use) = ("FR-G-8K3M9QXT2V4N6R7W".parse().ok(), "proceedings".parse().ok());

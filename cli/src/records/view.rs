@@ -69,6 +69,7 @@ fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
         true if record.is_withdrawn_or_recalled() => ": no longer sees anything: it was withdrawn or recalled",
         true if has_expired => ": no longer sees anything: the share has expired",
         true if share.is_annulled => ": sees nothing: it was shared before its entry was annulled",
+        true if share.is_refused => ": refused: its node rates the marking above its ceiling. Sharing again resends it",
         true if share.is_held_back => ": sees nothing until its node is upgraded",
         true => ": sees nothing: no policy allows it",
     };

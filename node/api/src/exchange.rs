@@ -164,7 +164,11 @@ impl Stream {
             document_version: Some(DocumentVersion::CURRENT.get()),
             paced: true,
         });
-        asks.send(v1::ExchangeRequest { message: Some(open) }).await.map_err(|_| ExchangeProblem::Closed)?;
+        // The receipts that named them may have been lost.
+        let refused_numbers = self.node.exchange.refused_from(self.partner).await.map_err(not_processed)?;
+        asks.send(v1::ExchangeRequest { message: Some(open), refused_numbers })
+            .await
+            .map_err(|_| ExchangeProblem::Closed)?;
         let answers = tokio::time::timeout(CALL_TIMEOUT, client.exchange(ReceiverStream::new(outgoing))).await;
         let answers =
             answers.map_err(|_| ExchangeProblem::NoAnswer)?.map_err(|status| self.refused(&status))?.into_inner();
@@ -213,6 +217,8 @@ impl Stream {
                         self.node.exchange.note_lost(self.partner, notice.lost, restored);
                         // Every version sends this notice only when it has the receipts of all pages.
                         self.node.exchange.confirm_copies(self.partner).await;
+                        let refusals = self.node.exchange.warning_of_refusals().await.map_err(not_processed)?;
+                        self.node.upkeep.note_setting("refused records", refusals);
                     }
                     if notice.held_up_to > 0 && !has_reported_held {
                         has_reported_held = true;
@@ -242,13 +248,13 @@ impl Stream {
                 if bytes >= HELD_FULL_BYTES {
                     bytes = 0;
                     let part = v1::HeldCopies { copies: std::mem::take(&mut copies), complete: false };
-                    asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)) })
+                    asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)), ..Default::default() })
                         .await
                         .map_err(|_| ExchangeProblem::Closed)?;
                 }
             }
             let part = v1::HeldCopies { copies, complete: after.is_none() };
-            asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)) })
+            asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)), ..Default::default() })
                 .await
                 .map_err(|_| ExchangeProblem::Closed)?;
         }
@@ -262,9 +268,10 @@ impl Stream {
         asks: mpsc::Sender<v1::ExchangeRequest>,
     ) -> Result<(), ExchangeProblem> {
         while let Some(page) = pages.recv().await {
+            let refused_numbers = page.refused_numbers();
             let receipt = self.node.exchange.store_page(page).await.map_err(not_processed)?;
             self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
-            let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) };
+            let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)), refused_numbers };
             asks.send(receipt).await.map_err(|_| ExchangeProblem::Closed)?;
         }
         // `read` returns the result of the stream.

@@ -153,7 +153,7 @@ impl TestNode {
         let (from, copies) = (record.originator(), self.store.copies());
         let item = PageItem { number: copies.progress(from).await.unwrap().last_number + 1, record, change };
         let sealed = SealedItem::new(&item, Hex32([2; 32]));
-        let items = vec![ReceivedItem { sealed, item, leaf_index: 0, path: Vec::new() }];
+        let items = vec![ReceivedItem { sealed, item, leaf_index: 0, path: Vec::new(), is_refused: false }];
         let page = ReceivedPage { from, envelope: Vec::new(), items, cursor: Vec::new(), at: comity_system::now() };
         copies.apply_page(page).await.unwrap();
     }

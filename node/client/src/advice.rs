@@ -59,6 +59,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         | Warning::TimingUnfit { .. }
         | Warning::ListTimeAhead { .. }
         | Warning::ListStopped { .. }
+        | Warning::RecordsRefused { .. }
         | Warning::PartnerBehind { .. }
         | Warning::DiskFullSoon { .. }
         | Warning::RetentionFailed { .. }

@@ -43,6 +43,8 @@ texts! { struct Words {
         "{} : il manque des décisions des États à son nœud, qui n’envoie rien de nouveau en attendant.";
     roster_unconfirmed: "The list of members has been unconfirmed at least since {}. Your ministry’s node would not know of a suspension or expulsion.",
         "La liste des membres n’est plus confirmée au moins depuis le {}. Le nœud de votre ministère ignorerait une suspension ou une exclusion.";
+    records_refused: "Your ministry’s node refuses records of these partners, because their national marking is above its accreditation: {}.",
+        "Le nœud de votre ministère refuse des documents de ces partenaires, car leur marquage national dépasse son homologation : {}.";
     old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
     keys_replaced: "The states have agreed on different keys for your ministry’s node, and reject its signatures.", "Les États ont convenu d’autres clés pour le nœud de votre ministère, et refusent ce qu’il signe.";
     node_replaced: "Your ministry’s node has been replaced by another. What is shared here reaches nobody.", "Le nœud de votre ministère a été remplacé par un autre. Ce qui est partagé ici ne parvient à personne.";
@@ -138,6 +140,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::ListBehind { since } => (words.list_behind, vec![time(since)]),
         Warning::PartnerBehind { partner } => (words.partner_behind, vec![name(partner)]),
         Warning::RosterUnconfirmed { since, .. } => (words.roster_unconfirmed, vec![time(since)]),
+        Warning::RecordsRefused { partners } => {
+            (words.records_refused, vec![partners.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
         Warning::RosterOfGenesis { members } | Warning::RosterMayBeOld { members } => {
             (words.old_roster, vec![members.iter().map(name).collect::<Vec<_>>().join(", ")])
         }

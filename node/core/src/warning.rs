@@ -89,6 +89,8 @@ crate::code::codes! {
         DeletedDataRemains = "DELETED_DATA_REMAINS",
         ChangesNotFetched = "CHANGES_NOT_FETCHED" { partner: MemberId, this_node_is_recipient: bool },
         ChangesNotConfirmed = "CHANGES_NOT_CONFIRMED" { partner: MemberId, since: Timestamp, partner_is_recipient: bool },
+        /// These partners release records that this node's equivalences rate above its ceiling.
+        RecordsRefused = "RECORDS_REFUSED" { partners: Vec<MemberId> },
         /// A partner holds records of this member that this node has lost.
         RecordsLost = "RECORDS_LOST" { partner: MemberId, count: u64 },
         SharesWithheld = "SHARES_WITHHELD" { partner: MemberId, count: u64 },

@@ -1,6 +1,7 @@
 //! Copies of partners' records: for each record, the last version that its originator released to this member, with the proof of that.
 
 pub(crate) mod apply;
+mod refused;
 pub(crate) mod unconfirmed;
 
 use std::collections::BTreeMap;

@@ -27,7 +27,7 @@ fn page(items: Vec<PageItem>, name: &str) -> ReceivedPage {
     let items = items.into_iter().zip(sealed).zip(0..);
     let items = items.map(|((item, sealed), leaf_index)| {
         let path = log.prove_inclusion(log.size(), leaf_index).unwrap();
-        ReceivedItem { sealed, item, leaf_index, path }
+        ReceivedItem { sealed, item, leaf_index, path, is_refused: false }
     });
     ReceivedPage {
         from: member("DE"),

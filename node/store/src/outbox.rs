@@ -10,6 +10,7 @@ mod held;
 mod markings;
 mod partner_versions;
 pub(crate) mod queue;
+pub(crate) mod refused;
 pub(crate) mod release;
 mod resume;
 mod types;

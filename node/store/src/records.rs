@@ -20,7 +20,7 @@ use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::markings::{self, MarkedVersion};
-use crate::outbox::{queue, withheld};
+use crate::outbox::{queue, refused, withheld};
 use crate::page::Page;
 use crate::seal::Sealer;
 use crate::sql::{query, select_in};
@@ -471,6 +471,7 @@ pub(crate) async fn share(connection: &mut Connection, sealer: &Sealer, new: New
         let key = rows::key_of(connection, sealer, *id).await?.ok_or(RecordError::NotFound { id: *id })?;
         for party in &new.parties {
             rows::put_share(connection, &key, *id, *party, &new.terms, new.at).await?;
+            refused::offer_again(connection, *party, *id).await?;
             queue::enqueue(connection, *party, *id).await?;
         }
         if found.is_in_doubt {

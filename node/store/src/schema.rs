@@ -12,7 +12,7 @@ use crate::open_error::OpenError;
 use crate::sql::{Raw, query};
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 18;
+pub const SCHEMA_VERSION: i64 = 19;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
@@ -40,6 +40,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(16, "official lists", include_str!("../migrations/0016_official_lists.sql")),
         step(17, "arrival of copies", include_str!("../migrations/0017_arrival_of_copies.sql")),
         step(18, "used keys", include_str!("../migrations/0018_used_keys.sql")),
+        step(19, "refused items", include_str!("../migrations/0019_refused_items.sql")),
     ]
 }
 

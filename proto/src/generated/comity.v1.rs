@@ -1129,6 +1129,9 @@ pub struct Share {
     /// The party sees nothing, because the share is older than the annulment of the record's entry.
     #[prost(bool, tag = "7")]
     pub annulled: bool,
+    /// The party sees nothing, because its node has refused the record as above its ceiling. Sharing it again resends it.
+    #[prost(bool, tag = "8")]
+    pub refused: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ViewDocument {
@@ -17240,6 +17243,10 @@ pub mod node_service_server {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExchangeRequest {
+    /// The numbers of items that the caller has refused to store, because its own equivalences rate them above its ceiling. Beside a
+    /// receipt: those of its page. Beside the opening: the newest that no later item has replaced. At most 10,000.
+    #[prost(uint64, repeated, tag = "4")]
+    pub refused_numbers: ::prost::alloc::vec::Vec<u64>,
     #[prost(oneof = "exchange_request::Message", tags = "1, 2, 3")]
     pub message: ::core::option::Option<exchange_request::Message>,
 }

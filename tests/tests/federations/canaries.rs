@@ -209,7 +209,8 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
             document_version: None,
             paced: false,
         };
-        let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
+        let open =
+            v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)), ..Default::default() };
         let statuses: [Option<Status>; 3] = [
             peer.exchange(tokio_stream::once(open)).await.err(),
             peer.answer_recall(v1::AnswerRecallRequest { federation, answer: b"{}".to_vec() }).await.err(),

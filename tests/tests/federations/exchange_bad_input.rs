@@ -105,7 +105,7 @@ impl Partner {
             document_version: None,
             paced: false,
         };
-        v1::ExchangeRequest { message: Some(Ask::Open(open)) }
+        v1::ExchangeRequest { message: Some(Ask::Open(open)), ..Default::default() }
     }
 
     async fn open_with(&self, first: v1::ExchangeRequest) -> Result<Stream, Status> {
@@ -146,7 +146,7 @@ impl Partner {
 
 impl Stream {
     pub(crate) async fn say(&self, message: Ask) {
-        self.asks.send(v1::ExchangeRequest { message: Some(message) }).await.unwrap();
+        self.asks.send(v1::ExchangeRequest { message: Some(message), ..Default::default() }).await.unwrap();
     }
 
     pub(crate) async fn next(&mut self) -> Result<Next, Status> {
@@ -244,7 +244,7 @@ async fn version_zero_is_refused_and_an_unknown_version_gets_no_more_than_the_ne
         let (federation, cursor) = (de.federation.0.to_vec(), cursor.to_vec());
         let open =
             v1::ExchangeOpen { federation, cursor, last_number: None, document_version: Some(version), paced: false };
-        v1::ExchangeRequest { message: Some(Ask::Open(open)) }
+        v1::ExchangeRequest { message: Some(Ask::Open(open)), ..Default::default() }
     };
     let proposal: RecordId = setup.draft("FR", &["DE"]).await.parse().unwrap();
     let request = serde_json::json!({
@@ -286,10 +286,11 @@ async fn invalid_requests_are_refused_and_lose_no_data() {
 
     // The first message must be `Open`, for this federation.
     for first in [Ask::Receipt(b"{}".to_vec()), Ask::Receipt(Vec::new())] {
-        let refused = de.open_with(v1::ExchangeRequest { message: Some(first) }).await.err().unwrap();
+        let refused =
+            de.open_with(v1::ExchangeRequest { message: Some(first), ..Default::default() }).await.err().unwrap();
         assert_eq!((refused.code(), violated(&refused).as_str()), (Code::InvalidArgument, "open"));
     }
-    let nothing = de.open_with(v1::ExchangeRequest { message: None }).await.err().unwrap();
+    let nothing = de.open_with(v1::ExchangeRequest { message: None, ..Default::default() }).await.err().unwrap();
     assert_eq!((nothing.code(), violated(&nothing).as_str()), (Code::InvalidArgument, "open"));
     for federation in [vec![], vec![9; 32], de.federation.0[..31].to_vec()] {
         let open = v1::ExchangeOpen {
@@ -299,7 +300,11 @@ async fn invalid_requests_are_refused_and_lose_no_data() {
             document_version: None,
             paced: false,
         };
-        let refused = de.open_with(v1::ExchangeRequest { message: Some(Ask::Open(open)) }).await.err().unwrap();
+        let refused = de
+            .open_with(v1::ExchangeRequest { message: Some(Ask::Open(open)), ..Default::default() })
+            .await
+            .err()
+            .unwrap();
         assert_eq!(reason(&refused), "OTHER_FEDERATION");
     }
 
@@ -449,7 +454,7 @@ async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() 
             Next::Page(page) => {
                 let receipt = sign_receipt(&de.receipt(&page), &de.key).to_bytes();
                 // If the machine is so busy that the receipt is too late, the next stream continues from here.
-                let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) };
+                let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)), ..Default::default() };
                 let _ = stream.asks.send(receipt).await;
                 for item in items(&page) {
                     assert_eq!(given.insert(item.number, item.record), None, "{} came twice", item.number);

@@ -58,7 +58,8 @@ async fn stolen_certificates_are_refused_by_every_node() {
     let at_ca = PeerServiceClient::new(dial_lazily(&setup.federation, &ca.peer, ca.member, &stolen).unwrap());
     wait_until("Canada's refusal", async || {
         let open = v1::ExchangeOpen { federation: federation.clone(), ..Default::default() };
-        let asked = futures::stream::iter([v1::ExchangeRequest { message: Some(Message::Open(open)) }]);
+        let asked =
+            futures::stream::iter([v1::ExchangeRequest { message: Some(Message::Open(open)), ..Default::default() }]);
         let refusal = at_ca.clone().exchange(asked).await.expect_err("the thief was served");
         let refusal = format!("{refusal:?}");
         if refusal.to_lowercase().contains("revoked") { Ok(()) } else { Err(refusal) }

@@ -131,6 +131,7 @@ fn share(party: MemberId, terms: &StoredShare, no_access: Option<&NoAccess>) -> 
         sees_nothing: no_access.is_some(),
         held_back: no_access == Some(&NoAccess::HeldBack),
         annulled: no_access == Some(&NoAccess::Annulled),
+        refused: no_access == Some(&NoAccess::Refused),
     }
 }
 

@@ -56,7 +56,8 @@ impl v1::peer_service_server::PeerService for Peers {
     ) -> Result<Response<Self::ExchangeStream>, Status> {
         let (caller, _) = context(&request)?;
         let mut asked = request.into_inner();
-        let Some(Asked::Open(open)) = asked.message().await?.and_then(|first| first.message) else {
+        let first = asked.message().await?.unwrap_or_default();
+        let Some(Asked::Open(open)) = first.message else {
             return Err(status::field(
                 "open",
                 FieldProblem::Required.explained("is missing: the first message opens the exchange"),
@@ -74,6 +75,7 @@ impl v1::peer_service_server::PeerService for Peers {
         let permit = self.node.exchange.exchange_permit(partner).map_err(status::of)?;
         self.node.exchange.note_document_version(partner, version).await.map_err(status::of)?;
         let sent = self.node.exchange.resume(partner, &open.cursor, open.last_number).await.map_err(status::of)?;
+        self.node.exchange.note_refused(partner, first.refused_numbers).await.map_err(status::of)?;
         let (answers, outgoing) = mpsc::channel(1);
         let lifetime = caller.lifetime.clone();
         let underway = Underway::new(open.paced, self.node.exchange.receipt_timeout());
@@ -170,6 +172,7 @@ impl Sender {
             };
             let sent = self.underway.pages();
             let last = self.node.exchange.acknowledge(self.partner, &receipt, sent).await.map_err(status::of)?;
+            self.node.exchange.note_refused(self.partner, message.refused_numbers).await.map_err(status::of)?;
             self.underway.arrived(last);
         }
         Ok(())

@@ -5,11 +5,26 @@ use comity_core::view::verify_receipt;
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::outbox::{OutboxError, Receipt};
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
+use crate::exchange::receive::REFUSED_MAX;
 use crate::exchange::release::SentPage;
 use crate::exchange::{Exchange, outbox_error};
 
 impl Exchange {
+    /// Notes which items a partner has refused to store. It is not signed, and so only changes what people are shown.
+    ///
+    /// # Errors
+    /// They are too many, or the store failed.
+    pub async fn note_refused(&self, partner: MemberId, numbers: Vec<u64>) -> Result<(), AppError> {
+        if numbers.is_empty() {
+            return Ok(());
+        }
+        if numbers.len() > REFUSED_MAX {
+            return Err(Violations::one("refused_numbers", FieldProblem::TooMany { max: REFUSED_MAX }).into());
+        }
+        Ok(self.store.outbox().note_refused(partner, numbers).await.map_err(InternalError::Store)?)
+    }
+
     /// Keeps a partner's receipt for one of the pages that are on their way to it. Returns the number up to which the partner has
     /// everything.
     ///

@@ -5,6 +5,7 @@ use comity_core::dsse::Envelope;
 use comity_core::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,
 };
+use comity_core::warning::Warning;
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 
@@ -14,6 +15,11 @@ use crate::exchange::Exchange;
 
 /// The most copies in one report to their originator.
 const HELD_MAX: usize = view::PAGE_MAX_ITEMS;
+
+/// The most refused numbers that are reported in one message.
+pub(super) const REFUSED_MAX: usize = 10_000;
+/// The reason in the access log for an item that was not stored.
+const ABOVE_CEILING: &str = "refused-above-ceiling";
 
 /// A position among a partner's copies: the first number of a page, and the number of an item in it.
 pub type HeldPosition = (u64, u64);
@@ -26,7 +32,34 @@ pub struct VerifiedPage {
     statement: PageStatement,
 }
 
+impl VerifiedPage {
+    /// The numbers of the items that this node will not store.
+    pub fn refused_numbers(&self) -> Vec<u64> {
+        self.page.items.iter().filter(|it| it.is_refused).map(|it| it.item.number).collect()
+    }
+}
+
 impl Exchange {
+    /// The numbers of a partner's items that this node has refused, and that no later item has replaced.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn refused_from(&self, partner: MemberId) -> Result<Vec<u64>, AppError> {
+        Ok(self.store.copies().refused_numbers(partner, REFUSED_MAX).await.map_err(InternalError::Store)?)
+    }
+
+    /// The warning while active partners offer records that this node refuses.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn warning_of_refusals(&self) -> Result<Option<Warning>, AppError> {
+        let mut partners = self.store.copies().refused_origins().await.map_err(InternalError::Store)?;
+        partners.retain(|partner| self.members.exchanges_with(*partner));
+        Ok((!partners.is_empty()).then_some(Warning::RecordsRefused { partners }))
+    }
+
     /// Where the next stream from a partner begins.
     ///
     /// # Errors
@@ -81,7 +114,8 @@ impl Exchange {
         Ok((proven.collect(), next))
     }
 
-    /// Checks a partner's page as a whole.
+    /// Checks a partner's page as a whole. An item that only this node's equivalences rate above its ceiling is marked as
+    /// refused: the partner cannot know that, and would send the same page for ever.
     ///
     /// # Errors
     /// Any part is invalid. The whole page is then rejected.
@@ -103,20 +137,23 @@ impl Exchange {
         let now = comity_system::now();
         for ((sealed, (item, discover)), leaf) in items.into_iter().zip(read).zip(0..) {
             if let Some(discover) = &discover {
-                self.ensure_may_hold(discover, ceiling, now).map_err(refuse)?;
+                self.ensure_rightly_released(discover, ceiling).map_err(refuse)?;
             }
+            // INVARIANT: no record above this node's accreditation is stored, judged by its national marking, too.
+            let tier_here = |it: &DiscoverView| self.policies.equivalences.tier(it.originator, &it.marking, now);
+            let is_refused = discover.as_ref().is_some_and(|discover| tier_here(discover) > ceiling);
             let view = match &item.change {
-                Change::Upsert(documents) => documents.iter().rev().find_map(|d| d.view.level()),
-                Change::Retract => None,
+                Change::Upsert(documents) if !is_refused => documents.iter().rev().find_map(|d| d.view.level()),
+                Change::Upsert(_) | Change::Retract => None,
             };
             touched.push(Touched {
                 resource: item.record.to_string(),
                 version: discover.map(|discover| discover.version),
                 view: Some(view.unwrap_or("retract").to_owned()),
-                because: Vec::new(),
+                because: Vec::from_iter(is_refused.then(|| ABOVE_CEILING.to_owned())),
             });
             let path = tree.prove_inclusion(statement.count, leaf).unwrap_or_default();
-            received.push(ReceivedItem { sealed, item, leaf_index: leaf, path });
+            received.push(ReceivedItem { sealed, item, leaf_index: leaf, path, is_refused });
         }
         let page = ReceivedPage { from, envelope: page, items: received, cursor: next_cursor, at: now };
         Ok(VerifiedPage { page, touched, statement })
@@ -154,16 +191,10 @@ impl Exchange {
         Ok(sign_receipt(&receipt, &self.members.keys().node).to_bytes())
     }
 
-    /// Refuses what this node must not hold, whoever sends it.
-    fn ensure_may_hold(
-        &self,
-        discover: &DiscoverView,
-        ceiling: comity_core::Tier,
-        now: comity_core::Timestamp,
-    ) -> Result<(), String> {
-        // INVARIANT: no record above this node's accreditation is stored, judged by its tier and by its national
-        // marking.
-        if self.policies.equivalences.tier(discover.originator, &discover.marking, now) > ceiling {
+    /// Refuses what the originator should not have released, by this node's roster. One of the two rosters is then behind,
+    /// so a later attempt succeeds, or brings a retraction instead.
+    fn ensure_rightly_released(&self, discover: &DiscoverView, ceiling: comity_core::Tier) -> Result<(), String> {
+        if discover.marking.tier > ceiling {
             return Err(format!("{} is above this node's accreditation", discover.record));
         }
         // A party joins the roster before anything is releasable to it, so a node that is behind succeeds on a later

@@ -27,6 +27,8 @@ pub enum NoAccess {
     HeldBack,
     /// It was shared before its entry was annulled, and the party does not have it.
     Annulled,
+    /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
+    Refused,
 }
 
 impl Policies {
@@ -72,7 +74,7 @@ impl Policies {
                         explained += 1;
                         policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing
                     }
-                    Ok(_) | Err(NoAccess::Denied | NoAccess::Annulled) => Vec::new(),
+                    Ok(_) | Err(NoAccess::Denied | NoAccess::Annulled | NoAccess::Refused) => Vec::new(),
                 };
                 reached.push(Reached::new(party.member, header.id, sees.ok(), &missing));
             }
@@ -96,6 +98,7 @@ impl Policies {
             let Some(party) = self.members.party(member) else { continue };
             let candidates = self.candidates(&party, &records).await?;
             let ceilings = self.ceilings(member, &candidates).await?;
+            let refused = self.store.outbox().refused(member, &records).await.map_err(InternalError::Store)?;
             for ((header, sees), candidate) in
                 self.seen_by(&party, &candidates, &Share { until, granted }, now).into_iter().zip(&candidates)
             {
@@ -105,6 +108,7 @@ impl Policies {
                             if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Denied };
                         blind.insert((header.id, member), why)
                     }
+                    Ok(_) if refused.contains(&header.id) => blind.insert((header.id, member), NoAccess::Refused),
                     Ok(_) => blind.remove(&(header.id, member)),
                     Err(why) => blind.insert((header.id, member), why),
                 };

@@ -15,8 +15,8 @@ use crate::health;
 /// Free space is rounded down to a multiple of this, so that it does not show single writes.
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
-/// The warnings that do not depend on records, approvals, people or queues.
-const WARNINGS: [&str; 22] = [
+/// The warnings that say nothing of any one record, approval, person or queue.
+const WARNINGS: [&str; 23] = [
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",
@@ -32,6 +32,7 @@ const WARNINGS: [&str; 22] = [
     "PARTNER_BEHIND",
     "PARTNER_RELAYED",
     "PARTNER_TOO_FAR",
+    "RECORDS_REFUSED",
     "RENEWAL_FAILED",
     "RETENTION_FAILED",
     "REVOCATIONS_NOT_ENFORCED",

@@ -216,6 +216,9 @@ pub struct Share {
     /// The party sees nothing, because the share is older than the annulment of the record's entry.
     #[serde(skip)]
     pub is_annulled: bool,
+    /// The party sees nothing, because its node has refused the record as above its ceiling.
+    #[serde(rename = "refused", skip_serializing_if = "std::ops::Not::not")]
+    pub is_refused: bool,
 }
 
 impl Share {
@@ -230,6 +233,7 @@ impl Share {
             sees_nothing: share.sees_nothing,
             is_held_back: share.held_back,
             is_annulled: share.annulled,
+            is_refused: share.refused,
         })
     }
 }

@@ -183,6 +183,12 @@ impl fmt::Display for Warning {
                 "changes wait for {partner}, which has confirmed nothing since {since}: it may still read what was withdrawn from it. {}",
                 if *partner_is_recipient { INVITE_RECIPIENT } else { "Check the connection to it" }
             ),
+            Self::RecordsRefused { partners } => format!(
+                "this node refuses records of {}, because its table of equivalences rates their national marking above \
+                 its ceiling. If the table is wrong, correct it and ask them to share again; otherwise ask them to \
+                 withdraw",
+                codes(partners)
+            ),
             Self::RecordsLost { partner, count } => format!(
                 "{partner} holds {} that this node's store has lost: an operator can list and recall them",
                 counted(*count, "record of this member")

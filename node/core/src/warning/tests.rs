@@ -20,6 +20,7 @@ fn examples() -> Vec<Warning> {
         Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
         Warning::PinsUnconfirmed { at, is_off: true },
         Warning::StoreDamaged,
+        Warning::RecordsRefused { partners: vec![partner] },
         Warning::ListBehind { since: at },
         Warning::PartnerBehind { partner },
         Warning::RosterUnconfirmed { since: at, or_earlier: true },

@@ -39,6 +39,8 @@ pub struct ReceivedItem {
     pub leaf_index: u64,
     /// The inclusion proof of that leaf.
     pub path: Vec<Hex32>,
+    /// This node may not hold it. It uses its number, and ends an older copy as a retraction does.
+    pub is_refused: bool,
 }
 
 /// What was stored of a page.
@@ -81,7 +83,10 @@ pub(super) async fn apply(
     let mut last_number = progress(connection, from).await?.last_number;
     let mut fresh = Vec::with_capacity(items.len());
     let (mut repeated, mut repeated_to) = (0, 0);
-    for received in items {
+    for mut received in items {
+        if received.is_refused {
+            received.item.change = Change::Retract;
+        }
         let (number, record) = (received.item.number, received.item.record);
         if record.originator() != from {
             return Err(CopyError::ForeignRecord { from, number, record });
@@ -120,6 +125,7 @@ pub(super) async fn apply(
     // If a page has several items about a record, the last one counts.
     let latest: BTreeMap<RecordId, ReceivedItem> = fresh.into_iter().map(|r| (r.item.record, r)).collect();
     let keys: Vec<String> = latest.keys().map(ToString::to_string).collect();
+    note_refusals(connection, &keys, &latest).await?;
     // Pages that may have no copy left, such as this one if it has only retractions.
     let mut maybe_unused = BTreeSet::from([first]);
     let standing =
@@ -201,6 +207,20 @@ pub(super) async fn apply(
         .await?;
     }
     Ok(AppliedPage { applied, repeated, last_number })
+}
+
+/// Replaces what was refused of these records with what their latest items say.
+async fn note_refusals(
+    connection: &mut Connection,
+    keys: &[String],
+    latest: &BTreeMap<RecordId, ReceivedItem>,
+) -> Result<(), StoreError> {
+    select_in(connection, "DELETE FROM copy_refusal WHERE record IN ", None, keys, "").await?;
+    let refused = latest.iter().filter(|(_, received)| received.is_refused);
+    let rows = refused.map(|(record, received)| -> [Value; 3] {
+        [record.to_string().into(), record.originator().as_str().into(), sql_int(received.item.number).into()]
+    });
+    insert_rows(connection, "INSERT INTO copy_refusal (record, origin, number)", "", rows.collect()).await
 }
 
 /// The version and the marking in an item. `None` for a retraction.

@@ -180,7 +180,7 @@ impl Peer {
 
     async fn begin(&self, first: Ask) -> Result<Exchange, Status> {
         let (asks, outgoing) = mpsc::channel(8);
-        asks.send(v1::ExchangeRequest { message: Some(first) }).await.unwrap();
+        asks.send(v1::ExchangeRequest { message: Some(first), ..Default::default() }).await.unwrap();
         // Taken before the node starts its timer for this stream. Otherwise the first heartbeats would seem too early.
         let opened = Instant::now();
         let answers = self.client.clone().exchange(ReceiverStream::new(outgoing)).await?.into_inner();
@@ -297,7 +297,10 @@ impl Exchange {
             received_at: Timestamp::from_micros(0).unwrap(),
         };
         let receipt = sign_receipt(&receipt, &self.key).to_bytes();
-        self.asks.send(v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) }).await.unwrap();
+        self.asks
+            .send(v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)), ..Default::default() })
+            .await
+            .unwrap();
     }
 
     /// The replies up to and including the first wanted one.

@@ -589,7 +589,8 @@ impl Caller<'_> {
                     document_version: None,
                     paced: false,
                 };
-                v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) }.encode_to_vec()
+                v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)), ..Default::default() }
+                    .encode_to_vec()
             }
             "PeerService/FetchRecalls" => v1::FetchRecallsRequest { federation, after: 0 }.encode_to_vec(),
             "PeerService/AnswerRecall" => {

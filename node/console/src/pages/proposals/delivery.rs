@@ -19,6 +19,8 @@ texts! { struct Words {
     with: "with {}", "avec {}";
     blocked: "Blocked", "Bloqué";
     held_back: "Held back", "Différé";
+    refused: "Its node has refused it, because it rates the marking above its accreditation.",
+        "Son nœud l’a refusé, car il juge le marquage supérieur à son homologation.";
     unseen: "{} cannot see it, although it was approved. {}", "Bien qu’il ait été approuvé, ce message n’est pas accessible pour {}. {}";
     withdraw: "Withdraw this message", "Retirer ce message";
 } }
@@ -56,7 +58,10 @@ async fn blocked(visit: &Visit, message: &Record) -> Vec<Cell> {
     }
     let cell = |share: &Share| {
         let obstacle = reached.iter().find(|it| it.party == share.party).and_then(|it| it.obstacle.as_ref());
-        let why = obstacle.map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();
+        let why = match share.is_refused {
+            true => words.refused.to_owned(),
+            false => obstacle.map(|obstacle| language.obstacle(obstacle)).unwrap_or_default(),
+        };
         let note = capitalised(fill(words.unseen, &[&language.the(share.party.as_str()), &why]).trim_end());
         let (text, tone) =
             if share.is_held_back { (words.held_back, Tone::Waiting) } else { (words.blocked, Tone::Alarm) };

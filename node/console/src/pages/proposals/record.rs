@@ -48,6 +48,8 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
             (words.expired, Tone::Neutral)
         } else if share.is_annulled {
             (words.annulled, Tone::Neutral)
+        } else if share.is_refused {
+            (words.refused, Tone::Alarm)
         } else if share.is_held_back {
             (words.held_back, Tone::Waiting)
         } else {
@@ -86,6 +88,8 @@ texts! { struct Terms {
     expired: "has no access: the share has expired", "aucun accès : le partage a expiré";
     not_allowed: "has no access: your ministry’s sharing policy does not allow it", "aucun accès : la politique de partage de votre ministère ne le permet pas";
     annulled: "has no access: the entry was annulled", "aucun accès : l’inscription a été annulée";
+    refused: "has refused it: its node rates the marking above its accreditation. Sharing again resends it",
+        "l’a refusé : son nœud juge le marquage supérieur à son homologation. Un nouveau partage le renvoie";
     held_back: "has no access until its node is upgraded", "aucun accès avant la mise à jour de son nœud";
     consent: "Consent given", "Accord donné";
     only_below: "only for the purpose below", "uniquement pour la finalité ci-dessous";

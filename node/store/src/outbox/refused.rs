@@ -1,0 +1,62 @@
+//! The items that a party has refused to store.
+//!
+//! A refused item counts as delivered, so that it is not sent over and over. Sharing its record again makes it unsure,
+//! and so gives the record a new number.
+
+use std::collections::BTreeSet;
+
+use comity_core::{MemberId, RecordId};
+
+use super::handle::Outbox;
+use crate::boxed::boxed;
+use crate::columns::{self, sql_int};
+use crate::database::Connection;
+use crate::error::StoreError;
+use crate::sql::{query, select_in};
+
+impl Outbox {
+    /// Notes that a party has refused these items. Numbers that are not those of a released record are ignored.
+    #[boxed]
+    pub async fn note_refused(&self, party: MemberId, numbers: Vec<u64>) -> Result<(), StoreError> {
+        const UPDATE: &str = "UPDATE outbox_item SET refused = 1
+                              WHERE party = $1 AND number = $2 AND level IS NOT NULL AND refused = 0";
+        self.database
+            .write(move |connection| {
+                Box::pin(async move {
+                    for number in numbers {
+                        query(UPDATE).bind(party.as_str()).bind(sql_int(number)).execute(&mut *connection).await?;
+                    }
+                    Ok(())
+                })
+            })
+            .await
+    }
+
+    /// Those of the records whose last item the party has refused, and that were not shared again since.
+    #[boxed]
+    pub async fn refused(&self, party: MemberId, records: &[RecordId]) -> Result<BTreeSet<RecordId>, StoreError> {
+        let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
+        // With `party || ''` both databases search by record.
+        let select = "SELECT i.record FROM outbox_item i WHERE i.party || '' = $1 AND i.refused = 1 AND i.unsure = 0
+             AND NOT EXISTS
+                 (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
+             AND i.record IN ";
+        let mut connection = self.database.read().await?;
+        let rows = select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await?;
+        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+    }
+}
+
+/// Makes the next decision on a refused record send it again.
+pub(crate) async fn offer_again(
+    connection: &mut Connection,
+    party: MemberId,
+    record: RecordId,
+) -> Result<(), StoreError> {
+    query("UPDATE outbox_item SET unsure = 1 WHERE record = $1 AND party || '' = $2 AND refused = 1")
+        .bind(record.to_string())
+        .bind(party.as_str())
+        .execute(connection)
+        .await?;
+    Ok(())
+}
