@@ -99,8 +99,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The node has no [backup] in its configuration."
+      - alert: ComityStoreDamaged
+        expr: comity_warning{code="STORE_DAMAGED"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The national store is damaged. Restore it before the last good backup is deleted."
       - alert: ComityWarning
-        expr: comity_warning == 1
+        expr: comity_warning{code!="STORE_DAMAGED"} == 1
         for: 15m
         labels: {severity: warning}
         annotations:

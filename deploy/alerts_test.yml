@@ -51,6 +51,7 @@ tests:
       - {series: 'comity_backup_last_timestamp_seconds{job="comity",instance="fr"}', values: 0+0x24}
       - {series: 'comity_backup_max_age_seconds{job="comity",instance="fr"}', values: 60+0x24}
       - {series: 'comity_warning{job="comity",instance="fr",code="FILE_REFUSED"}', values: 1+0x24}
+      - {series: 'comity_warning{job="comity",instance="fr",code="STORE_DAMAGED"}', values: 1+0x24}
       - {series: 'comity_build_info{job="comity",instance="fr"}', values: 1+0x24}
       - {series: 'comity_build_info{job="comity",instance="other"}', values: 1+0x24}
     promql_expr_test:
@@ -73,4 +74,5 @@ tests:
           - {labels: '{alertname="ComityDiskAlmostFull"}', value: 1}
           - {labels: '{alertname="ComityBackupOld"}', value: 1}
           - {labels: '{alertname="ComityNoBackups"}', value: 1}
+          - {labels: '{alertname="ComityStoreDamaged"}', value: 1}
           - {labels: '{alertname="ComityWarning"}', value: 1}

@@ -182,6 +182,7 @@ pub(crate) async fn run(
     let session = &mut session;
     let result = carry_out(command_line.noun, session, demonstration).await;
     session.report_age();
+    session.warn_of_damage();
     session.warn_of_expiry();
     result
 }

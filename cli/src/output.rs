@@ -7,6 +7,7 @@ use std::io::{self, IsTerminal as _, Write};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use comity_client::Freshness;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
@@ -48,6 +49,8 @@ pub struct Output {
     hides_next_steps: bool,
     repeated: RepeatedOptions,
     working: Option<Working>,
+    /// What the node has said beside its answers.
+    pub(crate) freshness: Freshness,
 }
 
 /// A line on the terminal that shows that long work continues. Dropping it clears the line.
@@ -96,6 +99,7 @@ impl Output {
             hides_next_steps: false,
             repeated: RepeatedOptions::default(),
             working: None,
+            freshness: Freshness::default(),
         }
     }
 
@@ -168,11 +172,20 @@ impl Output {
         data: &T,
         readable: impl FnOnce(&Style) -> String,
     ) -> Result<(), Failure> {
-        let text = match self.format {
-            Format::Table | Format::Csv | Format::Html => readable(&self.style()),
-            Format::Json | Format::Jsonl => json(data)?,
-            Format::Yaml => yaml(data)?,
-        };
+        match self.format {
+            Format::Table | Format::Csv | Format::Html => self.line(&readable(&self.style())),
+            Format::Json | Format::Jsonl => self.show_data(data, json),
+            Format::Yaml => self.show_data(data, yaml),
+        }
+    }
+
+    fn show_data(
+        &mut self,
+        data: &dyn erased_serde::Serialize,
+        write: fn(&dyn erased_serde::Serialize) -> Result<String, Failure>,
+    ) -> Result<(), Failure> {
+        let marked = if self.freshness.misses_damaged() { marked_as_damaged(data) } else { None };
+        let text = marked.map_or_else(|| write(data), |marked| write(&marked))?;
         self.line(&text)
     }
 
@@ -295,6 +308,14 @@ fn json(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
     let json = serde_json::to_string_pretty(data)
         .map_err(|e| Failure::error(format!("the answer cannot be written as JSON: {e}")))?;
     Ok(clean_json(&json))
+}
+
+/// The answer with `"damaged": true`. `None` for a file that names its format, whose readers refuse other fields.
+fn marked_as_damaged(data: &dyn erased_serde::Serialize) -> Option<serde_json::Value> {
+    let mut answer = serde_json::to_value(data).ok()?;
+    let fields = answer.as_object_mut().filter(|fields| !fields.contains_key("format"))?;
+    fields.insert("damaged".to_owned(), true.into());
+    Some(answer)
 }
 
 /// JSON in one line.

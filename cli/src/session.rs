@@ -125,7 +125,6 @@ impl GlobalOptions {
 pub(crate) struct Session<'a> {
     pub(crate) output: &'a mut Output,
     options: GlobalOptions,
-    freshness: Freshness,
     /// The warning that the caller's certificate expires soon, set when a node is called.
     ending: OnceLock<String>,
 }
@@ -135,7 +134,8 @@ impl<'a> Session<'a> {
         let no_color = options.no_color || std::env::var_os("NO_COLOR").is_some_and(|v| !v.is_empty());
         output.set(options.output, !no_color);
         output.repeat_options(options.typed());
-        Self { output, options, freshness: Freshness::default(), ending: OnceLock::new() }
+        output.freshness = Freshness::default();
+        Self { output, options, ending: OnceLock::new() }
     }
 
     pub(crate) fn contexts_path(&self) -> Result<PathBuf, Failure> {
@@ -191,7 +191,7 @@ impl<'a> Session<'a> {
 
     async fn connect_within(&self, context: &Context, timeout: Duration) -> Result<Node, Failure> {
         let calling = Calling { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
-        let node = Node::connect(context, calling, self.freshness.clone()).await?;
+        let node = Node::connect(context, calling, self.output.freshness.clone()).await?;
         let known = known_at_desk(self.state_folder().ok().as_deref(), &context.genesis, node.genesis());
         let node = node.knowing(known);
         if let Some(ending) = node.ending() {
@@ -212,9 +212,19 @@ impl<'a> Session<'a> {
 
     /// Reports the age of the data after a stale read.
     pub(crate) fn report_age(&mut self) {
-        if let Some(age) = self.freshness.oldest() {
+        if let Some(age) = self.output.freshness.oldest() {
             let age = span(i64::try_from(age.as_secs()).unwrap_or(i64::MAX));
             self.output.note(&format!("as this node knew it {age} ago: it has not reached enough others since"));
+        }
+    }
+
+    /// Warns if the node has left out what is damaged.
+    pub(crate) fn warn_of_damage(&mut self) {
+        if self.output.freshness.misses_damaged() {
+            self.output.note(
+                "warning: a record or an approval is damaged on the node, so lists and searches may be incomplete: tell \
+                 your administrator",
+            );
         }
     }
 

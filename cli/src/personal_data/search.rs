@@ -4,6 +4,7 @@ use std::num::NonZeroUsize;
 
 use clap::Args;
 use comity_client::answer::Holdings;
+use comity_core::holdings::NotSearched;
 
 use crate::failure::Failure;
 use crate::page::{Page, Style, one_line};
@@ -34,7 +35,9 @@ fn page(style: &Style, found: &Holdings) -> String {
         page.field("marking", &it.banner);
         page.field(if it.is_partial { "partly in" } else { "found in" }, it.fields.join(", "));
     }
+    let is_damaged = found.not_searched.iter().any(|it| it.code == Some(NotSearched::Damaged));
     page.heading(&match (found.total, found.holdings.len() as u64) {
+        (0, _) if is_damaged => "Nothing found in what can be read".to_owned(),
         (0, _) => "Nothing found".to_owned(),
         (total, shown) if shown < total => {
             format!("{shown} of {total} shown: give more of the name, or --limit {total}")

@@ -13,12 +13,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
 use comity_app::{Node, ServingState, Unrecorded};
-use comity_core::MemberId;
 use comity_core::access::certificate::Port;
 use comity_core::access::{AccessRecord, Outcome, Touched};
+use comity_core::{MemberId, SpiffeId};
 use comity_identity::SharedTrust;
 use futures::FutureExt as _;
-use http::{Request, Response};
+use http::{HeaderValue, Request, Response};
 use tokio::sync::Semaphore;
 use tonic::Status;
 use tonic::body::Body;
@@ -36,6 +36,8 @@ use crate::table::{self, Listener, Recording, Rpc};
 
 /// The lowest limit of concurrent calls for a member.
 const SHARE_MIN: usize = 16;
+/// The metadata of an answer to a person who is cleared for something that is damaged.
+const DAMAGED_HEADER: &str = "comity-damaged";
 const DECIDE_APPROVAL: &Rpc = Rpc::named("ApprovalService/DecideApproval");
 
 /// Puts the access layer around a listener's services.
@@ -192,7 +194,8 @@ impl Shared {
                 // A panic in a handler is answered and recorded like any other failure.
                 let run = std::panic::AssertUnwindSafe(self.run(rpc, member, inner, request));
                 let answer = run.catch_unwind().await.unwrap_or_else(|_| status::handler_failed().into_http());
-                unless_request_id_ignored(rpc, &scope, answer)
+                let answer = unless_request_id_ignored(rpc, &scope, answer);
+                self.with_damage(&info.peer.id, answer).await
             }
         };
         let (outcome, reason) = outcome_of(&answer);
@@ -234,6 +237,15 @@ impl Shared {
     fn recorded(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, answer: Answer) -> Answer {
         let Some(rpc) = row.filter(|rpc| rpc.ends_with_log) else { return answer };
         answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.peer.clone(), body)))
+    }
+
+    /// INVARIANT: no list is silently shorter. Any answer may have left a damaged row out, so each one says so.
+    async fn with_damage(&self, person: &SpiffeId, mut answer: Answer) -> Answer {
+        // If not even that can be read, there is damage, too.
+        if self.listener == Listener::Operator && self.node.records.misses_damaged(person).await.unwrap_or(true) {
+            answer.headers_mut().insert(DAMAGED_HEADER, HeaderValue::from_static("1"));
+        }
+        answer
     }
 
     /// Whether the call may reach its handler.

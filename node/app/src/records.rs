@@ -10,6 +10,7 @@ mod cautions;
 mod clearances;
 mod conditions;
 pub(crate) mod custody;
+mod damage;
 mod draft_pages;
 pub(crate) mod draft_writes;
 mod drafting;

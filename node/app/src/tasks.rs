@@ -87,7 +87,7 @@ impl Found {
         let unread = self.incomplete.iter().filter_map(|reason| match reason {
             Incomplete::Comparing => Some(TaskSource::Gaps),
             Incomplete::Failed { part } => Some(*part),
-            Incomplete::NoQuorum | Incomplete::NotServing | Incomplete::CopiesUnconfirmed => None,
+            Incomplete::NoQuorum | Incomplete::NotServing | Incomplete::CopiesUnconfirmed | Incomplete::Damaged => None,
         });
         unread.collect()
     }
@@ -124,7 +124,9 @@ impl Tasks {
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
         let (tasks, next) = shown::page(items, filter.kind.is_none() && !filter.ticked, after, size);
-        Ok(TaskPage { tasks: self.views(tasks).await?, next, incomplete })
+        let tasks = self.views(tasks).await?;
+        incomplete.extend(self.records.misses_damaged(person).await?.then_some(Incomplete::Damaged));
+        Ok(TaskPage { tasks, next, incomplete })
     }
 
     /// The items of which a person is notified. Drafts are the ministry's own work in progress, and are left out.

@@ -1,6 +1,7 @@
 //! Tells the administrator, in the log and in the local status, what is wrong and which command fixes it.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use comity_app::{Node, ServingState};
 use comity_client::advice::next_step;
@@ -8,6 +9,9 @@ use comity_core::code::Code as _;
 use comity_core::warning::Warning;
 use comity_store::NationalStore;
 use tokio_util::sync::CancellationToken;
+
+/// How often damaged rows are read again.
+const DAMAGE_CHECK_EVERY: Duration = Duration::from_secs(5);
 
 /// The text of a warning, and what to run.
 pub(crate) fn with_next_step(warning: &Warning) -> String {
@@ -40,12 +44,22 @@ impl WarningLog {
     }
 }
 
-/// Warns from the moment at which a damaged row is read.
+/// Warns from the moment at which a damaged row is read until none is left.
 pub(crate) async fn follow_damage(node: Arc<Node>, store: NationalStore, shutdown: CancellationToken) {
     let mut damaged = store.watch_damaged();
-    if let Some(Ok(_)) = shutdown.run_until_cancelled(damaged.wait_for(|ids| !ids.is_empty())).await {
-        node.upkeep.note_setting("damage", Some(Warning::StoreDamaged));
-    }
+    let follow = async {
+        while damaged.wait_for(|ids| !ids.is_empty()).await.is_ok() {
+            node.upkeep.note_setting("damage", Some(Warning::StoreDamaged));
+            tokio::time::sleep(DAMAGE_CHECK_EVERY).await;
+            if let Err(error) = store.forget_mended().await {
+                tracing::warn!(%error, "the damaged rows could not be read again");
+            }
+            if damaged.borrow().is_empty() {
+                node.upkeep.note_setting("damage", None);
+            }
+        }
+    };
+    shutdown.run_until_cancelled(follow).await;
 }
 
 /// Logs why the node serves nothing whenever that changes, until shutdown.

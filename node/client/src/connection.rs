@@ -169,6 +169,11 @@ impl Node {
         Ok(Self { calls, genesis, row, caller, ending, signing_key, request_id: None, known })
     }
 
+    /// See [`Freshness::misses_damaged`].
+    pub fn misses_damaged(&self) -> bool {
+        self.calls.freshness().misses_damaged()
+    }
+
     /// Uses a channel within the node's own process, whose other end knows the caller already. `validity` is the beginning and the end
     /// of the caller's certificate. There is no signing key.
     pub fn in_process(

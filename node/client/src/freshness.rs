@@ -1,10 +1,10 @@
-//! Notes the age of each answer. A node that answers with data that may be old says how old it is. Also notes which error ended the
-//! connection.
+//! Notes what a node says beside each answer: how old its data may be, and whether damaged records are left out. Also
+//! notes which error ended the connection.
 
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -13,25 +13,36 @@ use tonic::codegen::{Service, StdError, http};
 
 /// How long ago the node last knew that its list was up to date.
 const AGE_HEADER: &str = "comity-list-age-ms";
+/// The caller is cleared for a record or an approval that is damaged.
+const DAMAGED_HEADER: &str = "comity-damaged";
 
 /// Marks a request whose answer's age is not noted.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct IgnoreAge;
 
-/// The greatest age of several answers.
+/// How far several answers can be relied on.
 #[derive(Debug, Clone, Default)]
-pub struct Freshness(Arc<AtomicU64>);
+pub struct Freshness {
+    oldest_ms: Arc<AtomicU64>,
+    misses_damaged: Arc<AtomicBool>,
+}
 
 impl Freshness {
     /// `None` if every answer was up to date.
     pub fn oldest(&self) -> Option<Duration> {
-        let age_ms = self.0.load(Ordering::Relaxed);
+        let age_ms = self.oldest_ms.load(Ordering::Relaxed);
         (age_ms > 0).then(|| Duration::from_millis(age_ms))
+    }
+
+    /// Whether the last answer has said that lists and searches leave out something that is damaged.
+    pub fn misses_damaged(&self) -> bool {
+        self.misses_damaged.load(Ordering::Relaxed)
     }
 
     fn note(&self, headers: &http::HeaderMap) {
         let age = headers.get(AGE_HEADER).and_then(|value| value.to_str().ok()).and_then(|text| text.parse().ok());
-        self.0.fetch_max(age.unwrap_or(0), Ordering::Relaxed);
+        self.oldest_ms.fetch_max(age.unwrap_or(0), Ordering::Relaxed);
+        self.misses_damaged.store(headers.contains_key(DAMAGED_HEADER), Ordering::Relaxed);
     }
 }
 
@@ -46,6 +57,10 @@ pub struct Observed<S> {
 impl<S> Observed<S> {
     pub fn new(calls: S, freshness: Freshness, first_failure: FirstFailure) -> Self {
         Self { calls, freshness, first_failure }
+    }
+
+    pub(crate) fn freshness(&self) -> &Freshness {
+        &self.freshness
     }
 }
 

@@ -40,6 +40,8 @@ texts! { pub(crate) struct Words {
     languages: "Languages", "Langues";
     wrong: "Your request could not be completed", "Votre demande n’a pas abouti";
     error: "Error:", "Erreur :";
+    damaged: "Stored data is damaged, so this page may be incomplete. Tell your administrator.",
+        "Des données enregistrées sont endommagées : cette page peut être incomplète. Prévenez votre administrateur.";
     kept: "Your answers have been kept.", "Votre saisie a été conservée.";
     again: "Submit my answers again", "Envoyer de nouveau ma saisie";
     undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
@@ -129,6 +131,8 @@ struct Page<'a> {
     languages: Vec<(Language, Link)>,
     done: Option<String>,
     wrong: Option<Wrong>,
+    /// Whether the node has left out something that is damaged.
+    misses_damaged: bool,
     step: Option<Step>,
     undecided: &'a [Cell],
     /// The form with which a person of the demonstration is chosen.
@@ -173,7 +177,7 @@ impl Frame {
         // After a request, the story goes on with another person.
         let has_asked = page.done.is_some() && !shown.undecided.is_empty();
         let step = if self.path == "/" || has_asked { self.step().await } else { None };
-        self.render(status, Page { wrong, step, ..page })
+        self.render(status, Page { wrong, step, misses_damaged: visit.node().misses_damaged(), ..page })
     }
 
     /// A page that is not in the table of pages.
@@ -322,6 +326,7 @@ impl Frame {
             languages: languages.collect(),
             done: done.map(|(message, _)| message),
             wrong: None,
+            misses_damaged: false,
             step: None,
             undecided: &shown.undecided,
             people_form: self.people_form(),

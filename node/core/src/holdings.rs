@@ -49,7 +49,7 @@ crate::code::codes! {
 }
 
 crate::code::codes! {
-    /// What a search never reads.
+    /// What a search does not read.
     #[derive(thiserror::Error)]
     pub enum NotSearched {
         #[error("anything above your clearance")]
@@ -62,11 +62,14 @@ crate::code::codes! {
         OfficialTexts = "OFFICIAL_TEXTS",
         #[error("dossiers, exports and backups")]
         Files = "FILES",
+        /// Only for those who are cleared for it.
+        #[error("what is DAMAGED on this node and cannot be read, so this answer may be incomplete")]
+        Damaged = "DAMAGED",
     }
 }
 
 impl NotSearched {
-    /// INVARIANT: every search names all of them, so that none tells of something hidden.
+    /// INVARIANT: every search names all of these, so that none tells of something hidden.
     pub const ALWAYS: [Self; 5] =
         [Self::AboveClearance, Self::ClosedCopies, Self::Decisions, Self::OfficialTexts, Self::Files];
 }

@@ -301,6 +301,8 @@ crate::code::codes! {
         NotServing = "NOT_SERVING",
         #[error("some partners have not confirmed their records since the node was restored")]
         CopiesUnconfirmed = "COPIES_UNCONFIRMED",
+        #[error("a record or an approval is damaged on this node, and cannot be read")]
+        Damaged = "DAMAGED",
         #[error("the node cannot read its {part}")]
         Failed = "FAILED" { part: TaskSource },
     }

@@ -124,5 +124,10 @@ mod tests {
         assert_eq!(test.store.copies().list(None, None, 2).await.unwrap().len(), 2);
         assert_eq!(*test.store.watch_damaged().borrow(), ["DE", "FR"].map(|of| record(of, 3).to_string()).into());
         assert!(test.store.records().get(record("FR", 3)).await.unwrap_err().is_damage());
+
+        // The partner sends a new version of its record.
+        test.store.copies().apply_page(page_of(&[(4, 3, "Three again")])).await.unwrap();
+        test.store.forget_mended().await.unwrap();
+        assert_eq!(*test.store.watch_damaged().borrow(), [record("FR", 3).to_string()].into());
     }
 }

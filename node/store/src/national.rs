@@ -1,5 +1,7 @@
 //! The whole store. It is opened once, and clones are passed around.
 
+mod noted_damage;
+
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -272,7 +274,7 @@ impl NationalStore {
         self.inner.database.watch_erasures()
     }
 
-    /// The ids of the records, copies and approvals that were found damaged since the start. Lists leave them out.
+    /// The ids of the records, copies and approvals that were found damaged. Lists leave them out.
     pub fn watch_damaged(&self) -> watch::Receiver<BTreeSet<String>> {
         self.inner.sealer.damaged.subscribe()
     }

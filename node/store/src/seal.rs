@@ -7,6 +7,7 @@
 mod key_file;
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, PoisonError, RwLock};
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
@@ -26,6 +27,7 @@ pub(crate) struct Sealer {
     former: Arc<RwLock<Vec<[u8; KEY_ID_BYTES]>>>,
     /// The owners of the values that were found damaged.
     pub(crate) damaged: watch::Sender<BTreeSet<String>>,
+    sightings: Arc<AtomicU64>,
 }
 
 impl std::fmt::Debug for Sealer {
@@ -43,7 +45,12 @@ pub(crate) struct RecordKey {
 impl Sealer {
     /// The present key first, then the one that is being replaced, if any.
     pub(crate) fn new(keys: Vec<StoreKey>) -> Self {
-        Self { keys: Arc::new(RwLock::new(keys)), former: Arc::default(), damaged: watch::Sender::default() }
+        Self {
+            keys: Arc::new(RwLock::new(keys)),
+            former: Arc::default(),
+            damaged: watch::Sender::default(),
+            sightings: Arc::default(),
+        }
     }
 
     /// Turns the damage of one row into `None`, and notes its owner, so that the other rows can still be read.
@@ -54,11 +61,17 @@ impl Sealer {
     ) -> Result<Option<T>, StoreError> {
         match read {
             Err(error) if error.is_damage() => {
+                self.sightings.fetch_add(1, Ordering::SeqCst);
                 self.damaged.send_if_modified(|owners| owners.insert(owner.to_string()));
                 Ok(None)
             }
             read => read.map(Some),
         }
+    }
+
+    /// How often a damaged value was read.
+    pub(crate) fn sightings(&self) -> u64 {
+        self.sightings.load(Ordering::SeqCst)
     }
 
     pub(crate) fn replace(&self, keys: Vec<StoreKey>) {

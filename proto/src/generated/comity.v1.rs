@@ -17875,7 +17875,7 @@ pub struct SearchPersonResponse {
     /// OWN_RECORDS, PARTNER_COPIES, ENTRIES, BALLOTS or OFFICIAL_RECORDS (count). The message names the fields.
     #[prost(message, repeated, tag = "4")]
     pub searched: ::prost::alloc::vec::Vec<Caution>,
-    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS or FILES.
+    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS and FILES; and DAMAGED if the caller may know of something corrupt.
     #[prost(message, repeated, tag = "5")]
     pub not_searched: ::prost::alloc::vec::Vec<Caution>,
 }
@@ -23608,7 +23608,7 @@ pub struct Task {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TasksIncomplete {
-    /// COMPARING, NO_QUORUM, NOT_SERVING, COPIES_UNCONFIRMED or FAILED.
+    /// COMPARING, NO_QUORUM, NOT_SERVING, COPIES_UNCONFIRMED, DAMAGED or FAILED.
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
     #[prost(string, tag = "2")]

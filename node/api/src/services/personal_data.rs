@@ -34,12 +34,16 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
         let (page, next_page_token) = paging::page(held.found, wanted, Holding::key)?;
         scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));
+        let mut not_searched = Vec::from(NotSearched::ALWAYS);
+        if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
+            not_searched.insert(0, NotSearched::Damaged);
+        }
         Ok(Response::new(v1::SearchPersonResponse {
             holdings: page.into_iter().map(holding).collect(),
             next_page_token,
             total,
             searched: convert::cautions(held.searched),
-            not_searched: convert::cautions(Vec::from(NotSearched::ALWAYS)),
+            not_searched: convert::cautions(not_searched),
         }))
     }
 

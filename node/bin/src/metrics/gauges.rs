@@ -16,7 +16,7 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that say nothing of any one record, approval, person or queue.
-const WARNINGS: [&str; 23] = [
+const WARNINGS: [&str; 24] = [
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",
@@ -38,6 +38,7 @@ const WARNINGS: [&str; 23] = [
     "REVOCATIONS_NOT_ENFORCED",
     "REVOCATION_LIST_OVERDUE",
     "ROSTER_UNCONFIRMED",
+    "STORE_DAMAGED",
     "TIMING_DIFFERS",
     "TIMING_UNFIT",
 ];

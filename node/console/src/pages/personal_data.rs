@@ -81,6 +81,8 @@ texts! { struct Words {
         "Les demandes d’approbation, et les motifs des décisions sur les lacunes et les rapprochements.";
     official_texts: "The other fields and the earlier versions of official lists.",
         "Les autres champs et les versions antérieures des listes officielles.";
+    damaged: "What is damaged on your ministry’s node and cannot be read. This answer may therefore be incomplete.",
+        "Ce qui est endommagé et illisible sur le nœud de votre ministère. Cette réponse peut donc être incomplète.";
     files: "Dossiers, exports and backups.", "Les dossiers, les exports et les sauvegardes.";
     kept: "What is kept, and for how long", "Ce qui est conservé, et pour combien de temps";
     kept_own: "Your ministry’s records are kept with all their versions until two of you erase them. A withdrawal or \
@@ -205,6 +207,7 @@ fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
         Some(NotSearched::ClosedCopies) => words.closed,
         Some(NotSearched::Decisions) => words.decisions,
         Some(NotSearched::OfficialTexts) => words.official_texts,
+        Some(NotSearched::Damaged) => words.damaged,
         Some(NotSearched::Files) => words.files,
         None => &what.english,
     };

@@ -55,6 +55,8 @@ texts! { pub(super) struct Words {
         "Le nœud de votre ministère est hors service tant que son journal des accès n’est pas confirmé.";
     unconfirmed: "Since the node was restored, some partners have not confirmed their questions and requests.",
         "Depuis la restauration du nœud, certains partenaires n’ont pas confirmé leurs questions et demandes.";
+    damaged: "A record or a request for approval is damaged, and cannot be read.",
+        "Un document ou une demande d’approbation est endommagé et illisible.";
     failed: "Your ministry’s node cannot read some of its data ({}). Tell your administrator.",
         "Le nœud de votre ministère ne peut pas lire certaines données ({}). Prévenez votre administrateur.";
 } }
@@ -139,6 +141,7 @@ pub(super) fn notices(language: Language, found: Result<Option<&Tasks>, &Problem
         Some(Incomplete::NoQuorum) => words.no_quorum.to_owned(),
         Some(Incomplete::NotServing) => words.not_serving.to_owned(),
         Some(Incomplete::CopiesUnconfirmed) => words.unconfirmed.to_owned(),
+        Some(Incomplete::Damaged) => words.damaged.to_owned(),
         Some(Incomplete::Failed { part }) => fill(words.failed, &[&language.term("task_source", part.as_str())]),
         None => language.in_english(&reason.english),
     });
