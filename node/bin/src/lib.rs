@@ -28,12 +28,14 @@ pub mod notify;
 mod open;
 mod packaging;
 mod pins;
+mod ports;
 mod program;
 mod reload;
 mod renewal;
 mod restore;
 mod retention;
 mod run;
+mod service_manager;
 mod setup;
 mod shutdown;
 mod signing_key_files;
@@ -87,6 +89,9 @@ enum Command {
         /// Also stop when standard input is closed, so that the node stops when the program that started it exits
         #[arg(long)]
         until_stdin_closes: bool,
+        /// For the systemd unit: begin with `config check`, and exit with 78 if no further start can succeed
+        #[arg(long, hide = true)]
+        as_service: bool,
     },
     /// Show the status of the node on this machine, without a certificate
     ///
@@ -183,7 +188,10 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     };
     match line.command {
         Command::Config(ConfigCommand::Check { config }) => exit_code(check_as_node(&config.path)),
-        Command::Run { config, until_stdin_closes } => exit_code(start(&config.path, until_stdin_closes)),
+        Command::Run { config, until_stdin_closes, as_service: false } => {
+            exit_code(start(&config.path, until_stdin_closes))
+        }
+        Command::Run { config, until_stdin_closes, as_service: true } => run_service(&config.path, until_stdin_closes),
         Command::Status { config, json } => exit_code(status(&config.path, json)),
         Command::Backup(args) => exit_code(backup::run(args)),
         Command::Unpin { config } => exit_code(pins::unpin(&config)),
@@ -206,6 +214,17 @@ fn exit_code(result: Result<(), impl std::error::Error + 'static>) -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+/// systemd restarts the node after every failure but one that needs a person. It cannot be told that of a command
+/// before the node, so the check runs in this process.
+fn run_service(path: &std::path::Path, until_stdin_closes: bool) -> ExitCode {
+    let checked = check(path);
+    let is_unfit = checked.is_err();
+    let result = checked.and_then(|()| start(path, until_stdin_closes));
+    let needs_person = is_unfit || result.as_ref().is_err_and(StartError::needs_person);
+    let code = exit_code(result);
+    if needs_person { ExitCode::from(service_manager::NEEDS_PERSON) } else { code }
 }
 
 fn load(config: &std::path::Path) -> Result<Config, StartError> {

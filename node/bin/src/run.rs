@@ -1,7 +1,6 @@
 //! Opens everything, serves, and shuts down in order within a deadline.
 
 use std::future::Future;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,7 +14,6 @@ use comity_core::warning::Warning;
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{AcceptorLimits, SharedTrust};
 use comity_store::{AccessLogError, LeaseEnd, StoreError};
-use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -28,11 +26,13 @@ use crate::console_files::ConsoleFiles;
 use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::metrics::MetricsPort;
 use crate::open::{Opened, create_private, open_with_progress};
+use crate::ports::Ports;
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state};
 use crate::{
-    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, signing_keys,
+    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, service_manager,
+    signing_keys,
 };
 
 /// The time limit for recording the last requests for the local status.
@@ -57,9 +57,10 @@ pub(crate) async fn run(
     let config = Arc::new(config);
     create_private(&config.data_dir).map_err(|source| StartError::DataDir { path: config.data_dir.clone(), source })?;
     let (phase, watched_phase) = watch::channel(Phase::Starting("its stores to open".to_owned()));
-    // The task is aborted when this function returns.
+    // These tasks are aborted when this function returns.
     let mut on_this_machine = JoinSet::new();
     on_this_machine.spawn(serve_local_status(Arc::clone(&config), watched_phase));
+    on_this_machine.spawn(service_manager::report_started_at_the_latest());
     let Opened { materials, store, consensus, node } = tokio::select! {
         opened = open_with_progress(&config, |what| drop(phase.send_replace(Phase::Starting(what)))) => opened?,
         () = &mut stop => {
@@ -68,20 +69,21 @@ pub(crate) async fn run(
         }
     };
     // Ports are opened before any partner is contacted, so that a port in use ends the start.
-    let peer_port = bind("peer.listen", &config.peer.listen).await?;
-    let operator_port = bind("operator.listen", &config.operator.listen).await?;
+    let mut ports = Ports::default();
+    let peer_port = ports.open("peer.listen", &config.peer.listen).await?;
+    let operator_port = ports.open("operator.listen", &config.operator.listen).await?;
     let console_files = console_files(&config).await?;
     let console_listener = match &config.console {
-        Some(console) => Some(bind("console.listen", &console.listen).await?),
+        Some(console) => Some(ports.open("console.listen", &console.listen).await?),
         None => None,
     };
     let health_port = match &config.health {
-        Some(health) => Some(bind("health.listen", &health.listen).await?),
+        Some(health) => Some(ports.open("health.listen", &health.listen).await?),
         None => None,
     };
     let metrics_port = match &config.metrics {
         Some(metrics) => {
-            Some(MetricsPort::open(bind("metrics.listen", &metrics.listen).await?, Arc::clone(&config)).await?)
+            Some(MetricsPort::open(ports.open("metrics.listen", &metrics.listen).await?, Arc::clone(&config)).await?)
         }
         None => None,
     };
@@ -133,6 +135,7 @@ pub(crate) async fn run(
     if let Some(port) = metrics_port {
         tasks.spawn(port.serve(Arc::clone(&node), shutdown.clone()));
     }
+    tasks.spawn(ports.warn_of_missing(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::try_log_again(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::write_unwritten(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(disk_usage::follow(Arc::clone(&node), store.space(), Arc::clone(&config), shutdown.clone()));
@@ -165,6 +168,8 @@ pub(crate) async fn run(
     // Before partners are answered, so that records are not queued again while a partner pulls them.
     node.exchange.apply_equivalences().await.map_err(StartError::Anew)?;
     node.approvals.warn_of_restored_policies().await.map_err(StartError::Anew)?;
+    // What follows waits for other members.
+    service_manager::report_started();
     // INVARIANT: nothing is signed, and nothing else is served, before other members have reported their heads of this access log.
     tokio::select! {
         confirmed = confirm_despite_outages(&node) => confirmed.map_err(StartError::Unconfirmed)?,
@@ -346,13 +351,6 @@ async fn fell_behind(node: &Node) {
     let _ = state
         .wait_for(|state| matches!(state, ServingState::Behind { .. } | ServingState::ConsensusRolledBack { .. }))
         .await;
-}
-
-async fn bind(setting: &'static str, address: &str) -> Result<TcpListener, StartError> {
-    let fail = |source| StartError::Listen { setting, address: address.to_owned(), source };
-    let parsed: SocketAddr =
-        address.parse().map_err(|_| fail(std::io::Error::from(std::io::ErrorKind::InvalidInput)))?;
-    TcpListener::bind(parsed).await.map_err(fail)
 }
 
 fn limits(listen: &Listen) -> ListenerLimits {

@@ -1,5 +1,6 @@
 //! Why a node does not start.
 
+use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use comity_app::{AppError, InternalError};
@@ -79,7 +80,7 @@ pub enum StartError {
     Cosign(#[from] CosignError),
     #[error("policies: {0}")]
     Policies(#[source] InternalError),
-    #[error("{setting} {address}: {source}: is another node running there?")]
+    #[error("{setting} {address}: {source}{}", next_for_port(.source))]
     Listen { setting: &'static str, address: String, source: std::io::Error },
     #[error(transparent)]
     Tls(#[from] TlsSetupError),
@@ -106,6 +107,91 @@ pub enum StartError {
     AccessLog(#[from] InternalError),
     #[error("the runtime cannot be started: {0}")]
     Runtime(#[source] std::io::Error),
+}
+
+impl StartError {
+    /// Whether every further start fails alike until somebody acts. If in doubt it does not, so that the service tries.
+    pub(crate) fn needs_person(&self) -> bool {
+        match self {
+            Self::Config(_)
+            | Self::Notify(_)
+            | Self::GenesisFile { .. }
+            | Self::Genesis { .. }
+            | Self::NotInGenesis { .. }
+            | Self::Bootstrap { .. }
+            | Self::BootstrapNotCompared { .. }
+            | Self::Joining { .. }
+            | Self::Root { .. }
+            | Self::Trust(_)
+            | Self::Credentials(_)
+            | Self::WrongCertificate { .. }
+            | Self::WrongAuthority { .. }
+            | Self::Chain { .. }
+            | Self::CertificateEnded { .. }
+            | Self::DnsCertificate { .. }
+            | Self::SigningKey(_)
+            | Self::UnfitKey(_)
+            | Self::Replaced(_)
+            | Self::HalfCopied(_)
+            | Self::Tls(_)
+            | Self::MetricsTls(_)
+            | Self::Console(_)
+            | Self::Equivalences { .. }
+            | Self::Password { .. } => true,
+            Self::Store(error) => store_needs_person(error),
+            Self::Consensus(error) => consensus_needs_person(error),
+            Self::Policies(error) => !matches!(error, InternalError::Store(error) if !error.is_damage()),
+            Self::Listen { source, .. } => {
+                matches!(source.kind(), ErrorKind::PermissionDenied | ErrorKind::InvalidInput)
+            }
+            Self::NotRunning { .. }
+            | Self::Ask(_)
+            | Self::DataDir { .. }
+            | Self::Cosign(_)
+            | Self::Anew(_)
+            | Self::Unconfirmed(_)
+            | Self::Behind
+            | Self::ListStopped { .. }
+            | Self::AccessLog(_)
+            | Self::Runtime(_) => false,
+        }
+    }
+}
+
+fn store_needs_person(error: &comity_store::OpenError) -> bool {
+    use comity_store::OpenError as E;
+    matches!(
+        error,
+        E::Pooler { .. }
+            | E::SharedSessions
+            | E::Url(_)
+            | E::Key(_)
+            | E::Preview
+            | E::OtherMember { .. }
+            | E::OtherFederation { .. }
+            | E::NewerSchema { .. }
+            | E::MayNotCreate(_)
+            | E::MigrationUnsound { .. }
+    )
+}
+
+fn consensus_needs_person(error: &comity_consensus::OpenError) -> bool {
+    use comity_consensus::{OpenError as E, OpenLogError as L};
+    matches!(
+        error,
+        E::NotAVoter(_)
+            | E::Retired { .. }
+            | E::Timing(_)
+            | E::Log(L::NewerSchema { .. } | L::OtherFederation { .. } | L::OtherMember { .. })
+    )
+}
+
+fn next_for_port(error: &std::io::Error) -> &'static str {
+    match error.kind() {
+        ErrorKind::AddrInUse => ": is another node running there?",
+        ErrorKind::PermissionDenied => ": choose a port from 1024 on",
+        _ => "",
+    }
 }
 
 /// Adds the command to errors that a new certificate fixes.

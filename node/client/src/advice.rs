@@ -43,6 +43,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PinsUnconfirmed { .. } => {
             "as an auditor:  comity audit log --record pins, and then  comity policy pins --confirm"
         }
+        Warning::AddressMissing { .. } => "on the node's machine:  ip address",
         Warning::StoreDamaged => "on the node's machine:  comity-node restore --help",
         Warning::ConsoleCertificateExpires { .. } => "comity pki renew, or ask the authority that issued it",
         Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",

@@ -45,6 +45,8 @@ texts! { struct Words {
         "La liste des membres n’est plus confirmée au moins depuis le {}. Le nœud de votre ministère ignorerait une suspension ou une exclusion.";
     records_refused: "Your ministry’s node refuses records of these partners, because their national marking is above its accreditation: {}.",
         "Le nœud de votre ministère refuse des documents de ces partenaires, car leur marquage national dépasse son homologation : {}.";
+    address_missing: "A network address of your ministry’s node is missing ({}), so it cannot be reached there.",
+        "Une adresse réseau du nœud de votre ministère manque ({}) : il n’y est pas joignable.";
     old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
     keys_replaced: "The states have agreed on different keys for your ministry’s node, and reject its signatures.", "Les États ont convenu d’autres clés pour le nœud de votre ministère, et refusent ce qu’il signe.";
     node_replaced: "Your ministry’s node has been replaced by another. What is shared here reaches nobody.", "Le nœud de votre ministère a été remplacé par un autre. Ce qui est partagé ici ne parvient à personne.";
@@ -113,6 +115,7 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::RevocationsNotEnforced { partners } => {
             (words.revocations_not_enforced, vec![partners.iter().map(name).collect::<Vec<_>>().join(", ")])
         }
+        Warning::AddressMissing { address, .. } => (words.address_missing, vec![address.clone()]),
         Warning::FileRefused { setting, .. } => (words.file_refused, vec![setting.clone()]),
         Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, .. } } => {
             (words.either_clock, vec![name(partner)])

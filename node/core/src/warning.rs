@@ -30,6 +30,8 @@ crate::code::codes! {
         RevocationsNotEnforced = "REVOCATIONS_NOT_ENFORCED" { partners: Vec<MemberId> },
         /// The renewal command gave no usable certificate.
         RenewalFailed = "RENEWAL_FAILED" { cause: String },
+        /// The machine does not have the address at which a port is to listen.
+        AddressMissing = "ADDRESS_MISSING" { setting: String, address: String },
         /// A changed file was not reloaded.
         FileRefused = "FILE_REFUSED" { setting: String, cause: String },
         ClockWrong = "CLOCK_WRONG" { evidence: ClockEvidence },

@@ -8,6 +8,7 @@ use crate::local_status::ask::AskError;
 use crate::local_status::{LocalStatus, Standing};
 
 const CHECK: &str = "node";
+const SHOW_ADDRESSES: &str = "ip address   # and bring the interface up, or correct the setting";
 /// Warnings of the node that other checks find by themselves.
 const FOUND_ELSEWHERE: [&str; 13] = [
     "CERTIFICATE_ENDS",
@@ -29,7 +30,7 @@ pub(super) fn check(installation: &Installation<'_>, status: &Result<LocalStatus
     let status = match status {
         Ok(status) => status,
         Err(AskError::NotRunning { .. }) => {
-            let start = "systemctl reset-failed comity-node; systemctl start comity-node";
+            let start = "systemctl start comity-node";
             return ports(installation)
                 .into_iter()
                 .chain([Finding::failed(CHECK, "it is not running", start)])
@@ -48,6 +49,7 @@ pub(super) fn check(installation: &Installation<'_>, status: &Result<LocalStatus
     for warning in status.warnings.iter().filter(|warning| !FOUND_ELSEWHERE.contains(&warning.about.as_str())) {
         let fix = match warning.about.as_str() {
             "DNS_CERTIFICATE_ENDS" => installation.renew_with_authority(),
+            "ADDRESS_MISSING" => SHOW_ADDRESSES.to_owned(),
             "STORE_DAMAGED" => super::installation::RESTORE.to_owned(),
             "RENEWAL_FAILED" => installation.renew(),
             "TIMING_UNFIT" | "TIMING_DIFFERS" => installation.edit(),
@@ -93,6 +95,7 @@ fn ports(installation: &Installation<'_>) -> Vec<Finding> {
         let error = TcpListener::bind(address).err()?;
         let fix = match error.kind() {
             std::io::ErrorKind::AddrInUse => format!("ss -ltnp 'sport = :{port}'   # and stop that program"),
+            std::io::ErrorKind::AddrNotAvailable => SHOW_ADDRESSES.to_owned(),
             _ => installation.edit(),
         };
         Some(Finding::failed("port", format!("{setting} {address} cannot be opened: {error}"), fix))

@@ -16,7 +16,8 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that say nothing of any one record, approval, person or queue.
-const WARNINGS: [&str; 24] = [
+const WARNINGS: [&str; 25] = [
+    "ADDRESS_MISSING",
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
     "CERTIFICATE_REVOKED",

@@ -23,8 +23,6 @@ pub(super) fn status(config: &Config) -> Option<LocalStatus> {
 
 /// Enables and starts the node and the backups. Returns `None` if the node has not answered yet.
 pub(super) fn start(config: &Config) -> Result<Option<LocalStatus>, SetupError> {
-    // It fails for a unit that was never loaded.
-    succeeds(&["reset-failed", NODE]);
     systemctl(&["enable", "--quiet", NODE])?;
     systemctl(&["start", NODE]).map_err(|_| SetupError::Stopped)?;
     if config.backup.is_some() {

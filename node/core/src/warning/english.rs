@@ -51,6 +51,10 @@ impl fmt::Display for Warning {
                 "this node's certificate is due for renewal, and renewal.command gave no new one. The node tries again at least every \
                  hour: {cause}"
             ),
+            Self::AddressMissing { setting, address } => format!(
+                "{setting} {address}: this machine does not have that address, so nobody reaches that port. The node \
+                 waits for it: bring its interface up, or correct the setting and restart the node"
+            ),
             Self::FileRefused { cause, .. } => format!("{cause}. It was not loaded: the previous contents stay in force"),
             Self::ClockWrong { evidence } => wrong_clock(*evidence),
             Self::PartnerClockWrong { partner, ahead_s: Some(ahead_s) } => {

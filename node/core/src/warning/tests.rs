@@ -20,6 +20,7 @@ fn examples() -> Vec<Warning> {
         Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
         Warning::PinsUnconfirmed { at, is_off: true },
         Warning::StoreDamaged,
+        Warning::AddressMissing { setting: text(), address: text() },
         Warning::RecordsRefused { partners: vec![partner] },
         Warning::ListBehind { since: at },
         Warning::PartnerBehind { partner },
