@@ -107,6 +107,19 @@ impl Net {
         self.set_others(round_trip);
     }
 
+    /// Limits what all other nodes together can send to one, or ends the limit.
+    pub fn limit_bandwidth_to(&self, node: usize, bytes_per_second: Option<u32>) {
+        self.lines.send_modify(|lines| {
+            lines.bottlenecks.remove(&node);
+            lines.bottlenecks.extend(bytes_per_second.map(|rate| (node, Arc::new(lines::Bottleneck::new(rate)))));
+        });
+    }
+
+    /// How many bytes were sent to a node since its bandwidth was limited.
+    pub fn carried_to(&self, node: usize) -> usize {
+        self.lines.borrow().bottlenecks.get(&node).map_or(0, |bottleneck| bottleneck.taken_bytes())
+    }
+
     /// Sets the round trip for callers that are not nodes.
     pub fn set_others(&self, round_trip: Duration) {
         self.lines.send_modify(|lines| lines.others_delay = round_trip / 2);

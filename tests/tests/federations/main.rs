@@ -91,5 +91,6 @@ mod support;
 mod two_holders;
 mod two_people;
 mod unfit_keys;
+mod unwell;
 mod watch;
 mod withdrawn_before_a_loss;

@@ -28,7 +28,7 @@ fn in_checkout(path: &str) -> PathBuf {
 }
 
 /// The body of the answer.
-fn get(port: u16, path: &str) -> Result<String, String> {
+pub(crate) fn get(port: u16, path: &str) -> Result<String, String> {
     let mut answer = String::new();
     let mut socket = TcpStream::connect(("127.0.0.1", port)).map_err(|error| error.to_string())?;
     socket.write_all(format!("GET {path} HTTP/1.0\r\n\r\n").as_bytes()).map_err(|error| error.to_string())?;

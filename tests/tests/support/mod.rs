@@ -81,8 +81,14 @@ impl Setup {
 
     /// As [`Self::start`], with recipients.
     pub async fn start_with_recipients(members: &[&str], recipients: &[&str], rule: &str) -> Self {
+        let mut setup = Self::laid_out_with_recipients(members, recipients, rule);
+        setup.federation.start(PATIENCE).await.unwrap();
+        setup
+    }
+
+    pub fn laid_out_with_recipients(members: &[&str], recipients: &[&str], rule: &str) -> Self {
         let recipients = recipients.iter().map(|party| party.parse().unwrap()).collect();
-        Self::start_plan(&Plan { recipients, ..plan(members, rule).unwrap() }).await
+        Self::of(&Plan { recipients, ..plan(members, rule).unwrap() })
     }
 
     /// As [`Self::start`], from a plan.

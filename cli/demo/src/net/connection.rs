@@ -18,6 +18,10 @@ use super::lines::{Chance, Lines, Way};
 
 /// The most that is read at once.
 const PIECE_MAX_BYTES: usize = 64 * 1024;
+/// The same on a slow line, so that data arrives evenly.
+const SLOW_PIECE_MAX_BYTES: u64 = 4 * 1024;
+/// How much waits before a slow line, as in the buffer of a router.
+const QUEUE_MAX: Duration = Duration::from_millis(500);
 /// The most data on its way in one direction. With a delay of 150 ms, this allows more than 50 MB a second.
 const ON_ITS_WAY_MAX_BYTES: usize = 8 * 1024 * 1024;
 /// The longest wait before lost data is sent again, in addition to a round trip. Linux waits at least this long.
@@ -162,7 +166,9 @@ impl Direction {
         let mut buffer = vec![0; PIECE_MAX_BYTES];
         let mut last = Instant::now();
         loop {
-            let event = match from.read(&mut buffer).await {
+            let is_slow = self.lines.borrow().bottleneck(self.way).is_some();
+            let mut limited = (&mut from).take(if is_slow { SLOW_PIECE_MAX_BYTES } else { u64::MAX });
+            let event = match limited.read(&mut buffer).await {
                 Ok(0) => Event::End,
                 Ok(count) => {
                     let size = u32::try_from(count).unwrap_or(u32::MAX);
@@ -177,7 +183,12 @@ impl Direction {
                 let lines = self.lines.borrow();
                 (lines.delay(self.way), lines.chance.lost_one_in)
             };
-            let mut arrives = Instant::now() + delay;
+            let bottleneck = self.lines.borrow().bottleneck(self.way);
+            let left = match (&event, bottleneck) {
+                (Event::Data(data, _), Some(bottleneck)) => bottleneck.take(data.len()),
+                _ => Instant::now(),
+            };
+            let mut arrives = left + delay;
             if self.way.is_some() && random.once_in(lost_one_in) {
                 arrives += 2 * delay + SENT_AGAIN_AFTER;
             }
@@ -186,6 +197,9 @@ impl Direction {
             // If the receiver is gone, the other direction reports it.
             if sent.send(Piece { arrives: last, event }).is_err() || is_last {
                 return Ok(());
+            }
+            if left > Instant::now() + QUEUE_MAX {
+                sleep_until(left - QUEUE_MAX).await;
             }
         }
     }

@@ -1,7 +1,10 @@
 //! The present state of the connections.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
+
+use tokio::time::Instant;
 
 /// From one node to another.
 pub(super) type Pair = (usize, usize);
@@ -19,6 +22,34 @@ pub(super) struct Lines {
     /// The connections that are broken, by who opened them.
     pub(super) refused: BTreeSet<Pair>,
     pub(super) chance: Chance,
+    /// The nodes to which all others together can send only so much.
+    pub(super) bottlenecks: BTreeMap<usize, Arc<Bottleneck>>,
+}
+
+/// A slow line to one node.
+#[derive(Debug)]
+pub(super) struct Bottleneck {
+    bytes_per_second: u32,
+    /// When it is free again, and how much it has taken.
+    load: Mutex<(Instant, usize)>,
+}
+
+impl Bottleneck {
+    pub(super) fn new(bytes_per_second: u32) -> Self {
+        Self { bytes_per_second: bytes_per_second.max(1), load: Mutex::new((Instant::now(), 0)) }
+    }
+
+    /// Puts bytes into its queue. Returns when they will have passed.
+    pub(super) fn take(&self, bytes: usize) -> Instant {
+        let mut load = self.load.lock().unwrap_or_else(PoisonError::into_inner);
+        let passed = load.0.max(Instant::now()) + Duration::from_secs(bytes as u64) / self.bytes_per_second;
+        *load = (passed, load.1 + bytes);
+        passed
+    }
+
+    pub(super) fn taken_bytes(&self) -> usize {
+        self.load.lock().unwrap_or_else(PoisonError::into_inner).1
+    }
 }
 
 /// What goes wrong at random on the connections between nodes. By default nothing does.
@@ -48,6 +79,10 @@ impl Lines {
             Some(way) => self.delays.get(&way.sent).copied().unwrap_or_default(),
             None => self.others_delay,
         }
+    }
+
+    pub(super) fn bottleneck(&self, way: Option<Way>) -> Option<Arc<Bottleneck>> {
+        self.bottlenecks.get(&way?.sent.1).cloned()
     }
 
     /// Whether data can pass.
