@@ -32,6 +32,9 @@ const MAX_AGE_ENTRIES: u64 = 50_000;
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 /// Only commands that were known for this long are sent to a leader that asks.
 const OVERDUE_AFTER: Duration = Duration::from_secs(3);
+/// A text may need a slow line three times before it is decided: to the leader, back, and behind another one. Further
+/// copies that left meanwhile would only compete with it.
+const CROSSINGS: u32 = 3;
 /// How many commands are submitted again at one time, and the longest pause, in milliseconds.
 pub(crate) const RESUBMIT_MAX_COMMANDS: usize = 16;
 const RESUBMIT_MAX_MS: u64 = 60_000;
@@ -74,6 +77,7 @@ struct Pooled {
     checked: Checked,
     /// How many entries were applied when it arrived.
     since_entry: u64,
+    /// From when on it counts as waiting.
     since: Instant,
     announce_at: Option<Instant>,
     resubmit_at: Instant,
@@ -112,11 +116,12 @@ impl Pool {
     pub(crate) fn add(&self, command: Command, applied: &Applied, origin: Origin) {
         // Only valid commands are kept. The result of the check is remembered.
         let Ok(checked) = command.check(&applied.keys()).cloned() else { return };
-        let (leaf_hash, member, now) = (checked.leaf_hash(), checked.command().member(), Instant::now());
+        let (leaf_hash, member) = (checked.leaf_hash(), checked.command().member());
+        let since = Instant::now() + command.time_to_carry() * CROSSINGS;
         let since_entry = applied.position().borrow().applied;
-        let announce_at = (origin == Origin::Own).then(|| now + ANNOUNCE_AFTER);
+        let announce_at = (origin == Origin::Own).then(|| since + ANNOUNCE_AFTER);
         let voters = applied.roster(|roster| roster.voters().len()) as u64;
-        let resubmit_at = now + Duration::from_millis(self.first_pause_ms(origin, voters));
+        let resubmit_at = since + Duration::from_millis(self.first_pause_ms(origin, voters));
         {
             let mut held = self.held();
             let of_member = held.of_member.get(&member).copied().unwrap_or_default();
@@ -125,10 +130,8 @@ impl Pool {
                 return;
             }
             let (id, delay_ms) = (checked.command().id(), self.resubmit_ms.saturating_mul(2));
-            held.commands.insert(
-                leaf_hash,
-                Pooled { command, checked, since_entry, since: now, announce_at, resubmit_at, delay_ms },
-            );
+            held.commands
+                .insert(leaf_hash, Pooled { command, checked, since_entry, since, announce_at, resubmit_at, delay_ms });
             held.of_member.insert(member, of_member + 1);
             drop(held);
             // INVARIANT: this comes after the insertion. If the command is applied in between, either this line or `decided` removes it.
@@ -237,7 +240,8 @@ impl Pool {
         let due = held.commands.values_mut().filter(|pooled| pooled.resubmit_at <= now);
         due.take(RESUBMIT_MAX_COMMANDS)
             .map(|pooled| {
-                pooled.resubmit_at = now + Duration::from_millis(jitter(pooled.delay_ms));
+                let pause = Duration::from_millis(jitter(pooled.delay_ms));
+                pooled.resubmit_at = now + pooled.command.time_to_carry() * CROSSINGS + pause;
                 pooled.delay_ms = pooled.delay_ms.saturating_mul(2).min(RESUBMIT_MAX_MS);
                 pooled.command.clone()
             })

@@ -69,6 +69,8 @@ impl Proposer {
     /// Proposes a checked command.
     pub(crate) async fn propose(&self, command: Command, timeout: Duration) -> Result<Proposed, PeerRejection> {
         let (permit, raft) = (self.permit()?, self.raft.clone());
+        // A follower on a slow line may be needed for the quorum.
+        let timeout = timeout + command.time_to_carry();
         let written = self.underway.join(command.leaf_hash(), async move {
             let _permit = permit;
             match raft.client_write(command).await {

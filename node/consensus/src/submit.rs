@@ -21,7 +21,7 @@ use crate::types::{Command, NodeId};
 use crate::verify;
 use crate::wire;
 
-/// How long submitting may take in all.
+/// How long submitting may take in all, beyond the time that the slowest line needs for the text.
 pub const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);
 /// Pauses between two attempts, in milliseconds.
 const RETRY_MIN_MS: u64 = 20;
@@ -106,7 +106,8 @@ impl Consensus {
         inner.pool.add(command.clone(), &inner.applied, Origin::Own);
         let started = Instant::now();
         let mut problem = String::from("no leader is known");
-        match tokio::time::timeout(SUBMIT_TIMEOUT, inner.drive(command, &mut waiting, &mut problem)).await {
+        let timeout = SUBMIT_TIMEOUT + command.time_to_carry();
+        match tokio::time::timeout(timeout, inner.drive(command, &mut waiting, &mut problem)).await {
             Ok(decided) => decided,
             Err(_) => Err(inner.not_decided(started.elapsed(), problem)),
         }
@@ -186,9 +187,10 @@ impl Inner {
         use v1::submit_response::Result as Answer;
         let sender = Some(self.peers.own().into());
         let message = v1::SubmitRequest { sender, command: Some(wire::from_command(command)) };
+        let timeout = CALL_TIMEOUT + command.time_to_carry();
         let answer = self
             .peers
-            .call(leader, CALL_TIMEOUT, message, |mut client, request| async move { client.submit(request).await })
+            .call(leader, timeout, message, |mut client, request| async move { client.submit(request).await })
             .await?;
         match answer.result {
             Some(Answer::Committed(committed)) => Ok(Proposed::Committed(committed.log_index)),

@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::{Accepted, Checked, ListState, Refusal, Submission, check_accepted, check_submission};
@@ -9,6 +10,8 @@ use comity_core::merkle;
 use comity_core::roster::Keyring;
 use openraft::BasicNode;
 use openraft::impls::leader_id_adv::LeaderId;
+
+use crate::bandwidth::time_to_carry;
 
 openraft::declare_raft_types!(
     /// The configuration of Raft. Several leaders may follow each other in a term, so that two candidates do not block each other. A node
@@ -121,6 +124,11 @@ impl Command {
     pub(crate) fn size_bytes(&self) -> usize {
         let text = self.0.submission.public_text.as_ref().map_or(0, |text| text.bytes.len() + 32);
         self.0.submission.envelope.len() + text
+    }
+
+    /// How long the slowest line needs for its text.
+    pub(crate) fn time_to_carry(&self) -> Duration {
+        time_to_carry(self.submission().public_text.as_ref().map_or(0, |text| text.bytes.len()))
     }
 
     /// Checks form, federation, public part and signatures the first time, and remembers the result. If the key of a signature is not known

@@ -5,9 +5,11 @@
 
 use std::time::{Duration, Instant};
 
+use comity_core::Role::{Approver, Operator};
 use comity_core::Tier;
 use comity_demo::net::Net;
 use comity_tests::initial_data::InitialData;
+use serde_json::json;
 
 use super::{net_of, table_many, until};
 use crate::support::{PATIENCE, Setup};
@@ -74,4 +76,35 @@ async fn pages_of_records_arrive() {
     setup.federation.spawn(1).unwrap();
     setup.federation.wait_serving(1, PATIENCE).await.unwrap();
     catch_up(&mut setup, &net, &["incident", "list", "--limit", "1000"], "records", RECORDS).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow"]
+async fn a_large_text_is_decided_although_the_quorum_needs_the_slow_line() {
+    let mut setup = Setup::laid_out(&["FR", "DE"], "unanimity");
+    let net = net_of(&setup).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    let text = "An invented case. ".repeat(1_050).trim().to_owned();
+    let languages = ["ar", "de", "es", "fr", "it", "ja", "nl", "pl", "pt", "ru"];
+    let draft = json!({
+        "title": "ROE, Rita",
+        "marking": { "tier": "official" },
+        "subject": { "kind": "person", "names": [{ "full": "ROE, Rita", "kind": "primary" }] },
+        "statement_of_case": text,
+        "language": "en",
+        "translations": languages.map(|language| json!({ "language": language, "statement_of_case": text })),
+        "involvement": ["produces"],
+    });
+    let path = setup.file("large.json", &draft.to_string());
+    let drafted = setup.ok("DE", Operator, &["proposal", "draft", "-f", &path]).await;
+    let asked = setup.ok("DE", Operator, &["proposal", "table", drafted["id"].as_str().unwrap()]).await;
+    net.set_round_trips(ROUND_TRIP);
+    for node in [FR, 1] {
+        net.limit_bandwidth_to(node, Some(BYTES_PER_SECOND));
+    }
+
+    // The approver may stop waiting before it is decided.
+    setup.run("DE", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+
+    until(&setup, "FR", &["ballot", "list", "--open"], |answer| answer["ballots"][0].is_object()).await;
 }
