@@ -3,8 +3,8 @@
 //! INVARIANT: nothing is sent without a release decision. Each queued row is decided again when its page is built. The
 //! sender makes the page's access record durable before sending ([`crate::AccessLog::record_access`]).
 //!
-//! INVARIANT: a node that does not follow the roster sends only withdrawals. All other rows stay queued and undecided,
-//! because a denial would delete the partner's copy.
+//! INVARIANT: a node that does not follow the roster sends only the retractions that it would send anyway. All
+//! other rows stay queued: holding back is no denial, which would delete the partner's copy.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -55,8 +55,9 @@ pub struct NextPage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Turn {
     All,
-    /// Those of withdrawn and recalled records, which no roster can allow.
-    TakenBack,
+    /// Those that the partner once got and may not have any more. It got them under no newer roster than this node's,
+    /// so the reason is not one that a missed entry would undo.
+    Retractions,
 }
 
 impl Page {
@@ -107,7 +108,7 @@ impl Exchange {
         let steady = self.policies.lock_pages(partner).await;
         self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
-        let turn = if is_holding_back { Turn::TakenBack } else { Turn::All };
+        let turn = if is_holding_back { Turn::Retractions } else { Turn::All };
         let released = self.release_after(&party, sent, &state, &mut paging, turn).await?;
         let count = released.len();
         let full = count >= paging.fits;
@@ -137,7 +138,7 @@ impl Exchange {
     ) -> Result<Vec<Released>, AppError> {
         if sent < self.store.outbox().last_number(party.member).await.map_err(InternalError::Store)? {
             // Numbers have no gaps, so a withdrawal waits behind those that are held back.
-            if turn == Turn::TakenBack {
+            if turn == Turn::Retractions {
                 return Ok(Vec::new());
             }
             let released = self.release_again(party, sent, paging.fits).await?;
@@ -150,7 +151,7 @@ impl Exchange {
         if released.first().is_some_and(|first| first.row.number != sent + 1) {
             return match turn {
                 Turn::All => self.release_again(party, sent, paging.fits).await,
-                Turn::TakenBack => Ok(Vec::new()),
+                Turn::Retractions => Ok(Vec::new()),
             };
         }
         Ok(released)
@@ -173,8 +174,8 @@ impl Exchange {
                     let read = paging.queue.read(self.store.outbox(), party.member, after, limit, paging.fits);
                     let mut rows = read.await.map_err(InternalError::Store)?;
                     let last = rows.last().map(|row| row.record);
-                    rows.retain(|row| !fill.has_taken(row.record) && (turn == Turn::All || row.taken_back));
-                    let visible = self.decide_queued(party, state, rows).await?;
+                    rows.retain(|row| !fill.has_taken(row.record));
+                    let visible = self.decide_queued(party, state, rows, turn).await?;
                     fill.was_read(last, visible.into_iter().map(|row| (row.0.record, row)).collect());
                 }
                 Step::Release(rows) => {
@@ -197,6 +198,7 @@ impl Exchange {
         party: &Party,
         state: &PartnerState,
         rows: Vec<Candidate>,
+        turn: Turn,
     ) -> Result<Vec<(Candidate, Decision)>, AppError> {
         let rows = state.refusals.without(rows);
         if rows.is_empty() {
@@ -208,6 +210,9 @@ impl Exchange {
         let refused: Vec<RecordId> = refused.map(|(row, _)| row.record).collect();
         let once_sent =
             self.store.outbox().ever_released(party.member, &refused).await.map_err(InternalError::Store)?;
+        if turn == Turn::Retractions {
+            return Ok(decided.into_iter().filter(|(row, _)| once_sent.contains(&row.record)).collect());
+        }
         let (visible, hidden): (Vec<_>, Vec<_>) = decided
             .into_iter()
             .partition(|(row, decision)| decision.level.is_some() || once_sent.contains(&row.record));

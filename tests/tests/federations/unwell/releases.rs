@@ -30,6 +30,13 @@ async fn until_gone(setup: &Setup, member: &str, id: &str) {
     wait_until("the copy to go", is_gone).await;
 }
 
+/// A file with France's record, releasable to nobody.
+async fn without_partners(setup: &Setup, id: &str) -> String {
+    let mut document = setup.ok("FR", Operator, &["proposal", "show", id]).await["document"].take();
+    document["marking"]["releasable_to"] = serde_json::json!([]);
+    setup.file("narrowed.json", &document.to_string())
+}
+
 /// DE and CA expel the recipient.
 async fn expel(setup: &Setup) {
     let motion = ["member", "expel", "OPCW", "--statement", "It passed records on.", "--yes"];
@@ -54,8 +61,10 @@ async fn a_node_that_has_stopped_following_sends_only_withdrawals_and_then_recov
     let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     allow(&setup, "FR", "OPCW").await;
     allow(&setup, "FR", "DE").await;
-    let [kept, withdrawn] = [setup.draft("FR", &["DE"]).await, setup.draft("FR", &["DE"]).await];
-    for id in [&kept, &withdrawn] {
+    let kept = setup.draft("FR", &["DE"]).await;
+    let withdrawn = setup.draft("FR", &["DE"]).await;
+    let narrowed = setup.draft("FR", &["DE"]).await;
+    for id in [&kept, &withdrawn, &narrowed] {
         share(&setup, "FR", id, "DE").await;
         until_read(&setup, "DE", id).await;
     }
@@ -70,6 +79,8 @@ async fn a_node_that_has_stopped_following_sends_only_withdrawals_and_then_recov
     setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &withdrawn, "--yes"]).await;
     until_gone(&setup, "DE", &withdrawn).await;
+    setup.ok("FR", Operator, &["proposal", "edit", &narrowed, "-f", &without_partners(&setup, &narrowed).await]).await;
+    until_gone(&setup, "DE", &narrowed).await;
     assert!(is_read(&setup, "DE", &kept).await && !is_read(&setup, "DE", &new).await);
 
     lock.close().await.unwrap();
