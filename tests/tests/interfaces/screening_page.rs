@@ -81,7 +81,9 @@ fn an_officer_signs_in_uploads_a_workbook_and_prints_the_report() {
     let (browser, address) = (&mut Browser::start().unwrap(), format!("https://localhost:{}/", ports[1]));
     // The proxy's certificate is self-signed.
     browser.call("Security.setIgnoreCertificateErrors", json!({"ignore": true})).unwrap();
-    assert!(browser.open(&address).unwrap_err().to_string().contains("AUTH"));
+    browser.open(&address).unwrap();
+    let title = browser.find("document.title").unwrap();
+    assert!(title.to_string().contains("401"), "{title}");
     browser.open(&address.replace("//", "//weber:right@")).unwrap();
     browser.look_like(1200, 900, false).unwrap();
     assert_accessible(browser, &axe, "screening-form");
