@@ -33,14 +33,15 @@ async fn one_member_cannot_fill_the_pool() {
     assert!(!add("FR", 2_001));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn undecided_commands_are_resubmitted_repeatedly() {
     let (federation, pool) = (Federation::new(3), Pool::new(60_000));
     let applied = applied(ListState::new(Arc::clone(&federation.genesis)));
     pool.add(Command::arriving(federation.table(member("FR"), 1).0), &applied, Origin::Own);
     pool.add(Command::arriving(federation.table(member("DE"), 2).0), &applied, Origin::Announced);
     let after = |seconds| Instant::now() + Duration::from_secs(seconds);
-    let announced = || pool.announce_due(after(1)).len();
+    assert!(pool.announce_due(after(1)).is_empty(), "its text may still be on a slow line");
+    let announced = || pool.announce_due(after(2)).len();
     assert_eq!((announced(), announced()), (1, 0), "only what was handed in here, and once");
     let due = |seconds| pool.resubmit_due(after(seconds)).len();
     assert_eq!((due(20), due(61)), (0, 2), "between half of it and all of it");
