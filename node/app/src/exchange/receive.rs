@@ -69,8 +69,8 @@ impl Exchange {
         Ok(self.store.copies().progress(partner).await.map_err(InternalError::Store)?)
     }
 
-    /// Notes that a partner has nothing more to send, and so confirms the copies that a restored store has of it. A failure is only
-    /// logged, because the partner says so again within seconds.
+    /// Notes that a partner has nothing more to send, and so confirms the copies that a restored store has of it. A
+    /// failure is only logged, because the partner says so again within seconds.
     #[boxed]
     pub async fn confirm_copies(&self, partner: MemberId) {
         match self.store.copies().confirm(partner).await {
@@ -114,8 +114,8 @@ impl Exchange {
         Ok((proven.collect(), next))
     }
 
-    /// Checks a partner's page as a whole. An item that only this node's equivalences rate above its ceiling is marked as
-    /// refused: the partner cannot know that, and would send the same page for ever.
+    /// Checks a partner's page as a whole. An item that only this node's equivalences rate above its ceiling is marked
+    /// as refused: the partner cannot know that, and would send the same page for ever.
     ///
     /// # Errors
     /// Any part is invalid. The whole page is then rejected.
@@ -191,8 +191,8 @@ impl Exchange {
         Ok(sign_receipt(&receipt, &self.members.keys().node).to_bytes())
     }
 
-    /// Refuses what the originator should not have released, by this node's roster. One of the two rosters is then behind,
-    /// so a later attempt succeeds, or brings a retraction instead.
+    /// Refuses what the originator should not have released, by this node's roster. One of the two rosters is then
+    /// behind, so a later attempt succeeds, or brings a retraction instead.
     fn ensure_rightly_released(&self, discover: &DiscoverView, ceiling: comity_core::Tier) -> Result<(), String> {
         if discover.marking.tier > ceiling {
             return Err(format!("{} is above this node's accreditation", discover.record));
