@@ -3,6 +3,7 @@
 //! All calls to a node share one connection, so whatever waits in it also delays heartbeats and greetings. A sender
 //! therefore keeps only as much under way as the line has lately carried in [`QUEUE_TIME`].
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use tokio::time::Instant;
@@ -57,6 +58,30 @@ impl SendWindow {
         if proven >= self.bytes() || took > QUEUE_TIME {
             self.measured = Some((proven, Instant::now()));
         }
+    }
+}
+
+/// Counts a request as unanswered until it is dropped.
+pub(crate) struct Unanswered<'a> {
+    total: &'a AtomicUsize,
+    bytes: usize,
+}
+
+impl<'a> Unanswered<'a> {
+    pub(crate) fn new(total: &'a AtomicUsize, bytes: usize) -> Self {
+        total.fetch_add(bytes, Ordering::Relaxed);
+        Self { total, bytes }
+    }
+
+    /// How long the slowest line needs for this request and those before it.
+    pub(crate) fn time_to_arrive(&self) -> Duration {
+        time_to_carry(self.total.load(Ordering::Relaxed))
+    }
+}
+
+impl Drop for Unanswered<'_> {
+    fn drop(&mut self) {
+        self.total.fetch_sub(self.bytes, Ordering::Relaxed);
     }
 }
 

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error as _;
-use std::fmt;
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
@@ -24,11 +23,12 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
-use crate::bandwidth::time_to_carry;
+use crate::bandwidth::Unanswered;
 use crate::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 use crate::random::jitter;
 use crate::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::types::NodeId;
+use crate::unheard::Unheard;
 use crate::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 
@@ -179,30 +179,6 @@ struct Peer {
     unanswered_bytes: AtomicUsize,
 }
 
-/// Counts a request as unanswered until it is dropped.
-struct Unanswered<'a> {
-    total: &'a AtomicUsize,
-    bytes: usize,
-}
-
-impl<'a> Unanswered<'a> {
-    fn new(total: &'a AtomicUsize, bytes: usize) -> Self {
-        total.fetch_add(bytes, Ordering::Relaxed);
-        Self { total, bytes }
-    }
-
-    /// How long the slowest line needs for this request and those before it.
-    fn time_to_arrive(&self) -> Duration {
-        time_to_carry(self.total.load(Ordering::Relaxed))
-    }
-}
-
-impl Drop for Unanswered<'_> {
-    fn drop(&mut self) {
-        self.total.fetch_sub(self.bytes, Ordering::Relaxed);
-    }
-}
-
 /// Delays calls to a peer that cannot be reached.
 #[derive(Debug, Default)]
 struct CallBackoff {
@@ -222,28 +198,6 @@ struct CallBackoff {
 enum Answers {
     InTime,
     Late,
-}
-
-/// The voting members whose nodes do not answer as they should.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Unheard {
-    /// There is no connection.
-    pub unreachable: Vec<MemberId>,
-    /// There is a connection, but the last call was not answered in time.
-    pub late: Vec<MemberId>,
-}
-
-impl fmt::Display for Unheard {
-    /// For the end of a clause: empty, or with a space before it.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let names = |members: &[MemberId]| members.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        match (self.unreachable.as_slice(), self.late.as_slice()) {
-            ([], []) => Ok(()),
-            (gone, []) => write!(f, " (not reached: {})", names(gone)),
-            ([], late) => write!(f, " (answers too late: {})", names(late)),
-            (gone, late) => write!(f, " (not reached: {}; answers too late: {})", names(gone), names(late)),
-        }
-    }
 }
 
 impl Peers {

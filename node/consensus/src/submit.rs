@@ -11,13 +11,14 @@ use tokio::time::Instant;
 use crate::applied::Waiting;
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
-use crate::peers::{CallError, Unheard};
+use crate::peers::CallError;
 use crate::pool::Origin;
 use crate::random::jitter;
 use crate::read::Observes;
 use crate::rejection::PeerRejection;
 use crate::server::{PROPOSE_TIMEOUT, Proposed};
 use crate::types::{Command, NodeId};
+use crate::unheard::Unheard;
 use crate::verify;
 use crate::wire;
 
