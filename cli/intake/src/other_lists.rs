@@ -67,7 +67,8 @@ pub(crate) fn read(listing: &mut Listing, is_checked: bool) -> Result<bool, Inta
     let names = listing.folder.top().filter(|name| may_be_list(name) && !listing.tags.contains(*name));
     let (mut read, mut is_whole) = (Vec::new(), false);
     for name in Vec::from_iter(names.map(str::to_owned)) {
-        let (plain, is_named_so) = (name.to_lowercase(), sums_format::is_named_so(&name));
+        let plain = name.to_lowercase();
+        let is_named_so = sums_format::is_named_so(&name);
         let beginning = unicode(listing.folder.beginning(&name, BEGINNING_BYTES)?);
         let form = form(&beginning);
         // A report can quote the hash of one file.

@@ -193,7 +193,8 @@ fn links_to(record: &RecordView, targets: &BTreeSet<LinkTarget>) -> bool {
 fn came_with(record: &RecordView, answer: &RecordView, asked: Timestamp) -> bool {
     /// The records of an answer can arrive so much later than the answer itself.
     const DELAY_MAX_S: i64 = 600;
-    let (RecordView::Received(record), RecordView::Received(answer)) = (record, answer) else { return false };
+    let RecordView::Received(record) = record else { return false };
+    let RecordView::Received(answer) = answer else { return false };
     record.record.originator() == answer.record.originator()
         && record.received >= asked
         && record.received.as_seconds() <= answer.received.as_seconds() + DELAY_MAX_S

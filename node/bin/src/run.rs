@@ -304,7 +304,8 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     }
     // A recipient neither cosigns nor attests time.
     if !node.agreed_list.consensus().observes() {
-        let (consensus, stopping) = (node.agreed_list.consensus().clone(), shutdown.clone());
+        let consensus = node.agreed_list.consensus().clone();
+        let stopping = shutdown.clone();
         tasks.spawn(async move {
             stopping.run_until_cancelled(consensus.check_start_with_leader()).await;
         });

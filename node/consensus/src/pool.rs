@@ -116,7 +116,8 @@ impl Pool {
     pub(crate) fn add(&self, command: Command, applied: &Applied, origin: Origin) {
         // Only valid commands are kept. The result of the check is remembered.
         let Ok(checked) = command.check(&applied.keys()).cloned() else { return };
-        let (leaf_hash, member) = (checked.leaf_hash(), checked.command().member());
+        let leaf_hash = checked.leaf_hash();
+        let member = checked.command().member();
         let since = Instant::now() + command.time_to_carry() * CROSSINGS;
         let since_entry = applied.position().borrow().applied;
         let announce_at = (origin == Origin::Own).then(|| since + ANNOUNCE_AFTER);

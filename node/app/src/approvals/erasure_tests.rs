@@ -88,7 +88,8 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
     let links = [&dossiers[0].selection.entry];
     let alibi = json!({ "title": "An alibi", "marking": { "tier": "official" }, "material": "audio", "links": links });
     let alibi = node.records.create_record(&operator(), RecordKind::Evidence, alibi.to_string().as_bytes(), None).await;
-    let (alibi, approval) = (alibi.unwrap().id, dossiers[0].approval.clone());
+    let alibi = alibi.unwrap().id;
+    let approval = dossiers[0].approval.clone();
     node.records.withdraw_record(&operator(), alibi, None).await.unwrap();
     assert_eq!(obstacles(&node, alibi).await, [ErasureObstacle::UntoldAuthority { approval }]);
 }

@@ -18,7 +18,8 @@ impl Rooms {
             let is_its_task = |id: &String| id.starts_with(approval);
             of.about.is_empty() || of.about.contains(&entry.to_string()) || of.about.iter().any(is_its_task)
         };
-        let (dossiers, mut items) = (self.dossiers.dossiers(of.person, &is_wanted).await?, Vec::new());
+        let dossiers = self.dossiers.dossiers(of.person, &is_wanted).await?;
+        let mut items = Vec::new();
         for DossierView { approval, selection, marking, changes, .. } in dossiers {
             let name = self.agreed_list.consensus().read(|list| Name::of_entry(list, &selection.entry));
             for ChangeView { task, change, evidence, told } in changes {

@@ -192,7 +192,8 @@ fn titled(item: Item, title: &RecordTitle) -> Item {
 }
 
 fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
-    let (request, entry) = (view.id, view.entry.clone());
+    let request = view.id;
+    let entry = view.entry.clone();
     let kind = match (&view.state, view.undelivered) {
         (_, Some(Undelivered { to, is_refusal, is_held_back })) => {
             TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back }
