@@ -8,6 +8,7 @@ use std::time::Duration;
 use comity_app::{Greeting, Node, Unanswered};
 use comity_consensus::Timing;
 use comity_core::{MemberId, Timestamp};
+use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -45,11 +46,13 @@ pub async fn greet_forever(
         // After its upgrade a node is called again at once, because it may have a revocation list to pass on.
         older.retain(|member, _| revocations.is_too_old(*member));
         partners.retain(|member| older.get(member).is_none_or(|asked| asked.elapsed() > OLDER_NODE_INTERVAL));
+        let request = v1::GreetRequest { stays_behind: node.upkeep.stays_behind(), ..revocations.greeting() };
         let mut answers = JoinSet::new();
         for member in partners {
             let Some(channel) = node.agreed_list.consensus().channel(member) else { continue };
             let revocations = revocations.clone();
-            answers.spawn(async move { (member, greet_with_retries(channel, member, &revocations).await) });
+            let request = request.clone();
+            answers.spawn(async move { (member, greet_with_retries(channel, member, request, &revocations).await) });
         }
         let all = async {
             while let Some(answer) = answers.join_next().await {
@@ -100,11 +103,12 @@ enum NoGreeting {
 async fn greet_with_retries(
     channel: Channel,
     member: MemberId,
+    request: v1::GreetRequest,
     revocations: &Revocations,
 ) -> Result<Greeting, NoGreeting> {
     let begin = Instant::now();
     loop {
-        match greet(channel.clone(), member, revocations).await {
+        match greet(channel.clone(), member, request.clone(), revocations).await {
             Err(NoGreeting::Unanswered(Unanswered::Unreachable)) if begin.elapsed() < RETRY_FOR => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
@@ -113,9 +117,14 @@ async fn greet_with_retries(
     }
 }
 
-async fn greet(channel: Channel, member: MemberId, revocations: &Revocations) -> Result<Greeting, NoGreeting> {
+async fn greet(
+    channel: Channel,
+    member: MemberId,
+    request: v1::GreetRequest,
+    revocations: &Revocations,
+) -> Result<Greeting, NoGreeting> {
     let mut client = LineServiceClient::new(channel);
-    let mut request = Request::new(revocations.greeting());
+    let mut request = Request::new(request);
     request.set_timeout(ANSWER_TIMEOUT);
     let asked = Instant::now();
     let answer = tokio::time::timeout(ANSWER_TIMEOUT, client.greet(request)).await;

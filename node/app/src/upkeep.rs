@@ -111,6 +111,11 @@ impl Upkeep {
         }
     }
 
+    /// Notes that a partner's node has said in its own short call that it does not follow the list.
+    pub fn note_behind(&self, member: MemberId) {
+        self.greetings.said_behind(member);
+    }
+
     /// Notes that a partner's node did not answer a short call.
     pub fn note_unanswered(&self, member: MemberId, why: Unanswered) {
         self.greetings.unanswered(member, why);

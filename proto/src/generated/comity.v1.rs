@@ -13766,6 +13766,9 @@ pub struct GreetRequest {
     /// Whether the caller keeps the partitions of a list apart. Otherwise it is offered none.
     #[prost(bool, tag = "3")]
     pub keeps_partitions: bool,
+    /// As in the answer, of the caller. If the line towards it is congested, no greeting reaches it in time.
+    #[prost(bool, tag = "4")]
+    pub stays_behind: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GreetResponse {

@@ -24,6 +24,7 @@ impl Revocations {
             federation: self.federation(),
             revocations_digest: self.versions().digest(),
             keeps_partitions: true,
+            ..Default::default()
         }
     }
 

@@ -87,6 +87,9 @@ impl v1::line_service_server::LineService for Lines {
         let (caller, _) = context(&request)?;
         let request = request.into_inner();
         ensure_federation(&self.node, &request.federation)?;
+        if request.stays_behind {
+            self.node.upkeep.note_behind(caller.peer.member);
+        }
         let revocations = Some(self.revocations.answer_greeting(caller.peer.member, &request));
         let timing = self.node.agreed_list.consensus().timing().map(|timing| v1::RaftTiming {
             heartbeat_ms: timing.heartbeat_ms,

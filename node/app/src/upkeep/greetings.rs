@@ -112,6 +112,11 @@ impl Greetings {
         }
     }
 
+    /// It counts until the partner next answers, or cannot be reached at all.
+    pub(super) fn said_behind(&self, member: MemberId) {
+        self.known().entry(member).or_default().stays_behind = true;
+    }
+
     /// The partner's clock is outside the validity of this node's certificate, and this node's clock is well inside it.
     pub(super) fn refused_certificate(&self, member: MemberId) {
         let mut known = self.known();
@@ -348,6 +353,16 @@ mod tests {
         greetings.known().entry(member("CA")).or_default().detour = Some(detour);
         assert_eq!(reasons(&greetings, Timing::default()), ["PARTNER_RELAYED"]);
         assert!(greetings.warnings(None, now())[0].to_string().starts_with("CA's node is reached only through DE's"));
+    }
+
+    #[test]
+    fn a_partner_that_says_it_is_behind_is_named_although_it_answers_too_late() {
+        let greetings = greetings(&[("DE", 1, 0)]);
+        greetings.said_behind(member("DE"));
+        greetings.unanswered(member("DE"), Unanswered::Slow);
+        assert_eq!(reasons(&greetings, Timing::default()), ["PARTNER_BEHIND"]);
+        greetings.unanswered(member("DE"), Unanswered::Unreachable);
+        assert_eq!(reasons(&greetings, Timing::default()), [""; 0]);
     }
 
     #[test]

@@ -11,7 +11,9 @@ use comity_tests::federation::free_ports;
 use sqlx::Connection as _;
 use sqlx::sqlite::SqliteConnection;
 
-use super::{WORDING, allow, database, edit_config, lock_log, net_of, rate_wording, shared_with_france, table_many};
+use super::{
+    WORDING, allow, database, edit_config, lock_log, net_of, rate_wording, shared_with_france, table_many, until,
+};
 use crate::metrics::get;
 use crate::support::{PATIENCE, Setup, program};
 
@@ -99,8 +101,9 @@ impl Watched {
                 Cause::Lock(lock)
             }
             Condition::LineTooSlow => {
+                self.make_france_a_follower().await;
                 self.net.limit_bandwidth_to(FR, Some(8_000));
-                table_many(setup, 150, 6_000).await;
+                table_many(&self.setup, 150, 6_000).await;
                 Cause::Line
             }
             Condition::CutOff => {
@@ -130,6 +133,14 @@ impl Watched {
             Cause::ChangedBit(whole) => self.store_document(&whole).await,
             Cause::Setting => self.move_operator_port(MISSING_ADDRESS, "127.0.0.1").await,
         }
+    }
+
+    /// A leader behind such a line is sent every command, and then is not reached at all. That is another condition.
+    async fn make_france_a_follower(&mut self) {
+        self.setup.federation.stop(FR, PATIENCE).await;
+        table_many(&self.setup, 1, 100).await;
+        self.setup.federation.spawn(FR).unwrap();
+        until(&self.setup, "FR", &["ballot", "list", "--open"], |answer| answer["ballots"][0].is_object()).await;
     }
 
     /// Changes one bit of a draft, and checks that each answer without it says so. Returns what was stored before.
