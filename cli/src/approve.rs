@@ -13,6 +13,7 @@ mod shown_items;
 mod status;
 mod strike;
 mod summary;
+mod take_back;
 pub(crate) mod warnings;
 
 use clap::{Subcommand, ValueEnum};
@@ -239,6 +240,7 @@ async fn show(
     let already: Vec<String> = view.listed_already.iter().map(entry_or_ballot).collect();
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
+    let taken_back = take_back::Named::of(node, &view).await?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         if view.cautions.iter().any(warnings::is_condition) {
@@ -271,6 +273,7 @@ async fn show(
                     change::note_erased_text(&mut page, details);
                 }
                 dossier::show(&mut page, details, &view.omissions);
+                taken_back.iter().for_each(|records| records.show(&mut page));
                 let rest = change::show(&mut page, details, is_pending);
                 page.heading("Details");
                 page.json(&rest);

@@ -1,17 +1,18 @@
 //! `comity recall`: asks everybody who ever received a record to delete it, and answers other members' recalls.
 
 mod lost;
+mod one_party;
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::{ListedRecall, Recall, RecallAnswer, RecallPartyState, ReceivedRecall};
-use comity_core::RecordId;
+use comity_client::answer::{ListedRecall, Recall, RecallAnswer, RecallPartyState, ReceivedRecall, RetainedCopy};
+use comity_core::{MemberId, RecordId, counted};
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::page::{Page, Style, table};
 use crate::records::asked;
 use crate::refusal::Asked;
-use crate::selection::Selection;
+use crate::selection::{Limit, Selection};
 use crate::session::Session;
 use crate::{approve, when};
 
@@ -49,7 +50,26 @@ pub(crate) enum RecallCommand {
         /// The record, or the recall
         id: RecordId,
     },
-    /// List the recalls that this member made and received
+    /// List the records of this member that a party holds
+    ///
+    /// This follows from what was sent and what the party's node has acknowledged, whatever the policy says today.
+    #[command(after_long_help = "Examples:\n  comity recall held --party DE")]
+    Held {
+        /// The party, which may be suspended or expelled
+        #[arg(long)]
+        party: MemberId,
+        #[command(flatten)]
+        limit: Limit,
+    },
+    /// Take records back from one party; another person must approve
+    ///
+    /// This ends their shares and grants for that party, whose node then deletes its copies, also if it is suspended or
+    /// expelled. Others keep theirs, and the records can be shared again. Unlike a recall, it gets no signed answer.
+    #[command(
+        after_long_help = "Examples:\n  comity recall take-back FR-E-8K3M9QXT2V4N6R7W --from DE\n  comity recall take-back --all --from DE"
+    )]
+    TakeBack(one_party::TakeBackOptions),
+    /// List the recalls that this member made and received, and the copies that it retains
     List {
         /// Only those with this status
         #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
@@ -67,6 +87,8 @@ pub(crate) enum RecallCommand {
     )]
     Lost,
     /// Keep a copy even if it is recalled, for example because a court ordered it; another person must approve
+    ///
+    /// Every version is kept. Nobody can open one that its originator has replaced, withdrawn or recalled.
     #[command(
         after_long_help = "Examples:\n  comity recall retain FR-E-8K3M9QXT2V4N6R7W --reason 'order of the district court, 12 O 34/26'"
     )]
@@ -117,6 +139,8 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
     let approval = match command {
         RecallCommand::Status { id } => return status(session, id).await,
         RecallCommand::List { status, selection } => return list(session, status, &selection).await,
+        RecallCommand::Held { party, limit } => return one_party::list(session, party, limit).await,
+        RecallCommand::TakeBack(options) => one_party::take_back(session, options).await?,
         RecallCommand::Lost => return lost::list(session).await,
         RecallCommand::Start { record: None, lost: _, reason, yes } => lost::recall_all(session, reason, yes).await?,
         RecallCommand::Start { record: Some(record), lost: _, reason, yes } => {
@@ -161,6 +185,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     page.field("author", recall.author.to_string());
     page.field("reason", &recall.reason);
     page.fields("in a dossier for", recall.dossiers.iter().map(|to| format!("{to}: no node tells them, so you must")));
+    page.fields("granted", recall.grants.iter().map(|grant| &grant.english));
     let mut text = page.finish();
     let rows = recall.parties.iter().map(|party| {
         let has_backups = party.has_answered() && party.backup_days > 0;
@@ -203,7 +228,9 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
             && selection.matches(&[&id.to_string(), &record.to_string(), text])
     });
     let left_out = selection.limit.cut(&mut found, session.output.format());
-    let mut view = RecallsView::default();
+    let mut retained = RetainedCopy::all(&node).await.map_err(|error| asked.refused(error))?;
+    retained.retain(|copy| status.is_none() && selection.matches(&[&copy.record.to_string(), "retained"]));
+    let mut view = RecallsView { retained, ..RecallsView::default() };
     for recall in found {
         match recall {
             ListedRecall::Made(recall) => view.made.push(recall),
@@ -227,7 +254,12 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
             let since = when::local(recall.receive_time);
             vec![recall.id.to_string(), format!("by {}", recall.originator), recall.record.to_string(), since, answer]
         });
-        table(style, &["RECALL", "WHOSE", "RECORD", "SINCE", "ANSWER"], made.chain(received).collect())
+        let recalls = table(style, &["RECALL", "WHOSE", "RECORD", "SINCE", "ANSWER"], made.chain(received).collect());
+        match (view.retained.is_empty(), view.made.is_empty() && view.received.is_empty()) {
+            (true, _) => recalls,
+            (false, true) => retained_table(style, &view.retained),
+            (false, false) => format!("{recalls}\n\n{}", retained_table(style, &view.retained)),
+        }
     })?;
     left_out.tell(session.output);
     if more {
@@ -236,8 +268,19 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
     Ok(())
 }
 
+fn retained_table(style: &Style, retained: &[RetainedCopy]) -> String {
+    let rows = retained.iter().map(|copy| {
+        let open = if copy.open_version.is_some() { "the present one" } else { "none: it was taken back" };
+        let closed = counted(copy.closed_versions.len(), "version");
+        vec![copy.record.to_string(), when::local(copy.retain_time), open.to_owned(), closed]
+    });
+    table(style, &["RETAINED COPY", "SINCE", "CAN BE OPENED", "KEPT CLOSED"], rows.collect())
+}
+
 #[derive(Debug, Clone, Default, Serialize)]
 struct RecallsView {
     made: Vec<Recall>,
     received: Vec<ReceivedRecall>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    retained: Vec<RetainedCopy>,
 }

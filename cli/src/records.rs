@@ -3,12 +3,13 @@
 mod chosen;
 mod editing;
 pub(crate) mod evidence;
+pub(crate) mod holders;
 pub(crate) mod incident;
 pub(crate) mod inquiry;
 pub(crate) mod opinion;
 pub(crate) mod proposal;
 mod tabling;
-mod view;
+pub(crate) mod view;
 mod withdrawing;
 
 use clap::{Args, ValueEnum};
@@ -230,7 +231,7 @@ async fn list(
                 record.id.to_string(),
                 view::status_text(record.state, status),
                 banner_in_cell(&record.banner),
-                in_cell(&record.shared_with),
+                in_cell(&record.readers()),
             ]
         });
         table(style, &["TITLE", "ID", "STATUS", "MARKING", "SHARED WITH"], rows.collect())
@@ -293,8 +294,9 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     ensure_kind(kind, id)?;
     session.confirm(&format!("{id} will be withdrawn, which cannot be undone"), &id.to_string(), yes)?;
     let node = session.node().await?;
-    let Record { etag, shared_with, .. } = get_as(&node, kind, id).await?;
-    let when = match Record::withdraw(&node, id, etag).await.map_err(|e| asked(id).refused(e))? {
+    let record = get_as(&node, kind, id).await?;
+    let readers = record.readers();
+    let when = match Record::withdraw(&node, id, record.etag).await.map_err(|e| asked(id).refused(e))? {
         RecordChange::Pending(approval) => {
             approve::deferred(session, &node, (*approval).clone(), |command| approval.withdraws(&node, command, id))
                 .await?;
@@ -302,11 +304,15 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
         }
         RecordChange::Done(view) => {
             session.output.show(&view, |_| format!("{}  {}", view.id, view.state))?;
+            let withdrawn = Record::get_with_grants(&node, id).await.map_err(|e| asked(id).refused(e))?;
+            approve::warnings::caution(session, &withdrawn.grants);
             ""
         }
     };
-    if !shared_with.is_empty() {
-        session.output.note(&format!("{id} is withdrawn from {}{when}", joined(&shared_with, ", ")));
+    if !readers.is_empty() {
+        let parties = joined(&readers, ", ");
+        let until = "a partner holds it until its node has acknowledged that";
+        session.output.note(&format!("{id} is withdrawn from {parties}{when}: {until}"));
     }
     Ok(())
 }

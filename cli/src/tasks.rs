@@ -131,6 +131,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     let label = match task.tick() {
         _ if task.ticked_by.is_some() => "to reopen",
         Some(Tick::MeasureKept) => "to keep it",
+        Some(Tick::RecordsKept) => "to leave them",
         _ => "once done",
     };
     page.command(label, tick_command.as_deref().unwrap_or_default());
@@ -153,6 +154,10 @@ fn next_command(task: &Task) -> String {
         }
         TaskKind::EraseEarlierTexts { entry } => format!("comity list erase-texts {entry} --statement TEXT"),
         TaskKind::RecallAnnulled { record, .. } => format!("comity {} show {record}", record.kind()),
+        TaskKind::TellCourt { record, .. } => format!("comity recall list --name {record}"),
+        TaskKind::DecideHeldRecords { party, .. } => {
+            format!("comity recall held --party {party};  comity recall take-back --all --from {party}")
+        }
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }
         | TaskKind::SilenceRuns { ballot, .. }

@@ -78,7 +78,12 @@ impl Staff {
     /// # Errors
     /// The error of the node or of the connection.
     pub async fn get(&self, id: RecordId) -> Result<v1::Record, Status> {
-        Ok(self.records.clone().get_record(asked(v1::GetRecordRequest { id: id.to_string() })).await?.into_inner())
+        Ok(self
+            .records
+            .clone()
+            .get_record(asked(v1::GetRecordRequest { id: id.to_string(), with_grants: false }))
+            .await?
+            .into_inner())
     }
 
     /// Replaces the document of a record.

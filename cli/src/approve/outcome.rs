@@ -70,6 +70,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         Outcome::Erased { remains, .. } => (remains.contains(&Remainder::DatabaseServer))
             .then(|| "an administrator runs  comity node rotate-store-key".to_owned()),
         Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
+        Outcome::TakenBack { party, .. } => Some(format!("comity recall held --party {party}")),
         Outcome::LostRecordsRecalled { has_more, .. } => has_more.then(|| "comity recall lost".to_owned()),
         Outcome::LossDeclared { node: NodeAfterLoss::Serving, .. } => Some("comity recall lost".to_owned()),
         Outcome::LossDeclared { .. } => Some("comity node status; once the node serves: comity recall lost".to_owned()),

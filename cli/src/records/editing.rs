@@ -85,6 +85,10 @@ pub(super) async fn replace(
     let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
     show_changed(session, &updated)?;
     crate::approve::warnings::caution(session, &updated.cautions);
+    for party in before.keeping_after_edit() {
+        let next = format!("comity recall take-back {id} --from {party}");
+        session.output.note(&format!("{party} is suspended or expelled, and keeps the earlier version\nnext:  {next}"));
+    }
     if let Some(note) = ended_shares(id, &before.all_shares, document, jiff::Timestamp::now()) {
         session.output.note(&note);
     }
@@ -97,7 +101,8 @@ pub(super) fn show_changed(session: &mut Session<'_>, record: &Record) -> Result
 
 /// Says which shares an edit has ended, with the commands that ask for them again on the same terms.
 fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::Timestamp) -> Option<String> {
-    let ended: Vec<_> = before.iter().filter(|share| share.until.is_none_or(|until| now < until)).collect();
+    let is_in_force = |share: &&Share| share.until.is_none_or(|until| now < until) && !share.is_inactive();
+    let ended: Vec<_> = before.iter().filter(is_in_force).collect();
     let parties: Vec<&str> = ended.iter().map(|share| share.party.as_str()).collect();
     // One command for each end, and one for each onward release.
     let (mut shares, mut grants) = (std::collections::BTreeMap::<String, Vec<&str>>::new(), Vec::new());
@@ -152,8 +157,7 @@ mod tests {
             intended_use: None,
             sees_nothing: false,
             is_held_back: false,
-            is_annulled: false,
-            is_refused: false,
+            cause: None,
         };
         assert_eq!(note(&[Share { until: Some(Default::default()), ..share("DE") }]), None);
         let (grant, intended_use) = ("FR-G-8K3M9QXT2V4N6R7W".parse().ok(), "proceedings".parse().ok());

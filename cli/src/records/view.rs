@@ -4,9 +4,9 @@ use comity_client::Coded;
 use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordState, Share};
 use comity_client::wire::text_or_empty;
 use comity_core::document::Title;
-use jiff::Timestamp;
 use serde::Serialize;
 
+use super::holders;
 use crate::page::{Page, Style, clean};
 use crate::{documents, when};
 
@@ -43,7 +43,8 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("author", &view.author);
     page.field("created", when::local(view.create_time));
     page.field("changed", when::local(view.update_time));
-    page.fields("shared with", view.all_shares.iter().map(|share| shared(share, view, Timestamp::now())));
+    page.fields("shared with", view.all_shares.iter().map(|share| shared(share, view)));
+    page.fields("held by", holders::lines(view));
     page.field("ballot", text_or_empty(status.and_then(ProposalStatus::ballot)));
     if view.document.is_some() {
         match view.own_document() {
@@ -57,23 +58,18 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.finish()
 }
 
-/// The party of a share and, if it sees nothing, the reason.
-fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
+/// The party of a share and, if it gets nothing now, the reason.
+fn shared(share: &Share, record: &Record) -> String {
     let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = share.grant.map(|grant| format!(", onward by {grant}")).unwrap_or_default();
     let used = share.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
-    let has_expired = share.until.is_some_and(|until| until <= now);
-    let why_hidden = match share.sees_nothing {
-        false => "",
-        true if record.is_withdrawn_or_recalled() => ": no longer sees anything: it was withdrawn or recalled",
-        true if has_expired => ": no longer sees anything: the share has expired",
-        true if share.is_annulled => ": sees nothing: it was shared before its entry was annulled",
-        true if share.is_refused => ": refused: its node rates the marking above its ceiling. Sharing again resends it",
-        true if share.is_held_back => ": sees nothing until its node is upgraded",
-        true => ": sees nothing: no policy allows it",
+    let why = match share.cause_in(record) {
+        None => String::new(),
+        Some(cause) if share.sees_nothing => format!(": sees nothing: {}", cause.in_words()),
+        Some(cause) => format!(": gets nothing new: {}", cause.in_words()),
     };
-    format!("{}{until}{onward}{used}{why_hidden}", share.party)
+    format!("{}{until}{onward}{used}{why}", share.party)
 }
 
 /// A record's status in words. A partner's proposal is called received, whatever became of it.

@@ -54,7 +54,13 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
     let (mut view, mut ended) = (RecordsView { records: Vec::new() }, Ok(()));
     for Record { id, etag, .. } in &drafts {
         match Record::withdraw(&node, *id, *etag).await {
-            Ok(RecordChange::Done(record)) => view.records.push(*record),
+            Ok(RecordChange::Done(record)) => {
+                if !record.all_shares.is_empty() || !record.held_by.is_empty() {
+                    let withdrawn = Record::get_with_grants(&node, *id).await;
+                    crate::approve::warnings::caution(session, &withdrawn.map(|it| it.grants).unwrap_or_default());
+                }
+                view.records.push(*record);
+            }
             Ok(RecordChange::Pending(approval)) => {
                 session.output.note(&format!("{id} was tabled meanwhile, and waits for approval {}", approval.id))
             }
@@ -71,6 +77,6 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
 }
 
 fn rows(style: &Style, drafts: &[Record]) -> String {
-    let rows = drafts.iter().map(|it| vec![title(&it.title), it.id.to_string(), in_cell(&it.shared_with)]);
+    let rows = drafts.iter().map(|it| vec![title(&it.title), it.id.to_string(), in_cell(&it.readers())]);
     table(style, &["TITLE", "ID", "SHARED WITH"], rows.collect())
 }

@@ -17,10 +17,10 @@ const IDS_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct TickOptions {
-    /// printouts_destroyed, applicant_told, measure_kept or authority_told
+    /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told or records_kept
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
-    /// The recalls, delisting requests, entries or changes of dossiers that the tasks are about
+    /// The recalls, delisting requests, entries, changes of dossiers, records or parties that the tasks are about
     #[arg(value_name = "ID", required_unless_present = "all")]
     about: Vec<String>,
     /// All such tasks of yours, up to 1000

@@ -28,7 +28,7 @@ pub(crate) use self::matches::{candidate, matched_subject};
 pub(crate) use self::members::members;
 pub(crate) use self::policies::{case_outcome, explanation, party_group, policy_preview, simulation};
 pub(crate) use self::records::{
-    delisting_request, kind, lost_record, onward_release, reached, recall, received_recall, record, standing,
-    withheld_share,
+    delisting_request, held_record, kind, lost_record, onward_release, reached, recall, received_recall, record,
+    retained_copy, standing, withheld_share,
 };
 pub(crate) use self::sets::{approval_item, item_signatures, left_out, set_decision, with_attention};

@@ -254,8 +254,8 @@ impl Shared {
         let now = comity_system::now();
         // An open connection outlives the certificate and the roster with which it began.
         info.peer.check_again(&self.trust.load(), now).map_err(|e| status::certificate_lapsed(&e.to_string()))?;
-        // INVARIANT: a suspended or expelled member may only make the calls marked for it, such as recalls, and Raft's
-        // calls while consensus still needs its node.
+        // INVARIANT: a suspended or expelled member may only make the calls marked for it, for recalls and
+        // retractions, and Raft's calls while consensus still needs its node.
         let is_left_out = self.listener == Listener::Peer && !self.node.members.takes_part(info.peer.member);
         let needed =
             || rpc.allowed_while_needed && self.node.agreed_list.consensus().still_needed().contains(&info.peer.member);

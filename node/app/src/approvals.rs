@@ -22,7 +22,7 @@ mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecordAction};
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
@@ -133,7 +133,7 @@ impl Approvals {
             expires: Timestamp::from_micros(expires).unwrap_or(now),
         };
         let approval = self.store.approvals().create_for(new, request).await?;
-        self.view_after_change(approval, true).await
+        self.view_after_change(&approval.author.clone(), approval, true).await
     }
 
     /// [`Self::decide_as_seen`] for tests in which neither the key nor the details matter.
@@ -168,7 +168,7 @@ impl Approvals {
                     .approvals()
                     .refuse(id, approver, Outcome::Refused { reason }, comity_system::now())
                     .await?;
-                return self.view_after_change(refused, false).await;
+                return self.view_after_change(approver, refused, false).await;
             }
             Decided::Yes(signature) => (signature, None),
             Decided::YesToSet(decision) => (None, Some(decision)),
@@ -239,7 +239,7 @@ impl Approvals {
         match outcome {
             Ok(outcome) => {
                 let done = self.store.approvals().finish(&claimed.id, outcome).await?;
-                self.view_after_change(done, false).await
+                self.view_after_change(approver, done, false).await
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
@@ -273,7 +273,7 @@ impl Approvals {
         }
         self.keep_entry_text(&waiting).await?;
         let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, comity_system::now()).await?;
-        self.view_after_change(withdrawn, false).await
+        self.view_after_change(author, withdrawn, false).await
     }
 
     pub(crate) async fn carry_out_on_records(
@@ -307,7 +307,19 @@ impl Approvals {
         match &view.action {
             Action::Command(action) => self.ballots.carry_out(action, people).await,
             Action::Record(action) => self.carry_out_on_records(action, author).await,
-            Action::Recall(action) => self.recalls.carry_out(action, author, approver).await,
+            Action::Recall(action) => {
+                let outcome = self.recalls.carry_out(action, author, approver).await?;
+                // From now on the approval shows what was taken back, which may be less than was requested.
+                if let RecallAction::TakeBack(_) = action {
+                    let done = comity_core::canonical::to_vec(&view.action);
+                    self.store
+                        .approvals()
+                        .replace_payload(&view.approval.id, done)
+                        .await
+                        .map_err(InternalError::Store)?;
+                }
+                Ok(outcome)
+            }
             Action::Policy(action) => {
                 let applied = self.policies.carry_out(action, author, approver).await?;
                 self.confirm_applied(action).await.map(|()| applied)

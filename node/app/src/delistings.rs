@@ -14,6 +14,7 @@ use comity_consensus::Consensus;
 use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
 use comity_core::document::{Document, DocumentVersion, ReadBody};
 use comity_core::list::{BallotId, EntryId};
+use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Marking, MemberId, RecordId, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::NationalStore;
@@ -103,8 +104,7 @@ pub struct DelistingView {
 pub(crate) struct Undelivered {
     pub(crate) to: MemberId,
     pub(crate) is_refusal: bool,
-    /// Whether only the version of that member's node prevents it.
-    pub(crate) is_held_back: bool,
+    pub(crate) cause: NoAccess,
 }
 
 /// The status of a request for delisting.

@@ -3,6 +3,7 @@
 mod decide;
 mod decision;
 pub(crate) mod held;
+mod inactive;
 mod loss_warnings;
 mod page_fill;
 pub(crate) mod partner_state;
@@ -113,7 +114,12 @@ impl Exchange {
 
     /// The state that a partner's streams share; `None` if it is not an active partner.
     pub(crate) fn partner_state(&self, partner: MemberId) -> Option<Arc<PartnerState>> {
-        if !self.members.exchanges_with(partner) {
+        self.stream_state(partner).filter(|_| self.members.exchanges_with(partner))
+    }
+
+    /// The same for any other party in the roster. One that is suspended or expelled has a stream for retractions.
+    fn stream_state(&self, partner: MemberId) -> Option<Arc<PartnerState>> {
+        if partner == self.members.member() || self.members.party(partner).is_none() {
             return None;
         }
         let mut partner_states = self.partner_states.lock().unwrap_or_else(PoisonError::into_inner);
@@ -201,9 +207,9 @@ impl Exchange {
     /// A permit for one more stream of a partner.
     ///
     /// # Errors
-    /// It is not an active partner, or has too many open streams.
+    /// It is not in the roster, or has too many open streams.
     pub fn exchange_permit(&self, partner: MemberId) -> Result<OwnedSemaphorePermit, AppError> {
-        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         Arc::clone(&state.streams).try_acquire_owned().map_err(|_| AppError::Exhausted {
             reason: Reason::TooManyStreams,
             problem: "too many of your exchanges are open here already: let one end first".into(),

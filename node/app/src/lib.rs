@@ -29,6 +29,7 @@ mod recalls;
 mod records;
 mod reminders;
 mod repeated;
+mod restored;
 mod room;
 mod tasks;
 #[cfg(test)]
@@ -94,12 +95,13 @@ pub use onward::{NewGrant, OnwardReleases, OnwardState, OnwardView, RecordPositi
 pub use pins::PinnedKeys;
 pub use pins::file::{PinsFile, PinsFileError};
 pub use policies::files::{PolicyFilesError, WrongFile, load_policies};
-pub use policies::releases::NoAccess;
 pub use policies::trials::{Simulated, Simulation};
 pub use policies::{Policies, PolicyView};
 pub use recalls::erasure::ErasurePreview;
+pub use recalls::take_back::Chosen;
 pub use recalls::{OutgoingRecalls, RecallView, Recalls};
 pub use records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+pub use records::holders::HeldRecord;
 pub use records::reading::RecordPage;
 pub use records::shown::{CopyFacts, Origin, OwnFacts, ShownRecord};
 pub use records::titles::RecordTitle;

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod granted;
 mod status;
 
 use std::cmp::Reverse;
@@ -285,13 +286,16 @@ impl OnwardReleases {
         }
         self.store.records().create_and_share(vec![new], shares).await?;
         let requester = grant.request.map(|request| request.originator());
-        let reached = self.policies.reached(requester.as_slice(), &[id], Share::PLAIN).await?;
-        let unseen_by = reached.iter().find(|it| it.sees.is_none()).map(|it| it.party);
+        let mut cause = None;
+        if let Some(requester) = requester {
+            cause = self.policies.no_access(id, requester, Share::PLAIN).await?;
+        }
+        let unseen_by = cause.and(requester);
         let record = grant.about;
         let to = grant.to;
         Ok(match grant.decision {
-            GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by },
-            GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by },
+            GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by, cause },
+            GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by, cause },
         })
     }
 }

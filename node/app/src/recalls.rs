@@ -4,6 +4,7 @@ mod answering;
 pub(crate) mod erasure;
 mod holds;
 mod lost;
+pub(crate) mod take_back;
 pub(crate) mod uses;
 
 use comity_consensus::Consensus;
@@ -31,6 +32,7 @@ use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
+use crate::policies::Policies;
 use crate::records::{Records, ensure_not_taken_back};
 use crate::room::room;
 
@@ -54,6 +56,7 @@ pub struct Fields {
     store: NationalStore,
     consensus: Consensus,
     access_log: AccessLog,
+    policies: Policies,
     records: Records,
     dossiers: Dossiers,
     /// Changes when a recall was made.
@@ -101,6 +104,7 @@ impl Recalls {
             store,
             consensus,
             access_log,
+            policies: records.policies().clone(),
             records,
             dossiers,
             recalled: watch::Sender::new(0),
@@ -414,6 +418,7 @@ impl Recalls {
             RecallAction::HoldCopy { record, because } => {
                 self.hold_copy(*record, because.clone(), author, approver).await
             }
+            RecallAction::TakeBack(take_back) => self.take_back(take_back).await,
             RecallAction::Erase(erasure) => self.erase(erasure).await,
             RecallAction::CannotComply { recall, because } => self.cannot_comply(*recall, because.clone()).await,
         }
@@ -452,5 +457,7 @@ impl RecallView {
     }
 }
 
+#[cfg(test)]
+mod take_back_tests;
 #[cfg(test)]
 mod tests;

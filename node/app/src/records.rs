@@ -17,6 +17,7 @@ mod drafting;
 mod dropped_links;
 pub(crate) mod early_links;
 pub(crate) mod former_entries;
+pub(crate) mod holders;
 mod links;
 pub(crate) mod notes;
 mod opinions;
@@ -89,6 +90,10 @@ impl Records {
             agreed_list,
             policies,
         }))
+    }
+
+    pub(crate) fn policies(&self) -> &Policies {
+        &self.policies
     }
 
     /// A new record of this member.

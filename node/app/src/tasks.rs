@@ -16,6 +16,7 @@ mod records;
 mod reviews;
 mod rooms;
 pub(crate) mod shown;
+mod taken_back;
 mod ticking;
 
 use std::collections::BTreeSet;
@@ -207,7 +208,10 @@ impl Tasks {
                 TaskSource::Delistings => self.delisting_requests(of).await?,
                 TaskSource::Dossiers => self.changed_dossiers(of).await?,
                 TaskSource::Inquiries => self.inquiries(of).await?,
-                TaskSource::Releases => self.release_requests(of).await?,
+                TaskSource::Releases => {
+                    let requests = self.release_requests(of).await?;
+                    [requests, self.courts_to_tell(of).await?, self.records_of_inactive_parties(of).await?].concat()
+                }
                 TaskSource::Questions => self.questions(of).await?,
                 TaskSource::Drafts => self.drafts(of).await?,
                 TaskSource::Recalls => self.printouts(of).await?,

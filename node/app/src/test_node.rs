@@ -15,7 +15,7 @@ use comity_core::document::Document;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::release::Action as View;
 use comity_core::testing::{Federation, member, roster_member};
-use comity_core::view::{Change, PageItem, SealedItem, Views};
+use comity_core::view::{Change, PageItem, SealedItem, Terms, Views};
 use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use comity_store::approvals::ApprovalState;
 use comity_store::copies::{ReceivedItem, ReceivedPage};
@@ -145,11 +145,14 @@ impl TestNode {
     }
 
     pub(crate) async fn receive_version(&self, record: RecordId, version: VersionId, document: Option<&str>) {
-        let change = document.map_or(Change::Retract, |json| {
-            let document = Document::from_json(record.kind(), json.as_bytes()).unwrap();
-            let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
-            Change::Upsert(views.up_to(View::Read, document.marking(), None, document.links().to_vec()))
-        });
+        self.receive_change(record, document.map_or(Change::Retract, |json| upsert(record, version, json, None))).await;
+    }
+
+    pub(crate) async fn receive_on_terms(&self, record: RecordId, document: &str, terms: Terms) {
+        self.receive_change(record, upsert(record, crate::fresh::version().unwrap(), document, Some(terms))).await;
+    }
+
+    async fn receive_change(&self, record: RecordId, change: Change) {
         let (from, copies) = (record.originator(), self.store.copies());
         let item = PageItem { number: copies.progress(from).await.unwrap().last_number + 1, record, change };
         let sealed = SealedItem::new(&item, Hex32([2; 32]));
@@ -162,6 +165,12 @@ impl TestNode {
     pub(crate) async fn stored(&self, record: RecordId) -> StoredRecord {
         self.store.records().get(record).await.unwrap().unwrap()
     }
+}
+
+fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>) -> Change {
+    let document = Document::from_json(record.kind(), json.as_bytes()).unwrap();
+    let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
+    Change::Upsert(views.up_to(View::Read, document.marking(), terms, document.links().to_vec()))
 }
 
 async fn started_consensus(federation: &Federation) -> Consensus {

@@ -18,6 +18,7 @@ mod entry_ends;
 mod erasure;
 mod gap_drafts;
 mod gaps;
+mod holder;
 mod holdings;
 mod inquiry;
 mod list_import;
@@ -71,6 +72,7 @@ pub use self::entry::{Entry, EntryFilter, EntryStatus};
 pub use self::erasure::ErasurePreview;
 pub use self::gap_drafts::{DraftedMeasure, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
 pub use self::gaps::{Drafted, Gap, GapFilter, GapJudgement, Gaps, ScopeVersion};
+pub use self::holder::{HeldRecord, HeldRecords, Holder};
 pub use self::holdings::{Holding, Holdings};
 pub use self::inquiry::{InquiryState, InquiryStatus};
 pub use self::list_import::{ImportOptions, Imported, ListImport};
@@ -104,7 +106,9 @@ pub use self::proposal_status::ProposalStatus;
 pub use self::publication::{InvalidPublication, ListWatch, ListWatchEvent, PublicLeaf, Publication, PublicationJson};
 pub use self::quorum::Quorum;
 pub use self::reached::{Reached, ShareRequest};
-pub use self::recall::{ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall};
+pub use self::recall::{
+    ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall, RetainedCopy,
+};
 pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::filtered::{Filtered, NeedsItsId};

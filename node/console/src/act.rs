@@ -52,6 +52,9 @@ texts! { struct Words {
     review: "Record that the entry on {} has been reviewed and is maintained", "Consigner que l’inscription de {} a été réexaminée et est maintenue";
     keys: "Change the keys of your state’s node, or who may sign for your ministry", "Modifier les clés du nœud de votre État, ou les signataires de votre ministère";
     recall: "Recall “{}” from everyone who has received it", "Rappeler « {} » auprès de tous ceux qui l’ont reçu";
+    take_back: "Take records back {} ({})", "Reprendre des documents {} ({})";
+    take_back_all: "Take back {} all records that both people are cleared for",
+        "Reprendre {} tous les documents pour lesquels les deux personnes sont habilitées";
     recall_lost: "Recall records that your node has lost", "Rappeler des documents que votre nœud a perdus";
     retain: "Retain the copy of {} even if it is recalled", "Conserver la copie de {} même en cas de rappel";
     stop_retaining: "Stop retaining the copy of {}", "Cesser de conserver la copie de {}";
@@ -275,6 +278,10 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::Keys => words.keys.to_owned(),
         ActKind::Recall => fill(words.recall, &[name]),
         ActKind::Erase => fill(words.erase, &[name]),
+        ActKind::TakeBack { is_all: true } => fill(words.take_back_all, &[&language.away_from(codes())]),
+        ActKind::TakeBack { is_all: false } => {
+            fill(words.take_back, &[&language.away_from(codes()), &act.records.to_string()])
+        }
         ActKind::RecallLost => words.recall_lost.to_owned(),
         ActKind::RetainCopy => fill(words.retain, &[copy]),
         ActKind::StopRetainingCopy => fill(words.stop_retaining, &[copy]),

@@ -116,6 +116,14 @@ impl Language {
         self.with_preposition(codes, Self::to_state)
     }
 
+    /// The states from which something is taken back: "from France", "à la France".
+    pub(crate) fn away_from(self, codes: impl IntoIterator<Item = impl AsRef<str>>) -> String {
+        match self {
+            Self::English => format!("from {}", self.the_states(codes)),
+            Self::French => self.to_states(codes),
+        }
+    }
+
     /// French repeats the preposition before each name.
     fn with_preposition(
         self,

@@ -51,6 +51,7 @@ mod listings;
 mod marking;
 mod moment;
 mod motion;
+mod no_access;
 mod node_warning;
 mod notices;
 mod obstacle;

@@ -1,4 +1,4 @@
-//! The other active states and bodies of the coalition.
+//! The other states and bodies of the coalition.
 
 use comity_client::answer::{MemberStatus, NodeStatus, Roster};
 use comity_core::MemberId;
@@ -6,11 +6,20 @@ use comity_core::MemberId;
 use crate::problem::Problem;
 use crate::visit::Visit;
 
-/// All except the person's own, sorted by name.
+/// All active ones except the person's own, sorted by name.
 pub(crate) async fn others(visit: &Visit) -> Result<Vec<MemberId>, Problem> {
+    with_status(visit, |status| status == MemberStatus::Active).await
+}
+
+/// The same with those that are suspended or expelled, as far as the node can name them.
+pub(crate) async fn all_others(visit: &Visit) -> Result<Vec<MemberId>, Problem> {
+    with_status(visit, |_| true).await
+}
+
+async fn with_status(visit: &Visit, is_wanted: fn(MemberStatus) -> bool) -> Result<Vec<MemberId>, Problem> {
     let mut ids: Vec<MemberId> = if visit.node().row().voting {
         let members = Roster::get(visit.node()).await?.members.into_iter();
-        members.filter(|member| member.status == MemberStatus::Active).map(|member| member.member).collect()
+        members.filter(|member| is_wanted(member.status)).map(|member| member.member).collect()
     } else {
         // A recipient cannot read the list.
         NodeStatus::get(visit.node()).await?.peers.into_iter().map(|peer| peer.member).collect()

@@ -26,7 +26,7 @@ pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
-pub use self::recalls::{Erasure, RecallAction};
+pub use self::recalls::{Erasure, RecallAction, TakeBack};
 pub use self::records::{PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
@@ -115,10 +115,12 @@ impl Action {
         self.about().records
     }
 
-    /// The records whose documents an approver reads. Of what a dossier leaves out, they read only the titles.
+    /// The records whose documents an approver reads. Of what a dossier leaves out and of what is taken back, they
+    /// read only the titles.
     pub fn records_with_documents(&self) -> Vec<RecordId> {
         match self {
             Self::Record(RecordAction::Dossier(selection)) => selection.exhibits.iter().map(|it| it.record).collect(),
+            Self::Recall(RecallAction::TakeBack(_)) => Vec::new(),
             _ => self.records(),
         }
     }
@@ -303,6 +305,10 @@ mod tests {
                 let version = VersionId::new([1; 16]);
                 let json = format!(r#"{{"erase":{{"record":"{id}","version":"{version}","reason":"r"}}}}"#);
                 (ApprovalKind::Erase, id, json)
+            }
+            ActionName::TakeBack => {
+                let json = format!(r#"{{"take_back":{{"party":"DE","records":["{id}"],"is_all":true}}}}"#);
+                (ApprovalKind::Recall, "member/DE", json)
             }
             ActionName::Policy => {
                 (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned())

@@ -24,6 +24,7 @@ crate::words! {
         HoldCopy = "hold_copy",
         CannotComply = "cannot_comply",
         Erase = "erase",
+        TakeBack = "take_back",
         Policy = "policy",
         Policies = "policies",
         People = "people",

@@ -31,7 +31,7 @@ crate::words! {
         Keys = "keys",
         /// Allow or refuse the onward release of a record.
         Grant = "grant",
-        /// Recall a record, or decide how this member answers recalls.
+        /// Recall a record, take records back from a party, or decide how this member answers recalls.
         Recall = "recall",
         /// Declare what the access log lost.
         Restore = "restore",

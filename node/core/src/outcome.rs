@@ -2,12 +2,15 @@
 
 mod english;
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::edtf::PartialDate;
 use crate::erasure::Remainder;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::member::MemberId;
+use crate::no_access::NoAccess;
 use crate::reason::Reason;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
@@ -37,16 +40,30 @@ crate::code::codes! {
             /// Those that see something.
             parties: Vec<MemberId>,
             partly: Vec<PartlyHidden>,
-            /// Those that no policy lets see anything.
+            /// Those that may see nothing.
             denied: Vec<MemberId>,
+            /// For those of `denied` whose obstacle is not the policy.
+            causes: Option<BTreeMap<MemberId, NoAccess>>,
             /// Those that get it once their node is upgraded.
             held_back: Vec<MemberId>,
         },
         /// The share expired before it was approved.
         ShareExpired = "SHARE_EXPIRED" { record: Option<RecordId>, count: usize, until: Timestamp },
-        /// `unseen_by` requested the release, and no policy lets it see the answer.
-        Released = "RELEASED" { record: RecordId, to: MemberId, grant: RecordId, unseen_by: Option<MemberId> },
-        ReleaseRefused = "RELEASE_REFUSED" { record: RecordId, to: MemberId, grant: RecordId, unseen_by: Option<MemberId> },
+        /// `unseen_by` requested the release, and does not get the answer. Without a `cause`, no policy allows that.
+        Released = "RELEASED" {
+            record: RecordId,
+            to: MemberId,
+            grant: RecordId,
+            unseen_by: Option<MemberId>,
+            cause: Option<NoAccess>,
+        },
+        ReleaseRefused = "RELEASE_REFUSED" {
+            record: RecordId,
+            to: MemberId,
+            grant: RecordId,
+            unseen_by: Option<MemberId>,
+            cause: Option<NoAccess>,
+        },
         /// `parties` are those that the record is still shared with.
         HandoverAdded = "HANDOVER_ADDED" { record: RecordId, parties: Vec<MemberId> },
         DossierApproved = "DOSSIER_APPROVED",
@@ -75,6 +92,8 @@ crate::code::codes! {
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
         Erased = "ERASED" { record: RecordId, remains: Vec<Remainder> },
+        /// It has no count, because its readers may be cleared for fewer records than its approver.
+        TakenBack = "TAKEN_BACK" { party: MemberId, is_all: bool },
 
         /// `is_copy_written` is about the officer's copy in `policy_dir`.
         PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },

@@ -64,6 +64,11 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecallService/AnswerCannotComply", OPERATORS, ["asked to answer a recall with “cannot comply”", "demande de refuser un rappel"]).repeatable(),
     Rpc::for_people("RecallService/ListLostRecords", READERS, ["looked for lost records", "recherche de documents perdus"]),
     Rpc::for_people("RecallService/RecallLostRecords", OPERATORS, ["asked to recall lost records", "demande de rappel de documents perdus"]).repeatable(),
+    Rpc::for_people("RecallService/ListHeldRecords", EXPLAINERS,
+        ["saw that a partner holds it", "consultation des documents détenus par un partenaire"]),
+    Rpc::for_people("RecallService/TakeBackRecords", OPERATORS,
+        ["asked to take records back from a partner", "demande de reprise de documents à un partenaire"])
+        .repeatable().within_ms(SET_DEADLINE_MS),
 
     Rpc::for_people("PersonalDataService/SearchPerson", READERS,
         ["searched for a person", "recherche d’une personne"]).within_ms(COMPARISON_DEADLINE_MS),
@@ -249,7 +254,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("NodeService/StartUnconfirmed", ADMINS, ["started the node without confirmation", "mise en service du nœud sans confirmation"]).before_serving().repeatable(),
     Rpc::for_people("NodeService/RotateStoreKey", ADMINS, ["rotated the key of the store", "remplacement de la clé du stockage"]).repeatable(),
 
-    Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]).routine(),
+    Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]).routine().when_suspended(),
     Rpc::for_nodes("PeerService/FetchRecalls", ["fetched recalls", "récupération des rappels"]).routine().when_suspended(),
     Rpc::for_nodes("PeerService/AnswerRecall", ["answered a recall", "réponse à un rappel"]).when_suspended(),
 

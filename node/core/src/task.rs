@@ -10,6 +10,7 @@ use crate::code::Code as _;
 use crate::dossier::DossierChange;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
+use crate::no_access::NoAccess;
 use crate::party_group::GroupName;
 use crate::quarter::Quarter;
 use crate::subject::Slug;
@@ -58,6 +59,20 @@ crate::code::codes! {
             case: String,
             change: Box<DossierChange>,
         },
+        /// `purposes` name the courts and cases, as the originator wrote them in its consents.
+        #[error(
+            "tell the court that {} {} a record that you could use in proceedings ({})",
+            record.originator(),
+            if *is_recalled { "has recalled" } else { "no longer shares" },
+            purposes.join("; ")
+        )]
+        TellCourt = "TELL_COURT" { record: RecordId, purposes: Vec<String>, is_recalled: bool },
+        #[error(
+            "{party} {}, and holds {} of yours: take back what it holds, or decide that it may keep that",
+            if *is_expelled { "was expelled" } else { "is suspended" },
+            crate::counted(*records, "record")
+        )]
+        DecideHeldRecords = "DECIDE_HELD_RECORDS" { party: MemberId, is_expelled: bool, records: usize },
         #[error("remove the name of an annulled subject from an entry")]
         RemoveAnnulledName = "REMOVE_ANNULLED_NAME" { entry: EntryId },
         #[error("have the earlier texts of an entry erased, which name an annulled subject")]
@@ -84,7 +99,7 @@ crate::code::codes! {
         #[error(
             "a delisting request{} has not reached {to}: {}",
             if *is_refusal { "'s refusal" } else { "" },
-            if *is_held_back { "its node needs an upgrade" } else { "the policy does not allow it" }
+            cause.unwrap_or(NoAccess::Policy).in_words()
         )]
         DelistingNotSent = "DELISTING_NOT_SENT" {
             request: RecordId,
@@ -92,6 +107,8 @@ crate::code::codes! {
             to: MemberId,
             is_refusal: bool,
             is_held_back: bool,
+            /// Nodes before 0.6.0 send none.
+            cause: Option<NoAccess>,
         },
         #[error(
             "answer a request for assistance from {}{}",
@@ -142,6 +159,8 @@ impl TaskKind {
             Self::DestroyPrintouts { .. } => Some(Tick::PrintoutsDestroyed),
             Self::TellApplicant { .. } => Some(Tick::ApplicantTold),
             Self::TellAuthority { .. } => Some(Tick::AuthorityTold),
+            Self::TellCourt { .. } => Some(Tick::CourtTold),
+            Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
             _ => None,
@@ -214,6 +233,10 @@ crate::words! {
         MeasureKept = "measure_kept",
         /// The authority that has a dossier was told of a change.
         AuthorityTold = "authority_told",
+        /// The court for which a partner's record was released was told that it is taken back.
+        CourtTold = "court_told",
+        /// A suspended or expelled party may keep the records that it holds.
+        RecordsKept = "records_kept",
     }
 }
 
@@ -230,6 +253,7 @@ impl Tick {
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
+            Self::CourtTold | Self::RecordsKept => TaskSource::Releases,
         }
     }
 
@@ -240,6 +264,8 @@ impl Tick {
             Self::ApplicantTold => "tell_applicant",
             Self::MeasureKept => "end_measure",
             Self::AuthorityTold => "tell_authority",
+            Self::CourtTold => "tell_court",
+            Self::RecordsKept => "decide_held_records",
         }
     }
 }

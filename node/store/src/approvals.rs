@@ -279,17 +279,29 @@ impl Approvals {
     /// Replaces a summary, to remove a name from it.
     #[boxed]
     pub async fn replace_summary(&self, id: &str, summary: String) -> Result<(), StoreError> {
-        let (id, sealer) = (id.to_owned(), self.sealer.clone());
+        self.replace(id, "UPDATE approval SET summary = $2 WHERE id = $1", SUMMARY, summary.into_bytes()).await
+    }
+
+    /// Replaces an action with the part of it that was carried out.
+    #[boxed]
+    pub async fn replace_payload(&self, id: &str, payload: Vec<u8>) -> Result<(), StoreError> {
+        self.replace(id, "UPDATE approval SET payload = $2 WHERE id = $1", PAYLOAD, payload).await
+    }
+
+    async fn replace(
+        &self,
+        id: &str,
+        update: &'static str,
+        place: &'static str,
+        text: Vec<u8>,
+    ) -> Result<(), StoreError> {
+        let id = id.to_owned();
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    let sealed = key_of(connection, &sealer, &id).await?.seal(SUMMARY, summary.as_bytes())?;
-                    query("UPDATE approval SET summary = $2 WHERE id = $1")
-                        .bind(id)
-                        .bind(sealed)
-                        .execute(connection)
-                        .await?;
-                    Ok(())
+                    let sealed = key_of(connection, &sealer, &id).await?.seal(place, &text)?;
+                    query(update).bind(id).bind(sealed).execute(connection).await.map(drop)
                 })
             })
             .await

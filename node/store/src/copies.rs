@@ -1,7 +1,9 @@
 //! Copies of partners' records: for each record, the last version that its originator released to this member, with the proof of that.
 
 pub(crate) mod apply;
+mod item;
 mod refused;
+pub(crate) mod replaced;
 pub(crate) mod unconfirmed;
 
 use std::collections::BTreeMap;
@@ -11,7 +13,9 @@ use comity_core::view::{PageItem, SealedItem};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
 
 pub use self::apply::{AppliedPage, CopyError, Progress, ReceivedItem, ReceivedPage};
-use self::apply::{apply, open_item, progress};
+use self::apply::{apply, progress};
+use self::item::open_item;
+pub use self::replaced::FormerConsent;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
@@ -162,6 +166,12 @@ impl Copies {
         .fetch_all(&mut self.database.read().await?)
         .await?;
         rows.iter().map(|row| Ok((columns::count(row, "page")?, read(row, &self.sealer)?))).collect()
+    }
+
+    /// The consents to use in proceedings that replaced or deleted copies had, the oldest first.
+    #[boxed]
+    pub async fn former_consents(&self) -> Result<Vec<FormerConsent>, StoreError> {
+        replaced::consents(&mut self.database.read().await?, &self.sealer).await
     }
 
     /// The number of copies of each originator's records.

@@ -9,7 +9,7 @@ use crate::seal::Sealer;
 
 /// For each table with sealed values: a statement that selects owner, key and values, and the place for which each
 /// value is sealed.
-const SEALED: [(&str, &str, &[&str]); 7] = [
+const SEALED: [(&str, &str, &[&str]); 10] = [
     (
         "record_version",
         "SELECT v.record, r.seal_key, v.document, v.views FROM record_version v LEFT JOIN record r ON r.id = v.record",
@@ -22,6 +22,9 @@ const SEALED: [(&str, &str, &[&str]); 7] = [
         &["purpose"],
     ),
     ("copy", "SELECT record, seal_key, item FROM copy", &["item"]),
+    ("copy_retained", "SELECT id, seal_key, item FROM copy_retained", &["item"]),
+    ("copy_consent", "SELECT id, seal_key, purpose FROM copy_consent", &["purpose"]),
+    ("recall_reason", "SELECT id, seal_key, reason FROM recall_reason", &["reason"]),
     ("approval", "SELECT id, seal_key, payload, summary, outcome FROM approval", &["payload", "summary", "outcome"]),
     (
         "approval_item",

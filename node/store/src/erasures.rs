@@ -2,7 +2,7 @@
 //! member took back or erased. If the database is restored from a backup, the same is done again before anybody reads
 //! it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -10,14 +10,15 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::erased_record::ErasedRecord;
-use comity_core::{RecordId, VersionId};
+use comity_core::{MemberId, RecordId, VersionId};
 
 use crate::error::StoreError;
 use crate::open_error::OpenError;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.
-/// An erased own record is followed by its ballots, its annulled entries and [`ERASED`].
+/// An erased own record is followed by its ballots, its annulled entries and [`ERASED`]. An own record that was taken
+/// back from one party is followed by that party and a [`ShareChange`], and so is a later share with that party.
 #[derive(Debug, Clone)]
 pub(crate) struct Erasures {
     path: PathBuf,
@@ -31,6 +32,15 @@ pub(crate) type TakenBack = (RecordId, Option<VersionId>);
 const ALL_VERSIONS: &str = "all";
 /// The last word of its line, so that a line which a crash has cut does not count.
 const ERASED: &str = " erased";
+
+comity_core::words! {
+    /// The last word of a line about one party.
+    pub(crate) enum ShareChange {
+        Ended = "ended",
+        /// It cancels the earlier lines with this record and party.
+        Renewed = "renewed",
+    }
+}
 
 impl Erasures {
     /// The file is created at the first erasure.
@@ -49,6 +59,30 @@ impl Erasures {
         let length = self.append(format!("{record} {which}")).await?;
         self.known().insert((record, version));
         Ok(length)
+    }
+
+    /// Appends a line for each share, and syncs the file. Returns the file's new length in bytes.
+    pub(crate) async fn add_shares(
+        &self,
+        shares: &[(RecordId, MemberId)],
+        change: ShareChange,
+    ) -> Result<u64, StoreError> {
+        let lines = Vec::from_iter(shares.iter().map(|(record, party)| format!("{record} {party} {change}")));
+        self.append(lines.join("\n")).await
+    }
+
+    /// The records that were taken back from each party after the first `known` bytes of the file, and not shared with
+    /// it again.
+    pub(crate) fn shares_ended_since(&self, known: u64) -> Result<BTreeMap<MemberId, BTreeSet<RecordId>>, OpenError> {
+        let mut ended = BTreeMap::<MemberId, BTreeSet<RecordId>>::new();
+        for (record, party, change) in after(&self.text()?, known).lines().filter_map(parse_share) {
+            let records = ended.entry(party).or_default();
+            match change {
+                ShareChange::Ended => records.insert(record),
+                ShareChange::Renewed => records.remove(&record),
+            };
+        }
+        Ok(ended)
     }
 
     /// Appends an own record that is being erased, and syncs the file.
@@ -87,8 +121,7 @@ impl Erasures {
     /// What was taken back of own records after the first `known` bytes of the file, and the file's present length in bytes.
     pub(crate) fn taken_back_since(&self, known: u64) -> Result<(BTreeSet<TakenBack>, u64), OpenError> {
         let text = self.text()?;
-        // A shorter file is not the same file, so nothing in it counts as new.
-        let since = usize::try_from(known).ok().and_then(|known| text.get(known..)).unwrap_or_default();
+        let since = after(&text, known);
         *self.known() = text.lines().filter_map(parse_taken_back).collect();
         Ok((since.lines().filter_map(parse_taken_back).collect(), text.len() as u64))
     }
@@ -100,6 +133,17 @@ impl Erasures {
             Err(source) => Err(OpenError::File { path: self.path.clone(), source }),
         }
     }
+}
+
+/// A shorter file is not the same file, so nothing in it counts as new.
+fn after(text: &str, known: u64) -> &str {
+    usize::try_from(known).ok().and_then(|known| text.get(known..)).unwrap_or_default()
+}
+
+fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareChange)> {
+    let (record, rest) = line.split_once(' ')?;
+    let (party, change) = rest.split_once(' ')?;
+    Some((record.parse().ok()?, party.parse().ok()?, change.parse().ok()?))
 }
 
 fn parse_taken_back(line: &str) -> Option<TakenBack> {
@@ -118,7 +162,8 @@ fn parse_erased(line: &str) -> Option<ErasedRecord> {
 
 /// The record that a line of the file names. `None` for an incomplete line.
 pub(crate) fn record_in(line: &str) -> Option<RecordId> {
-    line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0)).or_else(|| Some(parse_erased(line)?.record))
+    let whole = line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0));
+    whole.or_else(|| Some(parse_erased(line)?.record)).or_else(|| Some(parse_share(line)?.0))
 }
 
 fn append(path: &Path, line: &str) -> io::Result<u64> {

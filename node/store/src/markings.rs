@@ -68,9 +68,7 @@ impl Markings {
             }
         }
         for row in select_in(&mut connection, FORMER, None, &keys, " ORDER BY f.since").await?.iter().chain(&current) {
-            let (version, since) = (columns::parsed(row, "version")?, columns::instant(row, "since")?);
-            let marked = MarkedVersion { version, marking: read(row)?, since };
-            histories.entry(columns::parsed(row, "record")?).or_default().push(marked);
+            histories.entry(columns::parsed(row, "record")?).or_default().push(marked_version(row)?);
         }
         Ok(histories)
     }
@@ -88,7 +86,14 @@ impl Markings {
     }
 }
 
-fn read(row: &Row) -> Result<Marking, StoreError> {
+/// From the columns `version`, `since` and `text`.
+pub(crate) fn marked_version(row: &Row) -> Result<MarkedVersion, StoreError> {
+    let since = columns::instant(row, "since")?;
+    Ok(MarkedVersion { version: columns::parsed(row, "version")?, marking: read(row)?, since })
+}
+
+/// From the column `text`.
+pub(crate) fn read(row: &Row) -> Result<Marking, StoreError> {
     columns::document(columns::text(row, "text")?.as_bytes(), "text")
 }
 

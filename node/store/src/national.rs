@@ -32,7 +32,7 @@ use crate::open_error::{OpenError, RotationError};
 use crate::outbox::Outbox;
 use crate::party_groups::PartyGroups;
 use crate::policies::Policies;
-use crate::recalls::{Recalls, ReceivedRecalls, received};
+use crate::recalls::{Recalls, ReceivedRecalls, reasons, received};
 use crate::records::Records;
 use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
@@ -134,7 +134,7 @@ impl NationalStore {
             copies: Copies::new(database.clone(), sealer.clone()),
             recalls: Recalls::new(database.clone(), sealer.clone(), erasures.clone()),
             lost_records: LostRecords::new(database.clone()),
-            received_recalls: ReceivedRecalls::new(database.clone(), erasures),
+            received_recalls: ReceivedRecalls::new(database.clone(), sealer.clone(), erasures),
             approvals: Approvals::new(database.clone(), sealer.clone()),
             notes: Notes::new(database.clone()),
             party_groups: PartyGroups::new(database.clone()),
@@ -323,6 +323,7 @@ async fn prepare(
     let known = taken_back::known(&mut database.writer().await?).await?;
     let (taken_back, length) = erasures.taken_back_since(known)?;
     let all = erasures.known().clone();
+    let ended_shares = erasures.shares_ended_since(known)?;
     let again = database
         .write(move |connection| {
             Box::pin(async move {
@@ -333,9 +334,12 @@ async fn prepare(
                 identity::claim(connection, member, federation, &claiming).await?;
                 // INVARIANT: destroyed records are deleted before anybody reads, whichever backup the database comes from.
                 for record in destroyed {
-                    received::destroy_unless_held(connection, record).await?;
+                    received::destroy_unless_held(connection, &claiming, record).await?;
                 }
                 // INVARIANT: the same holds for own records that were taken back.
+                for (party, records) in &ended_shares {
+                    taken_back::delete_shares(connection, *party, records).await?;
+                }
                 let again = taken_back::take_back_again(connection, &taken_back, &all, length).await?;
                 approvals::put_back_running(connection, &claiming).await?;
                 Ok::<_, StoreError>(again)
@@ -353,6 +357,7 @@ async fn prepare(
     }
     rotation::finish(database, &sealer, key_file).await?;
     marking_backfill::run(database, &sealer).await?;
+    reasons::seal_earlier(database, &sealer).await?;
     // INVARIANT: an erased record is erased again before anybody reads, whichever backup the database comes from.
     let eraser = Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() };
     eraser.erase_again(erasures.erased()?, comity_system::now()).await?;

@@ -7,6 +7,8 @@
 mod candidates;
 mod handle;
 mod held;
+mod holders;
+mod inactive;
 mod markings;
 mod partner_versions;
 pub(crate) mod queue;
@@ -25,6 +27,7 @@ use tokio::sync::watch;
 
 pub use handle::Outbox;
 pub use held::{HeldDecisions, HeldRecord};
+pub use holders::SentCopy;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::{Candidate, Decided, Lag, Numbered, OutboxError, PartyAccess, Receipt, ReleasedChange};
 pub use withheld::Restored;
@@ -294,8 +297,13 @@ impl Outbox {
                     .bind(receipt.root.0.to_vec())
                     .bind(receipt.envelope)
                     .bind(receipt.at.as_micros())
-                    .execute(connection)
+                    .execute(&mut *connection)
                     .await?;
+                    query("UPDATE outbox_party SET acknowledged = $2 WHERE party = $1 AND acknowledged < $2")
+                        .bind(party.as_str())
+                        .bind(sql_int(receipt.last_number))
+                        .execute(connection)
+                        .await?;
                     Ok(())
                 })
             })
@@ -329,13 +337,9 @@ impl Outbox {
     /// How many changes a party has not received yet.
     #[boxed]
     pub async fn lag(&self, party: MemberId, hidden: &HiddenMarkings) -> Result<Lag, StoreError> {
-        // If an earlier store was lost, so are its receipts. But the party has said up to which number it has
-        // everything. Items about records that were lost with it have no marking.
+        // Items about records that were lost with an earlier store have no marking.
         let row = query(
-            "WITH confirmed AS (
-                 SELECT COALESCE(MAX(number), 0) AS number
-                 FROM (SELECT MAX(last_number) AS number FROM outbox_receipt WHERE party = $1
-                       UNION ALL SELECT number FROM outbox_taken_up WHERE party = $1) AS numbers),
+            "WITH confirmed AS (SELECT acknowledged AS number FROM outbox_party WHERE party = $1),
              counted AS NOT MATERIALIZED (
                  SELECT i.number FROM outbox_item i LEFT JOIN record r ON r.id = i.record
                  WHERE i.party = $1 AND $2 NOT LIKE '%,' || COALESCE(r.marking, 0) || ',%')

@@ -3,6 +3,8 @@
 //! A recall is sent to everybody who ever received any version of the record. Both sides keep it for ever: this member, to send it until
 //! everybody has answered; the partners, so that they do not store a destroyed record again.
 
+mod holds;
+pub(crate) mod reasons;
 pub(crate) mod received;
 mod types;
 
@@ -10,11 +12,13 @@ use comity_core::document::Document;
 use comity_core::recall::Answer;
 use comity_core::{MemberId, RecordId, Timestamp};
 
-pub use received::{CopyHold, ReceivedRecalls};
+pub use holds::{CopyHold, RetainedCopy};
+pub use received::ReceivedRecalls;
 pub use types::{
     NewAnswer, NewReceivedRecall, PartyAnswer, RecallError, RecallToSend, ReceivedRecall, StoredRecall, TakenRecall,
 };
 
+use self::reasons::ReasonOf;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
@@ -143,6 +147,9 @@ impl Recalls {
         envelope: Vec<u8>,
         at: Timestamp,
     ) -> Result<(), RecallError> {
+        let sealer = self.sealer.clone();
+        // Only the other answers have a reason.
+        let (plain, sealed) = if answer == Answer::Destroyed { (Some(envelope), None) } else { (None, Some(envelope)) };
         self.database
             .write(move |connection| {
                 Box::pin(async move {
@@ -153,12 +160,15 @@ impl Recalls {
                     .bind(recall.to_string())
                     .bind(party.as_str())
                     .bind(answer.as_str())
-                    .bind(envelope)
+                    .bind(plain)
                     .bind(at.as_micros())
                     .execute(connection)
                     .await?;
-                    erase_reasons_of_parties(connection, recall).await?;
-                    if changed == 0 { Err(RecallError::NotAsked { recall, party }) } else { Ok(()) }
+                    if changed == 0 {
+                        return Err(RecallError::NotAsked { recall, party });
+                    }
+                    ReasonOf::Answer(recall, party).set(connection, &sealer, sealed.as_deref()).await?;
+                    Ok(erase_reasons_of_parties(connection, recall).await?)
                 })
             })
             .await
@@ -231,11 +241,12 @@ async fn start(
 /// Deletes the signed answers that have a party's reason, if their record is erased. `id` is that of the record or of
 /// its recall. What each party answered stays.
 pub(crate) async fn erase_reasons_of_parties(connection: &mut Connection, id: RecordId) -> Result<(), StoreError> {
-    let update = query(
-        "UPDATE recall_party SET envelope = NULL WHERE (record = $1 OR recall = $1) AND answer <> 'destroyed'
-         AND EXISTS (SELECT 1 FROM record r WHERE r.id = recall_party.record AND LENGTH(r.seal_key) = 0)",
+    let delete = query(
+        "DELETE FROM recall_reason WHERE id IN
+             (SELECT 'answer/' || p.recall || '/' || p.party FROM recall_party p JOIN record r ON r.id = p.record
+              WHERE (p.record = $1 OR p.recall = $1) AND LENGTH(r.seal_key) = 0)",
     );
-    update.bind(id.to_string()).execute(connection).await.map(drop)
+    delete.bind(id.to_string()).execute(connection).await.map(drop)
 }
 
 pub(crate) async fn load(
@@ -243,11 +254,14 @@ pub(crate) async fn load(
     sealer: &Sealer,
     id: RecordId,
 ) -> Result<Option<StoredRecall>, StoreError> {
-    let rows = query("SELECT * FROM recall_party WHERE recall = $1 OR record = $1 ORDER BY party LIMIT $2")
-        .bind(id.to_string())
-        .bind(sql_limit(usize::MAX))
-        .fetch_all(&mut *connection)
-        .await?;
+    let rows = query(
+        "SELECT * FROM recall_party LEFT JOIN recall_reason ON id = 'answer/' || recall || '/' || party
+         WHERE recall = $1 OR record = $1 ORDER BY party LIMIT $2",
+    )
+    .bind(id.to_string())
+    .bind(sql_limit(usize::MAX))
+    .fetch_all(&mut *connection)
+    .await?;
     let without_parties = match rows.is_empty() {
         true => {
             let select = query("SELECT id AS recall FROM record WHERE (id = $1 OR about = $1) AND kind = 'recall'");
@@ -259,7 +273,7 @@ pub(crate) async fn load(
     let recall: RecordId = columns::parsed(first, "recall")?;
     let Some(own) = rows::load(connection, sealer, recall).await? else { return Ok(None) };
     let Document::Recall(document) = own.document else { return Err(StoreError::Corrupt { column: "document" }) };
-    let parties = rows.iter().map(answer_of).collect::<Result<_, _>>()?;
+    let parties = rows.iter().map(|row| answer_of(row, sealer)).collect::<Result<_, _>>()?;
     Ok(Some(StoredRecall {
         recall,
         record: document.about,
@@ -271,12 +285,12 @@ pub(crate) async fn load(
     }))
 }
 
-fn answer_of(row: &Row) -> Result<PartyAnswer, StoreError> {
+fn answer_of(row: &Row, sealer: &Sealer) -> Result<PartyAnswer, StoreError> {
     Ok(PartyAnswer {
         party: columns::parsed(row, "party")?,
         fetched: columns::instant_if_any(row, "fetched_at")?,
         answer: columns::parsed_if_any(row, "answer")?,
-        envelope: columns::bytes_if_any(row, "envelope")?,
+        envelope: reasons::open(row, sealer)?.or(columns::bytes_if_any(row, "envelope")?),
         answered: columns::instant_if_any(row, "answered_at")?,
     })
 }
@@ -318,5 +332,7 @@ async fn to_send(
     Ok(recalls)
 }
 
+#[cfg(test)]
+mod retained_tests;
 #[cfg(test)]
 mod tests;

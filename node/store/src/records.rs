@@ -253,9 +253,17 @@ impl Records {
     /// One of the records does not exist, has another version by now, is withdrawn or recalled, or the database failed.
     #[boxed]
     pub async fn share(&self, new: NewShare) -> Result<(), RecordError> {
-        let sealer = self.sealer.clone();
-        let result = self.database.write(move |c| Box::pin(async move { share(c, &sealer, new).await })).await;
-        self.notified(result)
+        self.create_and_share(Vec::new(), vec![new]).await
+    }
+
+    /// Ends the shares and grants of records for one party, which gets a retraction of each that it has.
+    #[boxed]
+    pub async fn take_back(&self, party: MemberId, records: BTreeSet<RecordId>) -> Result<(), StoreError> {
+        let erasures = self.erasures.clone();
+        let ended = self
+            .database
+            .write(move |c| Box::pin(async move { taken_back::end_shares(c, &erasures, party, &records).await }));
+        self.notified(ended.await)
     }
 
     /// Stores records and shares records, as one decision that is carried out completely or not at all. It can be carried out again
@@ -267,9 +275,10 @@ impl Records {
     pub async fn create_and_share(&self, new: Vec<NewRecord>, shares: Vec<NewShare>) -> Result<(), RecordError> {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
+        let erasures = self.erasures.clone();
         let result = self
             .database
-            .write(move |c| Box::pin(async move { create_and_share(c, &sealer, new, shares).await }))
+            .write(move |c| Box::pin(async move { create_and_share(c, &sealer, &erasures, new, shares).await }))
             .await;
         self.notified(result)
     }
@@ -398,6 +407,7 @@ async fn save_all(
 async fn create_and_share(
     connection: &mut Connection,
     sealer: &Sealer,
+    erasures: &Erasures,
     new: Vec<NewRecord>,
     shares: Vec<NewShare>,
 ) -> Result<(), RecordError> {
@@ -408,8 +418,15 @@ async fn create_and_share(
             None => insert(connection, sealer, new).await?,
         }
     }
-    for new in shares {
+    for new in &shares {
         share(connection, sealer, new).await?;
+    }
+    // Last, because a rollback does not undo a line in the file.
+    for new in &shares {
+        let records = Vec::from_iter(new.records.iter().map(|(record, _)| *record));
+        for party in &new.parties {
+            taken_back::note_shared(connection, erasures, *party, &records).await?;
+        }
     }
     Ok(())
 }
@@ -463,7 +480,7 @@ async fn revise(
     rows::require(connection, sealer, id).await
 }
 
-pub(crate) async fn share(connection: &mut Connection, sealer: &Sealer, new: NewShare) -> Result<(), RecordError> {
+async fn share(connection: &mut Connection, sealer: &Sealer, new: &NewShare) -> Result<(), RecordError> {
     for (id, expected) in &new.records {
         let found = rows::require(connection, sealer, *id).await?;
         found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;

@@ -13,7 +13,7 @@ use crate::sql::{Builder, query};
 const STEP_ROWS: i64 = 500;
 
 /// The tables in which each row has its own key.
-const TABLES: [Table; 5] = [
+const TABLES: [Table; 8] = [
     Table {
         select: "SELECT id AS owner, seal_key FROM record WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE record SET seal_key = CASE id",
@@ -33,6 +33,18 @@ const TABLES: [Table; 5] = [
     Table {
         select: "SELECT id AS owner, seal_key FROM answered_call WHERE id > $1 ORDER BY id LIMIT $2",
         update: "UPDATE answered_call SET seal_key = CASE id",
+    },
+    Table {
+        select: "SELECT id AS owner, seal_key FROM copy_retained WHERE id > $1 ORDER BY id LIMIT $2",
+        update: "UPDATE copy_retained SET seal_key = CASE id",
+    },
+    Table {
+        select: "SELECT id AS owner, seal_key FROM copy_consent WHERE id > $1 ORDER BY id LIMIT $2",
+        update: "UPDATE copy_consent SET seal_key = CASE id",
+    },
+    Table {
+        select: "SELECT id AS owner, seal_key FROM recall_reason WHERE id > $1 ORDER BY id LIMIT $2",
+        update: "UPDATE recall_reason SET seal_key = CASE id",
     },
 ];
 

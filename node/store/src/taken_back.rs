@@ -3,14 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::{RecordId, VersionId};
+use comity_core::{MemberId, RecordId, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasures::{Erasures, TakenBack};
+use crate::erasures::{Erasures, ShareChange, TakenBack};
 use crate::error::StoreError;
-use crate::outbox::withheld;
-use crate::sql::{query, select_in};
+use crate::outbox::{queue, withheld};
+use crate::sql::{Value, insert_rows, query, select_in};
 
 /// The name of the note that says how many bytes of the file the database has taken into account.
 const KNOWN: &str = "erasures_known";
@@ -24,6 +24,59 @@ pub(crate) async fn note(
     version: Option<VersionId>,
 ) -> Result<(), StoreError> {
     let length = erasures.add_taken_back(record, version).await?;
+    set_known(connection, length).await
+}
+
+/// Ends the shares and grants of records for one party, and queues their retractions.
+pub(crate) async fn end_shares(
+    connection: &mut Connection,
+    erasures: &Erasures,
+    party: MemberId,
+    records: &BTreeSet<RecordId>,
+) -> Result<(), StoreError> {
+    let shares = Vec::from_iter(records.iter().map(|record| (*record, party)));
+    let length = erasures.add_shares(&shares, ShareChange::Ended).await?;
+    set_known(connection, length).await?;
+    delete_shares(connection, party, records).await
+}
+
+/// [`end_shares`] without the lines in the file. Records that this store does not have are left out.
+pub(crate) async fn delete_shares(
+    connection: &mut Connection,
+    party: MemberId,
+    records: &BTreeSet<RecordId>,
+) -> Result<(), StoreError> {
+    let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+    for delete in [
+        "DELETE FROM record_share WHERE party = $1 AND record IN ",
+        "DELETE FROM outbox_withheld WHERE party = $1 AND record IN ",
+    ] {
+        select_in(connection, delete, Some(party.as_str().into()), &keys, "").await?;
+    }
+    let rows = select_in(connection, "SELECT id FROM record WHERE id IN ", None, &keys, "").await?;
+    let known: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+    let rows = known.iter().map(|record| [Value::from(party.as_str()), record.to_string().into()]).collect();
+    insert_rows(connection, "INSERT INTO share_taken_back (party, record)", " ON CONFLICT DO NOTHING", rows).await?;
+    queue::enqueue_all(connection, party, known).await
+}
+
+/// Notes that records are shared with a party, so that a restore does not take them back from it for an earlier line.
+pub(crate) async fn note_shared(
+    connection: &mut Connection,
+    erasures: &Erasures,
+    party: MemberId,
+    records: &[RecordId],
+) -> Result<(), StoreError> {
+    let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+    let delete = "DELETE FROM share_taken_back WHERE party = $1 AND record IN ";
+    let mut renewed = Vec::new();
+    for row in select_in(connection, delete, Some(party.as_str().into()), &keys, " RETURNING record").await? {
+        renewed.push((columns::parsed(&row, "record")?, party));
+    }
+    if renewed.is_empty() {
+        return Ok(());
+    }
+    let length = erasures.add_shares(&renewed, ShareChange::Renewed).await?;
     set_known(connection, length).await
 }
 
@@ -69,6 +122,14 @@ pub(crate) async fn take_back_again(
         if is_taken_back {
             withheld::take_back(connection, record).await?;
             count += 1;
+        }
+        if is_withdrawn {
+            // The record does not count as withdrawn here, but a suspended party must get its retraction.
+            let insert = query(
+                "INSERT INTO share_taken_back (party, record) SELECT DISTINCT party, record FROM outbox_item
+                 WHERE record = $1 ON CONFLICT DO NOTHING",
+            );
+            insert.bind(record.to_string()).execute(&mut *connection).await?;
         }
         if is_withdrawn && columns::text(&row, "state")? == "draft" {
             let withdraw = query("UPDATE record SET state = 'withdrawn' WHERE id = $1");

@@ -1075,6 +1075,15 @@ pub struct Record {
     /// Filters should do so again.
     #[prost(bool, tag = "25")]
     pub was_left_out: bool,
+    /// Own records: who has it, as far as the caller is cleared for that version. Since 0.6.0.
+    #[prost(message, repeated, tag = "26")]
+    pub holders: ::prost::alloc::vec::Vec<Holder>,
+    /// The node's store has lost something, so there may be further holders. False in lists.
+    #[prost(bool, tag = "27")]
+    pub may_have_more_holders: bool,
+    /// Own records, if GetRecord asks for them: GRANTED for each consent and onward grant, in force or not.
+    #[prost(message, repeated, tag = "28")]
+    pub grants: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTitlesRequest {
@@ -1120,7 +1129,7 @@ pub struct Share {
     pub grant: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]
     pub purpose: ::prost::alloc::string::String,
-    /// The party sees nothing: no policy in force allows it, the share has expired, the record was withdrawn or recalled, or it is held back.
+    /// The party gets nothing now, for the reason in `cause`, and has no copy that it can read.
     #[prost(bool, tag = "5")]
     pub sees_nothing: bool,
     /// The party sees nothing only because its node cannot read the record. It gets the record after an upgrade.
@@ -1129,9 +1138,28 @@ pub struct Share {
     /// The party sees nothing, because the share is older than the annulment of the record's entry.
     #[prost(bool, tag = "7")]
     pub annulled: bool,
-    /// The party sees nothing, because its node has refused the record as above its ceiling. Sharing it again resends it.
-    #[prost(bool, tag = "8")]
-    pub refused: bool,
+    /// Why the party gets nothing now: policy, suspended, expelled, above_ceiling, not_releasable, expired, withdrawn,
+    /// held_back, annulled, or refused (by its node). Empty if it gets something. It may still be among the holders.
+    #[prost(string, tag = "8")]
+    pub cause: ::prost::alloc::string::String,
+}
+/// A copy that a party has or may have, by what was sent and acknowledged. While a change is on its way, it can have two.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Holder {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub version: ::prost::alloc::string::String,
+    /// discover, read or read_sources.
+    #[prost(string, tag = "3")]
+    pub view: ::prost::alloc::string::String,
+    /// When it was sent.
+    #[prost(message, optional, tag = "4")]
+    pub send_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// acknowledged; sent (and not acknowledged); retracting (its retraction is not acknowledged); or retained (the party
+    /// has answered the recall that a copy remains).
+    #[prost(string, tag = "5")]
+    pub state: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ViewDocument {
@@ -1221,6 +1249,9 @@ pub mod add_custody_event_response {
 pub struct GetRecordRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
+    /// Fills `Record.grants`.
+    #[prost(bool, tag = "2")]
+    pub with_grants: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListRecordsRequest {
@@ -20800,6 +20831,9 @@ pub struct Recall {
     /// Those for whom it was approved in a dossier. They have no node, so people must tell them.
     #[prost(message, repeated, tag = "7")]
     pub dossiers: ::prost::alloc::vec::Vec<DossierAddressee>,
+    /// GRANTED for each consent and onward grant of the record. Only from GetRecall.
+    #[prost(message, repeated, tag = "8")]
+    pub grants: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DossierAddressee {
@@ -20878,6 +20912,71 @@ pub struct ListRecallsResponse {
     /// Empty after the last page.
     #[prost(string, tag = "3")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// The partners' records that this member retains, whether or not they were recalled. All are on the first page.
+    #[prost(message, repeated, tag = "4")]
+    pub retained: ::prost::alloc::vec::Vec<RetainedCopy>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RetainedCopy {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// When two people decided to retain it.
+    #[prost(message, optional, tag = "2")]
+    pub retain_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The version that people can open. Empty if the originator has taken the record back.
+    #[prost(string, tag = "3")]
+    pub open_version: ::prost::alloc::string::String,
+    /// The versions that are kept, and that nobody can open.
+    #[prost(string, repeated, tag = "4")]
+    pub closed_versions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListHeldRecordsRequest {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    /// At most 1000. If 0, 1000. The copies of one record are on one page, which may so be longer.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// The token from the page before. Empty for the first page.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListHeldRecordsResponse {
+    /// In the order of their ids.
+    #[prost(message, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<HeldRecord>,
+    /// Empty after the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The node's store has lost something, so the party may hold more.
+    #[prost(bool, tag = "3")]
+    pub may_hold_more: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct HeldRecord {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// The marking of the version that the party has, in one line.
+    #[prost(string, tag = "2")]
+    pub banner: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub holder: ::core::option::Option<Holder>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TakeBackRecordsRequest {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    /// At most 1000.
+    #[prost(string, repeated, tag = "2")]
+    pub records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// In place of `records`: all that the party holds or may get at this moment, as far as both the caller and the approver
+    /// are cleared for them.
+    #[prost(bool, tag = "3")]
+    pub all: bool,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct HoldCopyRequest {
@@ -21206,6 +21305,54 @@ pub mod recall_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecallService", "RecallLostRecords"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The records of this member that a party holds, by what was sent and acknowledged, within the caller's clearance.
+        pub async fn list_held_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListHeldRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListHeldRecordsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecallService/ListHeldRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecallService", "ListHeldRecords"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks to end the shares and grants of records for one party, also a suspended or expelled one. Others keep theirs, and the
+        /// records can be shared again. Waits for another person.
+        pub async fn take_back_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TakeBackRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecallService/TakeBackRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecallService", "TakeBackRecords"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -21261,6 +21408,20 @@ pub mod recall_service_server {
         async fn recall_lost_records(
             &self,
             request: tonic::Request<super::RecallLostRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// The records of this member that a party holds, by what was sent and acknowledged, within the caller's clearance.
+        async fn list_held_records(
+            &self,
+            request: tonic::Request<super::ListHeldRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListHeldRecordsResponse>,
+            tonic::Status,
+        >;
+        /// Asks to end the shares and grants of records for one party, also a suspended or expelled one. Others keep theirs, and the
+        /// records can be shared again. Waits for another person.
+        async fn take_back_records(
+            &self,
+            request: tonic::Request<super::TakeBackRecordsRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
     }
     /// Recalls: asking everybody who has received a record to delete it, and answering such requests. Operator port.
@@ -21643,6 +21804,98 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecallLostRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecallService/ListHeldRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListHeldRecordsSvc<T: RecallService>(pub Arc<T>);
+                    impl<
+                        T: RecallService,
+                    > tonic::server::UnaryService<super::ListHeldRecordsRequest>
+                    for ListHeldRecordsSvc<T> {
+                        type Response = super::ListHeldRecordsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListHeldRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecallService>::list_held_records(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListHeldRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecallService/TakeBackRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct TakeBackRecordsSvc<T: RecallService>(pub Arc<T>);
+                    impl<
+                        T: RecallService,
+                    > tonic::server::UnaryService<super::TakeBackRecordsRequest>
+                    for TakeBackRecordsSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TakeBackRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecallService>::take_back_records(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TakeBackRecordsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -23619,11 +23872,11 @@ pub struct TasksIncomplete {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
-    /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept or authority_told, which
-    /// count for everybody.
+    /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
+    /// court_told or records_kept, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
-    /// The `Task.about` of each task: recalls, delisting requests or entries. 1 to 1000.
+    /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.
     #[prost(string, repeated, tag = "2")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Takes the ticks back, so that the tasks are open again.

@@ -304,7 +304,7 @@ async fn hostile_input_makes_one_record_each_and_prints_no_terminal_codes() {
     let watch = v1::WatchAccessRecordsRequest { filter: filter(&large, hostile), ..Default::default() };
     assert_eq!(audit.watch_access_records(watch).await.unwrap_err().code(), Code::InvalidArgument);
     for id in [hostile, large.as_str()] {
-        let refused = records.get_record(v1::GetRecordRequest { id: id.into() }).await.unwrap_err();
+        let refused = records.get_record(v1::GetRecordRequest { id: id.into(), with_grants: false }).await.unwrap_err();
         assert_eq!(refused.code(), Code::InvalidArgument, "{refused:?}");
     }
     // A call that does not exist, with a very long path that has control characters.

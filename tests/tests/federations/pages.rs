@@ -66,5 +66,5 @@ async fn a_list_names_only_partners_that_can_see_the_record() {
     // No policy lets Germany see it.
     let listed = &setup.ok("FR", Operator, &["proposal", "list"]).await["records"][0];
     assert_eq!((&listed["state"], &listed["shared_with"]), (&"draft".into(), &serde_json::json!([])));
-    assert_eq!(listed["shares"], serde_json::json!([{ "party": "DE", "sees_nothing": true }]));
+    assert_eq!(listed["shares"], serde_json::json!([{ "party": "DE", "sees_nothing": true, "cause": "policy" }]));
 }

@@ -274,7 +274,7 @@ async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing(
         let (mut records, mut releases, mut recalls) = (staff.records(), releases.clone(), recalls.clone());
         let document = words().to_string().into_bytes();
         match name {
-            "GetRecord" => records.get_record(v1::GetRecordRequest { id }).await.map(drop),
+            "GetRecord" => records.get_record(v1::GetRecordRequest { id, with_grants: true }).await.map(drop),
             "UpdateRecord" => records
                 .update_record(v1::UpdateRecordRequest { id, etag, document, ..Default::default() })
                 .await

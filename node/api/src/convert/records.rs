@@ -1,15 +1,19 @@
 //! Records, onward releases and recalls.
 
 use comity_app::{
-    DelistingState, DelistingView, NoAccess, OnwardState, OnwardView, Origin, RecallView, RecordStanding, ShownRecord,
+    DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView, RecordStanding,
+    ShownRecord,
 };
 use comity_core::document::Purpose;
+use comity_core::holder::Holder;
+use comity_core::no_access::NoAccess;
 use comity_core::reached::Reached;
 use comity_core::release::Action;
 use comity_core::{Cause, MemberId, RecordId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
+use comity_store::recalls::RetainedCopy;
 use comity_store::records::StoredShare;
 use tonic::Status;
 
@@ -98,7 +102,9 @@ pub(crate) fn record(shown: ShownRecord) -> v1::Record {
             author: own.author.to_string(),
             create_time: time(own.created),
             update_time: time(own.updated),
-            shares: own.shares.iter().map(|(party, terms)| share(*party, terms, own.blind.get(party))).collect(),
+            shares: own.shares.iter().map(|(party, terms)| share(*party, terms, &own)).collect(),
+            holders: own.holders.iter().map(holder).collect(),
+            may_have_more_holders: own.may_have_more_holders,
             ballot: own.ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
             is_struck: own.is_struck,
             was_left_out: own.was_left_out,
@@ -120,8 +126,10 @@ pub(crate) fn record(shown: ShownRecord) -> v1::Record {
     }
 }
 
-/// `no_access` is why the party sees nothing of the record, if that is so.
-fn share(party: MemberId, terms: &StoredShare, no_access: Option<&NoAccess>) -> v1::Share {
+fn share(party: MemberId, terms: &StoredShare, record: &OwnFacts) -> v1::Share {
+    let cause = record.blind.get(&party);
+    // INVARIANT: a party that can read its copy is never said to see nothing.
+    let no_access = cause.filter(|_| !record.holders.iter().any(|it| it.party == party && it.can_read()));
     let onward = terms.onward.as_ref();
     v1::Share {
         party: party.to_string(),
@@ -131,7 +139,34 @@ fn share(party: MemberId, terms: &StoredShare, no_access: Option<&NoAccess>) -> 
         sees_nothing: no_access.is_some(),
         held_back: no_access == Some(&NoAccess::HeldBack),
         annulled: no_access == Some(&NoAccess::Annulled),
-        refused: no_access == Some(&NoAccess::Refused),
+        cause: cause.map(ToString::to_string).unwrap_or_default(),
+    }
+}
+
+fn holder(holder: &Holder) -> v1::Holder {
+    v1::Holder {
+        party: holder.party.to_string(),
+        version: holder.version.to_string(),
+        view: holder.view.as_str().to_owned(),
+        send_time: time(holder.since),
+        state: holder.state.to_string(),
+    }
+}
+
+pub(crate) fn held_record(held: &HeldRecord) -> v1::HeldRecord {
+    v1::HeldRecord {
+        record: held.record.to_string(),
+        banner: held.marking.to_string(),
+        holder: Some(holder(&held.holder)),
+    }
+}
+
+pub(crate) fn retained_copy(retained: RetainedCopy) -> v1::RetainedCopy {
+    v1::RetainedCopy {
+        record: retained.record.to_string(),
+        retain_time: time(retained.since),
+        open_version: retained.open.map(|open| open.version.to_string()).unwrap_or_default(),
+        closed_versions: retained.closed.iter().map(|closed| closed.version.to_string()).collect(),
     }
 }
 
@@ -202,6 +237,7 @@ pub(crate) fn recall(view: RecallView, now: Timestamp) -> v1::Recall {
         reason: recall.reason,
         author: recall.author.to_string(),
         start_time: time(recall.started),
+        grants: Vec::new(),
         dossiers: dossiers
             .into_iter()
             .map(|to| v1::DossierAddressee { authority: to.authority, case: to.case })

@@ -60,6 +60,10 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
         Action::Recall(RecallAction::Erase(erasure)) if is_approved => {
             return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
         }
+        // "All" can be too many for one leaf. The pages that retract its records name each.
+        Action::Recall(RecallAction::TakeBack(chosen)) if !chosen.is_all => {
+            resources.extend(chosen.records.iter().map(ToString::to_string));
+        }
         Action::Policy(action @ PolicyAction::Policies(_)) => resources.extend(action.resources()),
         _ => {}
     }
@@ -107,6 +111,8 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));
         scope.touch_all(elsewhere.into_iter().map(|id| Touched::record(id, None).by("approval")));
         scope.touch_all(versions.into_iter().map(|(id, version)| Touched::record(id, version).by("approval")));
+        let grants = found.warnings.cautions.iter().filter_map(|caution| caution.grant());
+        scope.touch_all(grants.map(|grant| Touched::record(grant, None).by("purpose")));
         let attention = attention_count(&self.node, &caller.peer.id, &found).await?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.

@@ -195,6 +195,7 @@ impl Sender {
             news.borrow_and_update();
             let recalled = recalls.has_changed().unwrap_or(false);
             recalls.borrow_and_update();
+            let is_left_out = !self.node.members.takes_part(self.partner);
             let Sent { last_number, is_holding_back, had_room } = self.send_pages(sent).await?;
             idle &= sent == last_number && !is_holding_back;
             sent = last_number;
@@ -207,6 +208,11 @@ impl Sender {
                 }
             }
             let quiet = had_room && self.underway.is_empty();
+            // INVARIANT: a suspended or expelled party is never told that it is up to date. Once it has acknowledged its
+            // retractions, it is refused. That is how its node learns of its status, and it asks again after a pause.
+            if quiet && is_left_out {
+                return Err(status::left_out());
+            }
             if is_holding_back && !std::mem::replace(&mut has_held_back, true) {
                 // Usually it ends before a heartbeat is needed.
                 beat.reset();

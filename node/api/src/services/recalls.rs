@@ -1,7 +1,9 @@
 //! `RecallService`.
 
-use comity_core::RecordId;
+use comity_app::Chosen;
 use comity_core::access::Touched;
+use comity_core::action::TakeBack;
+use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use comity_system::now;
 use tonic::{Request, Response, Status};
@@ -10,7 +12,7 @@ use crate::caller::context;
 use crate::convert;
 use crate::paging::unknown_token;
 use crate::repeated::Repeatable;
-use crate::services::records::record_id;
+use crate::services::records::{grants_of, record_id};
 use crate::services::service::service;
 use crate::status;
 
@@ -18,6 +20,8 @@ use crate::status;
 const LIST_MAX: usize = 200;
 /// The most lost records of one answer.
 const LOST_MAX: usize = 1_000;
+/// The most held records of one answer.
+const HELD_MAX: usize = 1_000;
 
 service!(Recalls);
 
@@ -79,7 +83,8 @@ impl v1::recall_service_server::RecallService for Recalls {
         let (caller, scope) = context(&request)?;
         let id = record_id("id", &request.into_inner().id, &scope)?;
         let found = self.node.recalls.recall_status(&caller.peer.id, id).await.map_err(status::of)?;
-        Ok(Response::new(convert::recall(found, now())))
+        let grants = grants_of(&self.node, &caller.peer.id, found.recall.record, &scope).await?;
+        Ok(Response::new(v1::Recall { grants, ..convert::recall(found, now()) }))
     }
 
     async fn list_recalls(
@@ -111,7 +116,65 @@ impl v1::recall_service_server::RecallService for Recalls {
         scope.touch_all(received.iter().map(|recall| Touched::record(recall.recall, None)));
         let made = made.into_iter().map(|recall| convert::recall(recall, now())).collect();
         let received = received.into_iter().map(convert::received_recall).collect();
-        Ok(Response::new(v1::ListRecallsResponse { made, received, next_page_token }))
+        let mut retained = Vec::new();
+        if page_token.is_empty() {
+            retained = self.node.recalls.retained_copies(&caller.peer.id).await.map_err(status::of)?;
+        }
+        scope.touch_all(retained.iter().map(|copy| Touched::record(copy.record, None)));
+        let retained = retained.into_iter().map(convert::retained_copy).collect();
+        Ok(Response::new(v1::ListRecallsResponse { made, received, next_page_token, retained }))
+    }
+
+    async fn list_held_records(
+        &self,
+        request: Request<v1::ListHeldRecordsRequest>,
+    ) -> Result<Response<v1::ListHeldRecordsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListHeldRecordsRequest { party, page_size, page_token } = request.into_inner();
+        let size = convert::limit("page_size", page_size, HELD_MAX, HELD_MAX)?;
+        let party = convert::parse("party", &party)?;
+        let after = match page_token.as_str() {
+            "" => None,
+            token => Some(token.parse().map_err(|_| unknown_token())?),
+        };
+        let held = self.node.records.held_by(&caller.peer.id, party, after, size).await.map_err(status::of)?;
+        let may_hold_more = self.node.records.may_hold_more(&caller.peer.id, party).await.map_err(status::of)?;
+        scope.touch_all(held.iter().map(|held| Touched::record(held.record, None)));
+        let last = held.last().filter(|_| held.len() >= size);
+        Ok(Response::new(v1::ListHeldRecordsResponse {
+            records: held.iter().map(convert::held_record).collect(),
+            next_page_token: last.map(|last| last.record.to_string()).unwrap_or_default(),
+            may_hold_more,
+        }))
+    }
+
+    async fn take_back_records(
+        &self,
+        request: Request<v1::TakeBackRecordsRequest>,
+    ) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::TakeBackRecordsRequest { party, records, all, .. } = request.into_inner();
+        let party = convert::parse("party", &party)?;
+        let chosen = match (all, records.len()) {
+            (true, 0) => Chosen::All,
+            (true, _) => {
+                return Err(status::field(
+                    "records",
+                    FieldProblem::NotAllowed.explained("name records, or ask for all"),
+                ));
+            }
+            (false, count) if count > TakeBack::CHOSEN_MAX => {
+                return Err(status::field("records", FieldProblem::none_or_too_many(count, TakeBack::CHOSEN_MAX)));
+            }
+            (false, _) => {
+                Chosen::Records(records.iter().map(|id| record_id("records", id, &scope)).collect::<Result<_, _>>()?)
+            }
+        };
+        let asked =
+            call.ask_once(self.node.recalls.ask_take_back(&caller.peer.id, party, chosen)).await.map_err(status::of)?;
+        scope.touch(Touched::resource(&asked.approval.id));
+        Ok(Response::new(convert::approval(asked, true, now())))
     }
 
     async fn hold_copy(&self, request: Request<v1::HoldCopyRequest>) -> Result<Response<v1::Approval>, Status> {

@@ -85,6 +85,18 @@ impl Records {
     }
 }
 
+/// The consents and onward grants of a record that the person may know. Each is recorded as read.
+pub(super) async fn grants_of(
+    node: &comity_app::Node,
+    person: &comity_core::SpiffeId,
+    record: RecordId,
+    scope: &AccessScope,
+) -> Result<Vec<v1::Caution>, Status> {
+    let grants = node.onward.grants_of(person, record).await.map_err(status::of)?;
+    scope.touch_all(grants.iter().filter_map(|it| it.grant()).map(|grant| Touched::record(grant, None).by("purpose")));
+    Ok(convert::cautions(grants))
+}
+
 #[tonic::async_trait]
 impl v1::record_service_server::RecordService for Records {
     async fn create_record(&self, request: Request<v1::CreateRecordRequest>) -> Result<Response<v1::Record>, Status> {
@@ -126,7 +138,7 @@ impl v1::record_service_server::RecordService for Records {
             let own = node.records.update_record(&author, id, expected, &request.document).await;
             // The receiver is gone if the caller's deadline has passed.
             let _ = made.send(own.map_err(status::of)?);
-            Ok(v1::GetRecordRequest { id: id.to_string() })
+            Ok(v1::GetRecordRequest { id: id.to_string(), with_grants: false })
         };
         call.answer_once(revise).await?;
         let Ok(own) = revised.try_recv() else {
@@ -182,7 +194,8 @@ impl v1::record_service_server::RecordService for Records {
 
     async fn get_record(&self, request: Request<v1::GetRecordRequest>) -> Result<Response<v1::Record>, Status> {
         let (caller, scope) = context(&request)?;
-        let id: RecordId = parse("id", &request.into_inner().id)?;
+        let v1::GetRecordRequest { id, with_grants } = request.into_inner();
+        let id: RecordId = parse("id", &id)?;
         let found = self.node.records.record(&caller.peer.id, id).await;
         // Record which version was seen. A record that was not found has none.
         scope.touch(found.as_ref().map_or_else(
@@ -202,7 +215,11 @@ impl v1::record_service_server::RecordService for Records {
         let conditions = self.node.records.conditions(&caller.peer.id, id).await.map_err(status::of)?;
         let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(of_text));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
-        Ok(Response::new(v1::Record { amends, cautions, ..convert::record(view) }))
+        let mut grants = Vec::new();
+        if with_grants {
+            grants = grants_of(&self.node, &caller.peer.id, id, &scope).await?;
+        }
+        Ok(Response::new(v1::Record { amends, cautions, grants, ..convert::record(view) }))
     }
 
     async fn list_records(

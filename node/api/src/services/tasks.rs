@@ -8,7 +8,7 @@ use comity_core::access::Touched;
 use comity_core::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::task::{Deadline, TaskKind, Tick};
-use comity_core::{Cause, FieldProblem, RecordId, SpiffeId, canonical};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -80,7 +80,8 @@ impl v1::task_service_server::TaskService for Tasks {
                 }
                 _ => Err(status::field("ids", FieldProblem::invalid("expected an id such as A-7K3M9QXT/3F9A2C1D07"))),
             },
-            Tick::PrintoutsDestroyed | Tick::ApplicantTold => {
+            Tick::RecordsKept => convert::parse("ids", text).map(|party: MemberId| party.to_string()),
+            Tick::PrintoutsDestroyed | Tick::ApplicantTold | Tick::CourtTold => {
                 convert::parse("ids", text).map(|id: RecordId| id.to_string())
             }
         };

@@ -1,4 +1,4 @@
-//! Ensures that an approver has seen the providers' conditions, and the terms that an action replaces.
+//! Ensures that an approver has seen the providers' conditions, and the terms that an action replaces or ends.
 
 use comity_core::RecordId;
 use comity_core::approval::{Attention, Details};
@@ -32,7 +32,9 @@ impl ApprovalView {
 
     /// The version of what its reader sees. Released clients refuse further fields in the details.
     pub(super) fn etag(&self, details: &Details) -> String {
-        let binds = |it: &&Attention| it.condition_of().is_some() || matches!(it, Attention::ReplacesTerms { .. });
+        let binds = |it: &&Attention| {
+            it.condition_of().is_some() || matches!(it, Attention::ReplacesTerms { .. } | Attention::Granted { .. })
+        };
         match Vec::from_iter(self.warnings.cautions.iter().filter(binds).map(ToString::to_string)) {
             terms if terms.is_empty() => details.etag(),
             terms => Hex32(comity_core::sha256(&canonical::to_vec(&(details.etag(), terms)))).to_string(),

@@ -79,7 +79,8 @@ impl Approvals {
         let is_gone = |id: &RecordId| shown.closed.is_some() && versions.iter().all(|(found, _)| found != id);
         let gone = Vec::from_iter(records.iter().copied().filter(is_gone));
         let mut own = view.basis.newest.iter().filter(|(id, _)| id.originator() == self.members.member());
-        let is_superseded = own.any(|(id, newest)| shown.version(*id) != Some(*newest))
+        let has_documents = !view.action.records_with_documents().is_empty();
+        let is_superseded = (has_documents && own.any(|(id, newest)| shown.version(*id) != Some(*newest)))
             || self.agreed_list.consensus().read(|list| shown.has_earlier_entry_text(list));
         Ok(ApprovalDetails { details, etag, pages: pages.len(), versions, is_superseded, gone })
     }
@@ -183,6 +184,10 @@ impl Approvals {
             }
             _ => Vec::new(),
         };
+        // It is carried out whatever has become of its records.
+        if let Action::Recall(RecallAction::TakeBack(_)) = action {
+            return Ok(changed);
+        }
         let versions = action.versions();
         for ids in action.records().chunks(ROWS_PER_PAGE) {
             for row in self.store.records().get_many(ids).await.map_err(InternalError::Store)? {

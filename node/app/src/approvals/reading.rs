@@ -1,13 +1,13 @@
 //! Lists and shows the approvals that a person may see.
 
-use comity_core::action::{Action, CommandAction, RecordAction};
+use comity_core::action::{Action, CommandAction, PolicyAction, RecordAction};
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided};
-use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled, read_action};
+use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled};
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
@@ -20,11 +20,15 @@ const PAGE_MAX_ITEMS: usize = 20_000;
 
 impl Approvals {
     /// An approval for the person who has just requested or decided it.
-    pub(super) async fn view_after_change(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
-        let action = read_action(&approval)?;
+    pub(super) async fn view_after_change(
+        &self,
+        person: &SpiffeId,
+        approval: Approval,
+        whole: bool,
+    ) -> Result<ApprovalView, AppError> {
+        let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.basis_of(&approval, &action).await?;
-        let author = approval.author.clone();
-        self.view(approval, action, basis, whole.then_some(&author)).await
+        self.view(approval, action, basis, whole.then_some(person)).await
     }
 
     /// Without a reader, it is as a list shows it.
@@ -57,9 +61,15 @@ impl Approvals {
                 warnings.markings = markings;
                 warnings.cautions =
                     [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
-                if releases_records(action) {
-                    warnings.cautions.extend(self.upkeep.caution_of_release().await);
-                }
+            }
+            let (more, markings) = match &action {
+                Action::Policy(action) => self.records.conditions_of_policy(reader, action).await?,
+                _ => self.onward.grants_ended_by(reader, &action).await?,
+            };
+            warnings.cautions.extend(more);
+            warnings.markings.extend(markings);
+            if changes_releases(&action) {
+                warnings.cautions.extend(self.upkeep.caution_of_release().await);
             }
         }
         let set = self.set_view(&approval, &action).await?;
@@ -97,7 +107,7 @@ impl Approvals {
             for approval in found {
                 let position = approval.position;
                 below = Some(position);
-                let action = read_action(&approval)?;
+                let action = self.records.action_for(person, &approval).await?;
                 if about.is_some_and(|id| approval.resource != id && !is_about(&action, id)) {
                     continue;
                 }
@@ -123,7 +133,7 @@ impl Approvals {
             let found = found.map_err(InternalError::Store)?;
             below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
             for approval in found.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
-                let action = read_action(&approval)?;
+                let action = self.records.action_for(person, &approval).await?;
                 let basis = self.records.visible_basis(person, &approval, &action).await?;
                 undecided.extend(basis.map(|basis| Undecided { approval, action, basis }));
             }
@@ -146,7 +156,7 @@ impl Approvals {
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
         let approval = found.ok_or(AppError::NotFound("approval"))?;
-        let action = read_action(&approval)?;
+        let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.visible_basis(person, &approval, &action).await?;
         self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, Some(person)).await
     }
@@ -177,6 +187,15 @@ impl Approvals {
         let Some(row) = row else { return Ok(Vec::new()) };
         let part = proposal_of(&row)?.public_part();
         self.ballots.listed_already(*proposal, &part).await
+    }
+}
+
+/// Whether an action changes what partners get in a way that waits while the node does not follow the roster.
+fn changes_releases(action: &Action) -> bool {
+    match action {
+        Action::Record(action) => releases_records(action),
+        Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_)) => true,
+        _ => false,
     }
 }
 

@@ -31,11 +31,11 @@ pub struct ApprovalView {
 }
 
 impl ApprovalView {
-    /// A banner line that covers the markings of its records, then and now, and of its warnings. Empty if it is about
-    /// no record.
+    /// A banner line that covers the markings of its records, then and now, and of its warnings. Empty if it has
+    /// neither.
     pub fn banner(&self) -> String {
-        let marking =
-            self.basis.marking().map(|own| self.warnings.markings.iter().fold(own, |all, it| all.combine(it)));
+        let markings = self.basis.marking().into_iter().chain(self.warnings.markings.iter().cloned());
+        let marking = markings.reduce(|all, next| all.combine(&next));
         marking.map(|marking| marking.to_string()).unwrap_or_default()
     }
 
@@ -102,7 +102,7 @@ pub struct ApprovalWarnings {
     pub still_named_in: Vec<EntryId>,
     /// For a single command or a share, as far as the reader may know them.
     pub cautions: Vec<Attention>,
-    /// Those of the providers' conditions among the cautions.
+    /// Those of the providers' conditions and of the grants among the cautions.
     pub markings: Vec<Marking>,
 }
 

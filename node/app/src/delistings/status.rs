@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::delisting::DelistingRequest;
 use comity_core::document::ReadBody;
 use comity_core::list::{Ballot, BallotState, ListState, Motion};
+use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
 use crate::delistings::{DelistingState, DelistingView, Delistings, Undelivered};
 use crate::error::AppError;
-use crate::policies::releases::NoAccess;
 use crate::records::Position;
 use crate::records::view::RecordView;
 
@@ -98,9 +98,9 @@ impl Message {
     }
 
     fn undelivered_to(&self, to: MemberId) -> Option<Undelivered> {
-        let is_held_back = *self.blind.get(&to)? == NoAccess::HeldBack;
+        let cause = *self.blind.get(&to).filter(|_| !self.is_visible_to(to))?;
         let is_refusal = matches!(self.content, ReadBody::DelistingRefusal(_));
-        Some(Undelivered { to, is_refusal, is_held_back })
+        Some(Undelivered { to, is_refusal, cause })
     }
 
     /// Whether a member knows this record. Only then does it have an effect for that member.

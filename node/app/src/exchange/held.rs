@@ -14,6 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::{Decision, shown};
+use crate::restored;
 
 /// A notice to a partner, sent between pages, that this node's store was restored.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -33,8 +34,12 @@ impl Exchange {
     /// The store cannot be read.
     #[boxed]
     pub async fn loss_notice(&self, partner: MemberId) -> Result<LossNotice, AppError> {
+        // INVARIANT: a suspended or expelled party learns nothing of a loss.
+        if !self.members.exchanges_with(partner) {
+            return Ok(LossNotice::default());
+        }
         // INVARIANT: this follows from the clock and the declared loss alone, and not from what is withheld from the partner.
-        let restored = self.restored_lately().await?.map(|restored| restored.at);
+        let restored = restored::lately(&self.store).await?.map(|restored| restored.at);
         let resume_point = self.store.outbox().resume_point(partner).await.map_err(InternalError::Store)?;
         let Some(resume_point) = resume_point else { return Ok(LossNotice { restored, ..Default::default() }) };
         let lost = self.store.lost_records().held_by(partner).await.map_err(InternalError::Store)?;

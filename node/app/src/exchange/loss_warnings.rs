@@ -9,6 +9,7 @@ use comity_store::markings::HiddenMarkings;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
+use crate::restored;
 
 impl Exchange {
     /// Warnings about losses of this node's store and of partners' stores.
@@ -24,7 +25,7 @@ impl Exchange {
             let withheld = self.store.outbox().withheld_counts(hidden).await.map_err(InternalError::Store)?;
             warnings.extend(withheld.into_iter().map(|(partner, count)| Warning::SharesWithheld { partner, count }));
         }
-        if let Some(restored) = self.restored_lately().await?
+        if let Some(restored) = restored::lately(&self.store).await?
             && self.store.outbox().shares_since_before(restored.at).await.map_err(InternalError::Store)?
         {
             warnings.push(Warning::StoreRestored { at: restored.at });
@@ -32,13 +33,13 @@ impl Exchange {
         if let Some(hidden) = &hidden {
             warnings.extend(self.unconfirmed_copies(hidden).await?);
         }
-        let restored = self.restored().await?;
+        let restored = restored::last(&self.store).await?;
         for row in self.members.partners() {
             let partner = row.member;
             let resume_point = self.store.outbox().resume_point(partner).await.map_err(InternalError::Store)?;
             let incarnation = resume_point.as_ref().map_or(0, |resume_point| resume_point.incarnation);
             let is_absent_since_loss = restored.is_some_and(|restored| incarnation < restored.incarnation);
-            if is_absent_since_loss || resume_point.is_some_and(|resume_point| !resume_point.is_answered) {
+            if restored::lacks_report(restored, resume_point.as_ref()) {
                 let is_recipient = is_absent_since_loss && !row.voting;
                 let cause = if is_recipient { UnreportedCause::Recipient } else { UnreportedCause::NoAnswer };
                 warnings.push(Warning::HoldingsUnknown { partner, cause });
@@ -65,7 +66,7 @@ impl Exchange {
     /// while the loss is recent.
     async fn unconfirmed_copies(&self, hidden: &HiddenMarkings) -> Result<Option<Warning>, AppError> {
         let mut partners = self.store.copies().unconfirmed_origins(hidden).await.map_err(InternalError::Store)?;
-        if !partners.is_empty() && self.restored_lately().await?.is_none() {
+        if !partners.is_empty() && restored::lately(&self.store).await?.is_none() {
             partners.retain(|partner| self.members.exchanges_with(*partner));
         }
         Ok((!partners.is_empty()).then_some(Warning::CopiesUnconfirmed { partners }))
@@ -88,10 +89,10 @@ impl Exchange {
         Ok((lag.queued > 0 || lag.unacknowledged > 0).then_some(warning))
     }
 
-    /// Warnings about suspended and expelled parties after a recent loss. They have no exchange in which to report their
+    /// Warnings about suspended and expelled parties after a recent loss. They are not told of it, and so report no
     /// copies.
     async fn holdings_of_inactive_parties(&self) -> Result<Vec<Warning>, AppError> {
-        let Some(restored) = self.restored_lately().await? else { return Ok(Vec::new()) };
+        let Some(restored) = restored::lately(&self.store).await? else { return Ok(Vec::new()) };
         let own = self.members.member();
         let inactive: Vec<MemberId> = self.members.roster(|roster| {
             let others = roster.iter().filter(|it| it.status != MemberStatus::Active && it.row.member != own);
@@ -100,7 +101,8 @@ impl Exchange {
         let mut warnings = Vec::new();
         for party in inactive {
             let resume_point = self.store.outbox().resume_point(party).await.map_err(InternalError::Store)?;
-            if resume_point.is_none_or(|it| it.incarnation < restored.incarnation || !it.is_answered) {
+            // A party that resumes where this store left it is known to hold nothing else.
+            if restored::lacks_report(Some(restored), resume_point.as_ref()) {
                 warnings.push(Warning::HoldingsUnknown { partner: party, cause: UnreportedCause::SuspendedOrExpelled });
             }
         }

@@ -37,7 +37,7 @@ impl Exchange {
         underway: impl IntoIterator<Item = SentPage>,
     ) -> Result<u64, AppError> {
         let refuse = |problem: String| AppError::from(Violations::one("receipt", FieldProblem::invalid(problem)));
-        self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         let node_key = self.members.node_key_of(partner)?;
         let envelope = Envelope::from_bytes(receipt).map_err(|e| refuse(e.to_string()))?;
         let statement = verify_receipt(&envelope, &node_key.0).map_err(|e| refuse(e.to_string()))?;

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 
 use comity_core::access::{ExchangedPage, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::release::{Action as View, Party};
+use comity_core::release::{Action as View, Party, PartyStatus};
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::{MemberId, RecordId, merkle};
 use comity_store::outbox::{Candidate, Decided, ReleasedChange};
@@ -87,7 +87,7 @@ impl Exchange {
     /// The partner's next page after number `sent`; `None` if there is nothing new.
     ///
     /// # Errors
-    /// The partner is no longer active.
+    /// The partner is not in the roster.
     pub async fn next_page(&self, partner: MemberId, sent: u64) -> Result<Option<Page>, AppError> {
         Ok(self.next_page_of(partner, sent, PAGE_FULL_BYTES).await?.page)
     }
@@ -95,21 +95,23 @@ impl Exchange {
     /// As [`Self::next_page`], for a line on which a page should end when it has `full_bytes`.
     ///
     /// # Errors
-    /// The partner is no longer active.
+    /// The partner is not in the roster.
     #[boxed]
     pub async fn next_page_of(&self, partner: MemberId, sent: u64, full_bytes: usize) -> Result<NextPage, AppError> {
-        // INVARIANT: a suspended or expelled partner gets nothing. TLS has already rejected all callers but members'
-        // nodes.
-        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         let began = tokio::time::Instant::now();
         let mut paging = state.paging.lock().await;
         // Before the roster is read, so that it has all that this node knew to be decided.
         let is_holding_back = !self.consensus.settled_roster_standing().await.allows_releases();
         let steady = self.policies.lock_pages(partner).await;
-        self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let turn = if is_holding_back { Turn::Retractions } else { Turn::All };
-        let released = self.release_after(&party, sent, &state, &mut paging, turn).await?;
+        let released = match party.status {
+            PartyStatus::Active => self.release_after(&party, sent, &state, &mut paging, turn).await?,
+            PartyStatus::Suspended | PartyStatus::Expelled => {
+                self.retractions_after(partner, sent, paging.fits).await?
+            }
+        };
         let count = released.len();
         let full = count >= paging.fits;
         let page = match released.is_empty() {

@@ -12,9 +12,6 @@ use crate::exchange::{Exchange, outbox_error};
 
 impl Exchange {
     /// The rows that were released but did not arrive, each decided again.
-    ///
-    /// INVARIANT: numbers have no gaps. A number that only a lost store knew is sent as a retraction of the next
-    /// record, whose real state follows under a later number.
     pub(super) async fn release_again(
         &self,
         party: &Party,
@@ -38,11 +35,7 @@ impl Exchange {
         let (mut released, mut forbidden) = (Vec::with_capacity(rows.len()), Vec::new());
         for mut row in rows {
             let next = sent + released.len() as u64 + 1;
-            let lost = (next..row.number).take(limit - released.len()).map(|number| {
-                let row = Numbered { number, record: row.record, change: ReleasedChange::Retract, superseded: true };
-                Released { row, candidate: None, decision: denied("superseded") }
-            });
-            released.extend(lost);
+            released.extend(lost_before(&row, next).take(limit - released.len()));
             if released.len() >= limit {
                 break;
             }
@@ -70,4 +63,16 @@ impl Exchange {
         }
         Ok(released)
     }
+}
+
+/// The items from number `first` up to a row.
+///
+/// INVARIANT: numbers have no gaps. A number that only a lost store knew is sent as a retraction of the next record,
+/// whose real state follows under a later number.
+pub(super) fn lost_before(row: &Numbered, first: u64) -> impl Iterator<Item = Released> + use<> {
+    let record = row.record;
+    (first..row.number).map(move |number| {
+        let row = Numbered { number, record, change: ReleasedChange::Retract, superseded: true };
+        Released { row, candidate: None, decision: denied("superseded") }
+    })
 }

@@ -9,6 +9,8 @@ use comity_store::outbox::{PartyPosition, Restored, ResumePoint};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
+use crate::exchange::partner_state::PartnerState;
+use crate::restored;
 
 /// How far a partner's unproven position may exceed the last number known here. It is limited because a partner that
 /// starts again is sent all these numbers.
@@ -37,13 +39,25 @@ impl Exchange {
         if stored.is_some() {
             self.note_position_unknown(partner, false);
         }
-        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         // One stream resumes at a time, and no page is built meanwhile.
         let _guard = state.paging.lock().await;
+        let number = self.resume_at(partner, &state, cursor, stored).await?;
+        self.store.outbox().note_position(partner, number).await.map_err(InternalError::Store)?;
+        Ok(number)
+    }
+
+    async fn resume_at(
+        &self,
+        partner: MemberId,
+        state: &PartnerState,
+        cursor: &[u8],
+        stored: Option<u64>,
+    ) -> Result<u64, AppError> {
         let outbox = self.store.outbox();
         let resume_point = outbox.resume_point(partner).await.map_err(InternalError::Store)?;
         let cannot_say = stored.is_none();
-        let restored = self.restored().await?;
+        let restored = restored::last(&self.store).await?;
         let position = match self.position(partner, cursor, stored).await? {
             // A store that was never restored used each number once, even if the node's keys changed.
             Position::Unproven(number) if restored.is_none() && resume_point.is_none() => Position::Known(number),

@@ -28,10 +28,10 @@ impl Exchange {
     /// Items that were numbered and did not arrive always are.
     ///
     /// # Errors
-    /// It is not an active partner, or the store cannot be written.
+    /// It is not in the roster, or the store cannot be written.
     #[boxed]
     pub async fn note_document_version(&self, partner: MemberId, version: DocumentVersion) -> Result<(), AppError> {
-        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.stream_state(partner).ok_or(AppError::NotFound("partner"))?;
         let (exchange, began) = (self.clone(), tokio::time::Instant::now());
         // INVARIANT: store and memory change together, even if the partner hangs up, and no page is built in between. It would take the
         // queued records off the queue by the old version.

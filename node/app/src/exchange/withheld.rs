@@ -4,29 +4,13 @@ use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
 use comity_core::{MemberId, RecordId};
-use comity_store::outbox::{Candidate, Restored};
+use comity_store::outbox::Candidate;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
 
-/// For how long administrators are told that this node's store was restored.
-const RESTORE_WARNING_S: i64 = 14 * 86_400;
-
 impl Exchange {
-    /// When this node's store was last restored or replaced by an empty one, if ever.
-    pub(super) async fn restored(&self) -> Result<Option<Restored>, AppError> {
-        let opening = self.access_log.stored.opening().await.map_err(InternalError::AccessLog)?;
-        let Some(record) = opening.and_then(|leaf| leaf.record().ok()) else { return Ok(None) };
-        Ok(Some(Restored { incarnation: self.access_log.stored.incarnation().number, at: record.at }))
-    }
-
-    /// Like [`Self::restored`], but only while administrators, also those of partners, are warned of it.
-    pub(super) async fn restored_lately(&self) -> Result<Option<Restored>, AppError> {
-        let since = comity_system::now().as_micros() - RESTORE_WARNING_S * 1_000_000;
-        Ok(self.restored().await?.filter(|restored| restored.at.as_micros() > since))
-    }
-
     /// Which of these records are withheld from a partner.
     pub(super) async fn withheld(
         &self,

@@ -4,9 +4,10 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::reached::Reached;
-use comity_core::release::{Action as View, Party, RecordHeader, Share};
+use comity_core::release::{Action as View, Party, RecordHeader, Share, hard_rules};
 use comity_core::{MemberId, RecordId, Timestamp};
 use comity_policy::Level;
 use comity_store::outbox::Candidate;
@@ -17,19 +18,6 @@ use crate::policies::Policies;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
-
-/// Why a share gives its party nothing.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NoAccess {
-    /// No policy allows it, it has expired, or the record was withdrawn or recalled.
-    Denied,
-    /// The party's node cannot read the record, and nothing else prevents the release.
-    HeldBack,
-    /// It was shared before its entry was annulled, and the party does not have it.
-    Annulled,
-    /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
-    Refused,
-}
 
 impl Policies {
     /// How much of each record a party may have now, and why.
@@ -70,11 +58,11 @@ impl Policies {
                         let (needed, supported) = (header.document_version, party.document_version);
                         vec![Obstacle::DocumentVersion { party: party.member, needed, supported }]
                     }
-                    Err(NoAccess::Denied) if explained < EXPLAINED_MAX => {
+                    Err(_) if explained < EXPLAINED_MAX => {
                         explained += 1;
                         policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing
                     }
-                    Ok(_) | Err(NoAccess::Denied | NoAccess::Annulled | NoAccess::Refused) => Vec::new(),
+                    Ok(_) | Err(_) => Vec::new(),
                 };
                 reached.push(Reached::new(party.member, header.id, sees.ok(), &missing));
             }
@@ -94,7 +82,7 @@ impl Policies {
         }
         let (mut blind, now) = (BTreeMap::new(), comity_system::now());
         for ((member, until, granted), records) in alike {
-            blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Denied)));
+            blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Policy)));
             let Some(party) = self.members.party(member) else { continue };
             let candidates = self.candidates(&party, &records).await?;
             let ceilings = self.ceilings(member, &candidates).await?;
@@ -103,9 +91,9 @@ impl Policies {
                 self.seen_by(&party, &candidates, &Share { until, granted }, now).into_iter().zip(&candidates)
             {
                 match sees {
-                    _ if ceilings.denies(header.id) => {
+                    Ok(_) | Err(NoAccess::Policy | NoAccess::HeldBack) if ceilings.denies(header.id) => {
                         let why =
-                            if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Denied };
+                            if self.is_plainly_annulled(candidate) { NoAccess::Annulled } else { NoAccess::Policy };
                         blind.insert((header.id, member), why)
                     }
                     Ok(_) if refused.contains(&header.id) => blind.insert((header.id, member), NoAccess::Refused),
@@ -115,6 +103,16 @@ impl Policies {
             }
         }
         Ok(blind)
+    }
+
+    /// Why a party gets nothing of a record on these terms. `None` if it gets something.
+    pub(crate) async fn no_access(
+        &self,
+        record: RecordId,
+        party: MemberId,
+        terms: Share,
+    ) -> Result<Option<NoAccess>, AppError> {
+        Ok(self.shares_without_access(vec![(record, party, terms)]).await?.into_values().next())
     }
 
     async fn candidates(&self, party: &Party, records: &[RecordId]) -> Result<Vec<Candidate>, AppError> {
@@ -137,7 +135,12 @@ impl Policies {
             };
             let sees = level(party).ok_or_else(|| {
                 let upgraded = Party { document_version: header.document_version, ..party.clone() };
-                if level(&upgraded).is_some() { NoAccess::HeldBack } else { NoAccess::Denied }
+                match hard_rules(us, &upgraded, &header, Some(terms), now) {
+                    _ if candidate.taken_back => NoAccess::Withdrawn,
+                    Err(rule) => NoAccess::of_rule(rule, party.status),
+                    Ok(()) if level(&upgraded).is_some() => NoAccess::HeldBack,
+                    Ok(()) => NoAccess::Policy,
+                }
             });
             (header, sees)
         });

@@ -159,6 +159,31 @@ impl Policies {
         Ok((reached.collect(), simulation.unnamed))
     }
 
+    /// Those of these records of which a partner would see more under a policy, as far as the person may know them.
+    pub(crate) async fn widened_among(
+        &self,
+        person: &SpiffeId,
+        party: MemberId,
+        text: &str,
+        records: &[RecordId],
+    ) -> Result<Vec<RecordId>, AppError> {
+        // An error is reported when the policy is approved.
+        let Ok(Ok(policies)) = self.policies_with(Some((party, text))) else { return Ok(Vec::new()) };
+        let Some(party) = self.members.party(party) else { return Ok(Vec::new()) };
+        let mut widened = Vec::new();
+        for step in records.chunks(NAMED_MAX) {
+            let candidates = self.store.outbox().candidates(party.member, step).await.map_err(InternalError::Store)?;
+            let ceilings = self.ceilings(party.member, &candidates).await?;
+            let now = comity_system::now();
+            let mut simulation = Simulation::default();
+            for candidate in &candidates {
+                self.simulate(person, &party, (&policies, &ceilings), candidate, now, &mut simulation);
+            }
+            widened.extend(simulation.changes.iter().filter(|it| it.after > it.before).map(|it| it.record));
+        }
+        Ok(widened)
+    }
+
     fn simulate(
         &self,
         officer: &SpiffeId,
@@ -198,7 +223,7 @@ impl Policies {
         });
     }
 
-    fn may_discover(&self, officer: &SpiffeId, candidate: &Candidate) -> bool {
+    pub(crate) fn may_discover(&self, officer: &SpiffeId, candidate: &Candidate) -> bool {
         self.may_see(officer, View::Discover, &self.candidate_header(candidate), None)
     }
 }

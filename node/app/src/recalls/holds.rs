@@ -2,9 +2,11 @@
 
 use comity_core::action::RecallAction;
 use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
-use comity_store::recalls::CopyHold;
+use comity_store::markings::MarkedVersion;
+use comity_store::recalls::{CopyHold, RetainedCopy};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -24,7 +26,6 @@ impl Recalls {
         record: RecordId,
         because: Option<String>,
     ) -> Result<Asked, AppError> {
-        let held = self.store.received_recalls().hold(record).await.map_err(InternalError::Store)?.is_some();
         let summary = match &because {
             Some(because) => {
                 ensure_reason(because)?;
@@ -38,12 +39,32 @@ impl Recalls {
                 self.records.visible(author, record).await?;
                 format!("retain the copy of {record} against its recall")
             }
-            None if held && self.records.may_know_existing(author, record).await? => {
+            None if self.retained_copies(author).await?.iter().any(|it| it.record == record) => {
                 format!("stop retaining the copy of {record}")
             }
             None => return Err(AppError::NotFound("hold")),
         };
         Ok(Asked::new(author, RecallAction::HoldCopy { record, because }, summary, None))
+    }
+
+    /// The records whose copies this member retains, whether or not their originators have taken them back. The person
+    /// is cleared for every version that is kept, because stopping destroys them all.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn retained_copies(&self, person: &SpiffeId) -> Result<Vec<RetainedCopy>, AppError> {
+        let mut found = Vec::new();
+        for retained in self.store.received_recalls().retained().await.map_err(InternalError::Store)? {
+            let originator = retained.record.originator();
+            let is_cleared = |it: &MarkedVersion| self.policies.is_cleared(person, originator, &it.marking, it.since);
+            if retained.open.iter().chain(&retained.closed).all(is_cleared)
+                && self.records.may_know_existing(person, retained.record).await?
+            {
+                found.push(retained);
+            }
+        }
+        Ok(found)
     }
 
     pub(crate) async fn hold_copy(
@@ -66,7 +87,10 @@ impl Recalls {
         };
         let hold =
             CopyHold { record, because, author: author.clone(), approver: approver.clone(), at: comity_system::now() };
-        recalls.put_hold(hold).await.map_err(InternalError::Store)?;
+        if !recalls.put_hold(hold).await.map_err(InternalError::Store)? {
+            let problem = format!("the copy of {record} was deleted after the request: there is nothing to retain");
+            return Err(AppError::Precondition { reason: Reason::RecordWithdrawn, problem });
+        }
         Ok(Outcome::CopyRetained { record })
     }
 

@@ -135,7 +135,8 @@ impl Recalls {
             return Ok(false);
         }
         let Some(reader) = whom.reader() else { return Ok(true) };
-        Ok(self.records.visible_basis(reader, approval, action).await?.is_some())
+        let shown = self.records.action_for(reader, approval).await?;
+        Ok(self.records.visible_basis(reader, approval, &shown).await?.is_some())
     }
 
     /// The record of a recall, or of a grant under which a party still has it.

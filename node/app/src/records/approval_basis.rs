@@ -1,9 +1,9 @@
 //! The versions and markings that an approval rests on, and who may therefore see it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, RecallAction};
-use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Timestamp, VersionId};
+use comity_core::action::{Action, RecallAction, TakeBack};
+use comity_core::{Marking, RecordId, Role, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 
 use crate::error::{AppError, InternalError};
@@ -18,8 +18,8 @@ pub(crate) struct Basis {
     pub(crate) decided: BTreeMap<RecordId, VersionId>,
     /// The newest version of each record.
     pub(crate) newest: BTreeMap<RecordId, VersionId>,
-    /// Each with the originator and the time by which its national wording is read.
-    markings: Vec<(MemberId, Marking, Timestamp)>,
+    /// Each with its record and the time by which its national wording is read.
+    markings: Vec<(RecordId, Marking, Timestamp)>,
     /// The records of which no version is known.
     unknown: Vec<RecordId>,
 }
@@ -44,7 +44,7 @@ impl Records {
         let closed = approval.closed(comity_system::now());
         let mut basis = Basis { closed, decided: action.versions(), ..Basis::default() };
         let contained = action.marking();
-        basis.markings.extend(contained.map(|(of, marking)| (of.originator(), marking.clone(), approval.created)));
+        basis.markings.extend(contained.map(|(of, marking)| (of, marking.clone(), approval.created)));
         for record in records {
             let history = histories.get(&record).map(Vec::as_slice).unwrap_or_default();
             let Some(newest) = history.last().map(|it| it.version) else {
@@ -58,11 +58,31 @@ impl Records {
             let marked = history
                 .iter()
                 .filter(|it| versions.contains(&Some(it.version)) && only.is_none_or(|only| only == it.version));
-            basis.markings.extend(marked.map(|it| (record.originator(), it.marking.clone(), it.since)));
+            basis.markings.extend(marked.map(|it| (record, it.marking.clone(), it.since)));
             basis.decided.extend(named.or(at_decision).map(|version| (record, version)));
             basis.newest.insert(record, newest);
         }
         Ok(basis)
+    }
+
+    /// The action of an approval as a person is shown it, and as they would approve it.
+    ///
+    /// INVARIANT: taking back "all" covers only the records that both people are cleared for.
+    pub(crate) async fn action_for(&self, person: &SpiffeId, approval: &Approval) -> Result<Action, AppError> {
+        let action = approval.action().map_err(InternalError::Store)?;
+        let Action::Recall(RecallAction::TakeBack(all @ TakeBack { is_all: true, .. })) = &action else {
+            return Ok(action);
+        };
+        let hidden = BTreeSet::from_iter(self.hidden_in(person, &self.basis_of(approval, &action).await?));
+        Ok(RecallAction::TakeBack(TakeBack { records: &all.records - &hidden, ..*all }).into())
+    }
+
+    /// The records for one of whose markings a person is not cleared.
+    fn hidden_in(&self, person: &SpiffeId, basis: &Basis) -> impl Iterator<Item = RecordId> {
+        let markings = basis.markings.iter();
+        let hidden =
+            markings.filter(move |(of, marking, at)| !self.policies.is_cleared(person, of.originator(), marking, *at));
+        hidden.map(|(record, ..)| *record)
     }
 
     /// The basis of an approval, if this person may see the approval.
@@ -88,7 +108,9 @@ impl Records {
         let basis = self.basis_of(approval, action).await?;
         let is_cleared = match action {
             Action::Recall(RecallAction::RecallLost { .. }) => self.may_see_lost(person),
-            _ => basis.markings.iter().all(|(of, marking, at)| self.policies.is_cleared(person, *of, marking, *at)),
+            // INVARIANT: "all" exists only for those who may know one of its records.
+            Action::Recall(RecallAction::TakeBack(take_back)) if take_back.records.is_empty() => false,
+            _ => self.hidden_in(person, &basis).next().is_none(),
         };
         for record in &basis.unknown {
             if !self.may_know_existing(person, *record).await? {

@@ -1,6 +1,8 @@
 //! Stores the conditions of the providers of evidence, and shows them wherever it would be released.
 
-use comity_core::action::RecordAction;
+use std::collections::BTreeSet;
+
+use comity_core::action::{PolicyAction, RecordAction};
 use comity_core::approval::Attention;
 use comity_core::conditions::{ConditionChange, Conditions};
 use comity_core::document::GrantDecision;
@@ -71,6 +73,34 @@ impl Records {
             RecordAction::Dossier(selection) => selection.exhibits.iter().map(|it| it.record).collect(),
             RecordAction::Custody { record, .. } => vec![*record],
         };
+        self.conditions_of_all(reader, released).await
+    }
+
+    /// The same for the evidence of which a partner would see more under a new policy.
+    pub(crate) async fn conditions_of_policy(
+        &self,
+        reader: &SpiffeId,
+        action: &PolicyAction,
+    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
+        let (text, parties) = match action {
+            PolicyAction::Policy { party, text, .. } => (text, vec![*party]),
+            PolicyAction::Policies(shared) => (&shared.text, shared.replaces.keys().copied().collect()),
+            PolicyAction::People { .. } => return Ok(Default::default()),
+        };
+        let notes = self.store.judgements().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
+        let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
+        let mut widened = BTreeSet::new();
+        for party in parties.into_iter().filter(|_| !with_conditions.is_empty()) {
+            widened.extend(self.policies.widened_among(reader, party, text, &with_conditions).await?);
+        }
+        self.conditions_of_all(reader, widened.into_iter().collect()).await
+    }
+
+    async fn conditions_of_all(
+        &self,
+        reader: &SpiffeId,
+        released: Vec<RecordId>,
+    ) -> Result<(Vec<Attention>, Vec<Marking>), AppError> {
         let (mut all, mut markings) = (Vec::new(), Vec::new());
         let may_read = |marking: &Marking| self.may_read_condition(reader, marking);
         for record in released {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::{RecordId, SpiffeId};
-use comity_store::records::StoredRecord;
+use comity_store::records::{RecordState, StoredRecord};
 
 use crate::error::{AppError, InternalError};
 use crate::records::view::RecordStanding;
@@ -20,7 +20,7 @@ impl Records {
         Ok(rows.into_iter().filter(|row| self.may_see_own(person, row)).map(|row| (row.id, row)).collect())
     }
 
-    /// The own proposals that are wanted, that this person may see, and that no partner has.
+    /// The own proposals that are wanted, that this person may see, and whose present version no partner has or gets.
     pub(crate) async fn draft_proposals(
         &self,
         person: &SpiffeId,
@@ -31,7 +31,7 @@ impl Records {
         let mut drafts = Vec::new();
         for ids in ids.chunks(ROWS_PER_PAGE) {
             let rows = self.visible_rows(person, ids).await?.into_values();
-            let (unshared, shared): (Vec<_>, Vec<_>) = rows.partition(|row| row.shares.is_empty());
+            let (unshared, shared): (Vec<_>, Vec<_>) = rows.partition(|row| row.state == RecordState::Draft);
             let shared = self.own_all(person, shared).await?.into_iter();
             drafts.extend(
                 shared.filter(|own| own.standing() == RecordStanding::Draft).map(|own| own.row).chain(unshared),

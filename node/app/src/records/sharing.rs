@@ -1,7 +1,11 @@
 //! Sharing records with partners, and what each partner then sees under the policies.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use comity_core::action::{RecordAction, SharedVersion};
 use comity_core::document::{Document, IntendedUse};
+use comity_core::holder::Holder;
+use comity_core::no_access::NoAccess;
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reached::Reached;
 use comity_core::reason::Reason;
@@ -193,16 +197,28 @@ impl Records {
                 denied.push(party);
             }
         }
-        Ok(Outcome::Shared { record, count, parties: seeing, partly, denied, held_back })
+        let mut causes = BTreeMap::new();
+        for party in &denied {
+            let shares = ids.iter().map(|id| (*id, *party, Share { until, granted: false })).collect();
+            let all = BTreeSet::from_iter(self.policies.shares_without_access(shares).await?.into_values());
+            // The policy is named if it stops any of the records.
+            causes.extend(all.first().filter(|_| !all.contains(&NoAccess::Policy)).map(|cause| (*party, *cause)));
+        }
+        let causes = Some(causes).filter(|causes| !causes.is_empty());
+        Ok(Outcome::Shared { record, count, parties: seeing, partly, denied, causes, held_back })
     }
 
-    /// Own records as this member's people are shown them: with their ballots, and with the partners that see nothing of them.
+    /// Own records as this member's people are shown them: with their ballots, and with who has them and who gets them.
     pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
         let mut shares = Vec::new();
         for row in &rows {
             shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
         }
         let blind = self.policies.shares_without_access(shares).await?;
+        let mut holders = BTreeMap::<RecordId, Vec<Holder>>::new();
+        for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
+            holders.entry(held.record).or_default().push(held.holder);
+        }
         let (mut own, mut sets) = (Vec::with_capacity(rows.len()), VisibleSets::new());
         for row in rows {
             let of = row.id;
@@ -216,7 +232,8 @@ impl Records {
                 Document::Proposal(proposal) if ballot.is_none() => self.was_left_out(of, &proposal.marking).await?,
                 _ => false,
             };
-            own.push(OwnRecord { ballot, blind, is_struck, struck_from, was_left_out, row });
+            let holders = holders.remove(&of).unwrap_or_default();
+            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, row });
         }
         Ok(own)
     }

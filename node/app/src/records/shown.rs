@@ -10,13 +10,14 @@ use std::ops::Deref;
 use comity_core::approval::RecordDetails;
 use comity_core::canonical;
 use comity_core::document::{Document, Title};
+use comity_core::holder::Holder;
 use comity_core::list::BallotId;
+use comity_core::no_access::NoAccess;
 use comity_core::view::{ItemDocument, LinksView, Terms, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::records::{StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::NoAccess;
 use crate::records::Records;
 use crate::records::view::{OwnRecord, ReceivedCopy, RecordStanding, RecordView};
 
@@ -51,8 +52,12 @@ pub struct OwnFacts {
     pub created: Timestamp,
     pub updated: Timestamp,
     pub shares: BTreeMap<MemberId, StoredShare>,
-    /// The partners with which it is shared but that see nothing of it.
+    /// The partners with which it is shared but that get nothing of it now.
     pub blind: BTreeMap<MemberId, NoAccess>,
+    /// The parties that have it, whether or not they would get it now.
+    pub holders: Vec<Holder>,
+    /// Whether a loss of this node's store may hide further holders. False in a list.
+    pub may_have_more_holders: bool,
     /// The ballot, if it is a proposal that is tabled.
     pub ballot: Option<BallotId>,
     /// Whether an approver struck this version from a set.
@@ -118,6 +123,9 @@ impl Records {
     /// A record with its document. One that the person may not see is not found.
     pub(crate) async fn show(&self, person: &SpiffeId, record: RecordView) -> Result<ShownRecord, AppError> {
         let mut shown = self.show_in_list(person, &record).ok_or(AppError::NotFound(record.id().kind().as_str()))?;
+        if let Origin::Own(facts) = &mut shown.origin {
+            facts.may_have_more_holders = self.may_have_more_holders(facts.created).await?;
+        }
         shown.content = match record {
             RecordView::Own(own) => Content::Own(Box::new(self.without_hidden_links(person, own.row.document).await?)),
             RecordView::Received(copy) => {
@@ -230,6 +238,8 @@ fn own_facts(own: &OwnRecord) -> OwnFacts {
         updated: own.row.updated,
         shares: own.row.shares.clone(),
         blind: own.blind.clone(),
+        holders: own.holders.clone(),
+        may_have_more_holders: false,
         ballot: own.ballot,
         is_struck: own.is_struck,
         struck_from: own.struck_from.clone(),

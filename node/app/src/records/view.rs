@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 
 use comity_core::document::{LinkTarget, ReadBody, Title};
+use comity_core::holder::{Holder, HolderState};
 use comity_core::list::BallotId;
+use comity_core::no_access::NoAccess;
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
 use crate::error::InternalError;
-use crate::policies::releases::NoAccess;
 
 /// One of this member's records, with its ballot.
 #[derive(Debug, Clone)]
@@ -18,8 +19,10 @@ pub(crate) struct OwnRecord {
     pub(crate) row: StoredRecord,
     /// The ballot, if it is a proposal that is tabled.
     pub(crate) ballot: Option<BallotId>,
-    /// The partners with which it is shared but that see nothing of it.
+    /// The partners with which it is shared but that get nothing of it now.
     pub(crate) blind: BTreeMap<MemberId, NoAccess>,
+    /// The parties that have it, whether or not they would get it now.
+    pub(crate) holders: Vec<Holder>,
     /// Whether an approver struck this version from a set.
     pub(crate) is_struck: bool,
     /// That set, if the reader may see it.
@@ -118,8 +121,19 @@ impl RecordFilter {
 }
 
 impl OwnRecord {
+    /// Whether a party gets the present version, or has it and keeps it.
     pub(crate) fn is_seen_by(&self, party: MemberId) -> bool {
-        self.row.shares.contains_key(&party) && !self.blind.contains_key(&party)
+        let keeps_it = |it: &Holder| {
+            it.party == party
+                && it.version == self.row.version
+                && matches!(it.state, HolderState::Acknowledged | HolderState::Sent)
+        };
+        self.row.shares.contains_key(&party) && (!self.blind.contains_key(&party) || self.holders.iter().any(keeps_it))
+    }
+
+    /// Whether a party gets it, or can still read a copy.
+    fn is_with_a_party(&self) -> bool {
+        self.row.shares.keys().any(|party| !self.blind.contains_key(party)) || self.holders.iter().any(Holder::can_read)
     }
 
     pub(crate) fn standing(&self) -> RecordStanding {
@@ -129,9 +143,7 @@ impl OwnRecord {
             _ if self.ballot.is_some() => RecordStanding::Tabled,
             RecordState::Draft => RecordStanding::Draft,
             // INVARIANT: a record that no partner can see is not reported as shared.
-            RecordState::Shared if self.row.shares.keys().all(|party| self.blind.contains_key(party)) => {
-                RecordStanding::Draft
-            }
+            RecordState::Shared if !self.is_with_a_party() => RecordStanding::Draft,
             RecordState::Shared => RecordStanding::Shared,
             RecordState::Tabled => RecordStanding::Tabled,
         }

@@ -31,6 +31,8 @@ pub(crate) struct Item {
     /// A person is notified once for each key. The store has digests of them, so a released key never changes.
     pub(crate) keys: Vec<String>,
     pub(crate) again_days: i64,
+    /// What a tick of it stores. It is ticked off while all of them are stored. By default it is `about`.
+    pub(super) tick_keys: Vec<String>,
     pub(super) ticked: Option<Ticked>,
 }
 
@@ -76,6 +78,7 @@ impl Item {
             group: None,
             keys: Vec::new(),
             again_days: AGAIN_DAYS,
+            tick_keys: vec![about.to_string()],
             ticked: None,
         }
     }

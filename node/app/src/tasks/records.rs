@@ -7,6 +7,7 @@ use comity_core::annulment::annulled_origins;
 use comity_core::calendar::days_after;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
+use comity_core::no_access::NoAccess;
 use comity_core::recall::Answer;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use comity_core::{RecordId, Timestamp};
@@ -195,8 +196,9 @@ fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
     let request = view.id;
     let entry = view.entry.clone();
     let kind = match (&view.state, view.undelivered) {
-        (_, Some(Undelivered { to, is_refusal, is_held_back })) => {
-            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back }
+        (_, Some(Undelivered { to, is_refusal, cause })) => {
+            let is_held_back = cause == NoAccess::HeldBack;
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause: Some(cause) }
         }
         (DelistingState::Waiting, None) if view.proposer == of.own => {
             TaskKind::AnswerDelisting { request, entry, was_rejected: view.ballot.is_some() }

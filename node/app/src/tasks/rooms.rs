@@ -58,9 +58,10 @@ impl Rooms {
         mut items: Vec<Item>,
     ) -> Result<Vec<Item>, AppError> {
         if items.iter().any(|item| item.kind.tick() == Some(tick)) {
-            let mut ticks = self.store.ticks().of(tick, of.person).await.map_err(InternalError::Store)?;
+            let ticks = self.store.ticks().of(tick, of.person).await.map_err(InternalError::Store)?;
             for item in items.iter_mut().filter(|item| item.kind.tick() == Some(tick)) {
-                item.ticked = ticks.remove(&item.about);
+                let all: Option<Vec<_>> = item.tick_keys.iter().map(|key| ticks.get(key)).collect();
+                item.ticked = all.and_then(|all| all.into_iter().max_by_key(|ticked| ticked.at)).cloned();
             }
         }
         Ok(items)

@@ -28,7 +28,10 @@ impl Tasks {
         let asking = Asking { with_ticked: true, ..self.asking(person, &ids) };
         let is_for_role = self.sources_of(person.role()).contains(&tick.source());
         let items = if is_for_role { self.read(tick.source(), &asking).await?.unwrap_or_default() } else { Vec::new() };
-        let tasks: BTreeMap<&String, Option<Tick>> = items.iter().map(|it| (&it.about, it.kind.tick())).collect();
+        // One source can have two kinds of task about the same id.
+        let (fitting, others): (Vec<_>, Vec<_>) = items.iter().partition(|it| it.kind.tick() == Some(tick));
+        let tasks: BTreeMap<&String, Option<Tick>> =
+            others.into_iter().chain(fitting).map(|it| (&it.about, it.kind.tick())).collect();
         for id in &ids {
             // INVARIANT: a task that is hidden from the person gives the same error as one that does not exist.
             if *tasks.get(id).ok_or(AppError::NotFound("task"))? != Some(tick) {
@@ -38,13 +41,14 @@ impl Tasks {
         }
         let changes =
             |it: &&Item| ids.contains(&it.about) && it.kind.tick() == Some(tick) && it.ticked.is_some() == undo;
-        let (ticks, ids) =
-            (self.store.ticks(), Vec::from_iter(items.iter().filter(changes).map(|it| it.about.clone())));
+        let changed = Vec::from_iter(items.iter().filter(changes));
+        let keys = changed.iter().flat_map(|it| it.tick_keys.clone()).collect();
+        let ticks = self.store.ticks();
         let stored = match undo {
-            true => ticks.remove(tick, ids.clone(), person).await,
-            false => ticks.add(tick, ids.clone(), Ticked { by: person.clone(), at: asking.now }).await,
+            true => ticks.remove(tick, keys, person).await,
+            false => ticks.add(tick, keys, Ticked { by: person.clone(), at: asking.now }).await,
         };
         stored.map_err(InternalError::Store)?;
-        Ok(ids)
+        Ok(changed.into_iter().map(|it| it.about.clone()).collect())
     }
 }

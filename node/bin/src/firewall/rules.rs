@@ -17,7 +17,7 @@ pub(super) struct Rules<'a> {
 #[derive(Debug)]
 pub(super) struct Partner {
     pub(super) member: MemberId,
-    /// Suspended and expelled members still get recalls, and send their own.
+    /// Suspended and expelled members still get recalls and retractions, and send their own recalls.
     pub(super) is_active: bool,
     pub(super) endpoint: String,
     /// The proxy through which this node connects to it.

@@ -3,7 +3,7 @@
 mod calls;
 mod counts;
 
-use comity_core::action::{Act, ActKind};
+use comity_core::action::{Act, ActKind, Action, RecallAction, TakeBack};
 use comity_core::approval::Attention;
 use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
 use comity_core::canonical::{self, Hex32};
@@ -116,6 +116,14 @@ pub struct Approval {
 }
 
 impl Approval {
+    /// What it takes back from one party. `None` for any other action, and without details.
+    pub fn take_back(&self) -> Option<&TakeBack> {
+        match &self.details.as_ref()?.action {
+            Action::Recall(RecallAction::TakeBack(take_back)) => Some(take_back),
+            _ => None,
+        }
+    }
+
     pub(crate) fn read(response: tonic::Response<v1::Approval>) -> Result<Self, CallError> {
         response.into_inner().try_into()
     }

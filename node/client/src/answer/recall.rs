@@ -1,17 +1,19 @@
 //! Recalls by this member and by partners.
 
+use comity_core::approval::Attention;
 use comity_core::dossier::Addressee;
-use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
 
 use super::approval::Approval;
+use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
-use crate::wire::{embedded, instant, parse, states};
+use crate::wire::{embedded, instant, parse, parse_all, parse_optional, states};
 
 /// A record that is recalled from everybody who ever received it.
 #[derive(Debug, Clone, Serialize)]
@@ -29,6 +31,9 @@ pub struct Recall {
     pub parties: Vec<RecallParty>,
     /// Those for whom it was approved in a dossier.
     pub dossiers: Vec<Addressee>,
+    /// The consents and onward grants of the record. Not in lists.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub grants: Vec<Coded<Attention>>,
 }
 
 impl Recall {
@@ -72,6 +77,7 @@ impl Recall {
                 .into_iter()
                 .map(|to| Addressee { authority: to.authority, case: to.case })
                 .collect(),
+            grants: super::approval::read_cautions(recall.grants),
             parties: recall.parties.into_iter().map(RecallParty::read).collect::<Result<_, _>>()?,
         })
     }
@@ -86,6 +92,33 @@ async fn page(node: &Node, page_size: i32, page_token: String) -> Result<v1::Lis
 pub enum ListedRecall {
     Made(Recall),
     Received(ReceivedRecall),
+}
+
+/// A partner's record whose copy this member retains, whether or not it was recalled.
+#[derive(Debug, Clone, Serialize)]
+pub struct RetainedCopy {
+    pub record: RecordId,
+    /// When two people decided that.
+    pub retain_time: Option<Timestamp>,
+    /// The version that people can open, unless the originator has taken the record back.
+    pub open_version: Option<VersionId>,
+    /// The versions that are kept, and that nobody can open.
+    pub closed_versions: Vec<VersionId>,
+}
+
+impl RetainedCopy {
+    /// Nodes before 0.6.0 list none.
+    pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
+        let read = |copy: v1::RetainedCopy| {
+            Ok(Self {
+                record: parse("record", &copy.record)?,
+                retain_time: instant(copy.retain_time.as_ref()),
+                open_version: parse_optional("open_version", &copy.open_version)?,
+                closed_versions: parse_all("closed_versions", &copy.closed_versions)?,
+            })
+        };
+        page(node, 1, String::new()).await?.retained.into_iter().map(read).collect()
+    }
 }
 
 /// One party's answer to a recall.

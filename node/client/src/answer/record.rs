@@ -4,10 +4,13 @@ pub(super) mod calls;
 pub(super) mod drafts;
 pub(super) mod filtered;
 
+use std::collections::BTreeSet;
+
 use comity_core::approval::ApprovalId;
 use comity_core::approval::Attention;
 use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Stance, Title};
 use comity_core::list::{BallotId, EntryId};
+use comity_core::no_access::NoAccess;
 use comity_core::proposal::Proposal;
 use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, VersionId, Violations, canonical};
@@ -16,6 +19,7 @@ use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::holder::Holder;
 use crate::coded::Coded;
 use crate::refusal::CallError;
 use crate::wire::{embedded, instant, parse, parse_optional, states};
@@ -62,9 +66,18 @@ pub struct Record {
     pub create_time: Option<Timestamp>,
     /// When it was last changed.
     pub update_time: Option<Timestamp>,
-    /// The parties that can see something of it.
+    /// The parties that it is shared with, and that get something of it or still have that.
     pub shared_with: Vec<MemberId>,
-    /// Shares that have special terms, or whose party sees nothing.
+    /// Who has an own record, whether or not it is still shared with them. Nodes before 0.6.0 name nobody.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub held_by: Vec<Holder>,
+    /// The node's store has lost something, so there may be further holders. Not in lists.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub held_by_may_be_incomplete: bool,
+    /// Its consents and onward grants. Only from [`Self::get_with_grants`].
+    #[serde(skip)]
+    pub grants: Vec<Coded<Attention>>,
+    /// Shares that have special terms, or whose party gets nothing now.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shares: Vec<Share>,
     /// The ballot on an own proposal, if it is open or adopted it.
@@ -106,6 +119,24 @@ pub struct Record {
 impl Record {
     pub fn is_withdrawn_or_recalled(&self) -> bool {
         matches!(self.state, RecordState::Withdrawn | RecordState::Recalled)
+    }
+
+    /// The parties that get an own record, or can still read a copy of any version.
+    pub fn readers(&self) -> Vec<MemberId> {
+        let holders = self.held_by.iter().filter(|holder| holder.can_read()).map(|holder| holder.party);
+        Vec::from_iter(BTreeSet::from_iter(self.shared_with.iter().copied().chain(holders)))
+    }
+
+    /// The parties that lose it with an edit.
+    pub fn losing_by_edit(&self) -> Vec<MemberId> {
+        let shares = self.all_shares.iter().filter(|share| !share.sees_nothing && !share.is_inactive());
+        shares.map(|share| share.party).collect()
+    }
+
+    /// The parties that keep this version after an edit, because they are suspended or expelled.
+    pub fn keeping_after_edit(&self) -> Vec<MemberId> {
+        let shares = self.all_shares.iter().filter(|share| !share.sees_nothing && share.is_inactive());
+        shares.map(|share| share.party).collect()
     }
 
     /// When it was created or, if the node does not say that, when it was last changed.
@@ -207,22 +238,39 @@ pub struct Share {
     /// The use that its onward release names.
     #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
     pub intended_use: Option<IntendedUse>,
-    /// The party sees nothing: no policy allows it, the share has expired, or the record was withdrawn or recalled.
+    /// The party gets nothing now, and has no copy that it can read.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub sees_nothing: bool,
     /// The party sees nothing only because its node is too old to read the record.
     #[serde(skip)]
     pub is_held_back: bool,
-    /// The party sees nothing, because the share is older than the annulment of the record's entry.
-    #[serde(skip)]
-    pub is_annulled: bool,
-    /// The party sees nothing, because its node has refused the record as above its ceiling.
-    #[serde(rename = "refused", skip_serializing_if = "std::ops::Not::not")]
-    pub is_refused: bool,
+    /// Why the party gets nothing now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<NoAccess>,
 }
 
 impl Share {
+    /// Whether its party is suspended or expelled.
+    pub fn is_inactive(&self) -> bool {
+        matches!(self.cause, Some(NoAccess::Suspended | NoAccess::Expelled))
+    }
+
+    /// Why the party gets nothing now. For a node before 0.6.0, as far as that can be told.
+    pub fn cause_in(&self, record: &Record) -> Option<NoAccess> {
+        if self.cause.is_some() || !self.sees_nothing {
+            self.cause
+        } else if record.is_withdrawn_or_recalled() {
+            Some(NoAccess::Withdrawn)
+        } else if self.until.is_some_and(|until| until <= Timestamp::now()) {
+            Some(NoAccess::Expired)
+        } else {
+            Some(NoAccess::Policy)
+        }
+    }
+
     fn read(share: &v1::Share) -> Result<Self, CallError> {
+        let flagged = [(share.annulled, NoAccess::Annulled), (share.held_back, NoAccess::HeldBack)];
+        let flagged = flagged.into_iter().find(|(is_set, _)| *is_set).map(|(_, cause)| cause);
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&share.purpose);
         Ok(Self {
             party: parse("shares.party", &share.party)?,
@@ -232,8 +280,7 @@ impl Share {
             intended_use,
             sees_nothing: share.sees_nothing,
             is_held_back: share.held_back,
-            is_annulled: share.annulled,
-            is_refused: share.refused,
+            cause: share.cause.parse().ok().or(flagged),
         })
     }
 }
@@ -243,7 +290,9 @@ impl Record {
         let id: RecordId = parse("id", &record.id)?;
         let about = parse_optional("about", &record.about)?;
         let shares = record.shares.iter().map(Share::read).collect::<Result<Vec<_>, _>>()?;
-        let has_terms = |share: &&Share| share.until.is_some() || share.grant.is_some() || share.sees_nothing;
+        let has_terms = |share: &&Share| {
+            share.until.is_some() || share.grant.is_some() || share.sees_nothing || share.cause.is_some()
+        };
         let view =
             |v: v1::ViewDocument| ViewDocument { view: v.view, document: embedded(&v.document), bytes: v.document };
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&record.purpose);
@@ -259,6 +308,9 @@ impl Record {
             // A share without special terms is shown only by its party's code.
             shares: shares.iter().filter(has_terms).cloned().collect(),
             all_shares: shares,
+            held_by: record.holders.iter().map(Holder::read).collect::<Result<_, _>>()?,
+            held_by_may_be_incomplete: record.may_have_more_holders,
+            grants: super::approval::read_cautions(record.grants),
             document: embedded(&record.document),
             create_time: instant(record.create_time.as_ref()),
             update_time: instant(record.update_time.as_ref()),

@@ -5,9 +5,11 @@ mod choose;
 mod describe;
 mod form;
 mod groups;
+pub(super) mod held;
 mod policy;
 mod preview;
 mod show;
+mod take_back;
 
 use askama::Template;
 use comity_client::answer::{BlockedAnswer, Policy};
@@ -38,6 +40,20 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: None,
+    },
+    Page {
+        path: "/partners/{party}/records",
+        call: Rpc::named("RecallService/ListHeldRecords"),
+        in_navigation: None,
+        show: |visit| Box::pin(held::show(visit)),
+        send: None,
+    },
+    Page {
+        path: "/partners/{party}/take-back",
+        call: Rpc::named("RecallService/TakeBackRecords"),
+        in_navigation: None,
+        show: |visit| Box::pin(take_back::show(visit)),
+        send: Some(|visit| Box::pin(take_back::send(visit))),
     },
     Page {
         path: "/partners/{party}/change",
@@ -122,6 +138,7 @@ texts! { struct Words {
     may_see: "Access", "Accès";
     since: "In force since", "En vigueur depuis le";
     blocking: "Blocking a message", "Bloque un message";
+    inactive: "Suspended or expelled", "Suspendu ou exclu";
 } }
 
 #[derive(Template)]
@@ -134,13 +151,20 @@ struct List {
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (in_force, blocked) = try_join!(Policy::in_force_with_texts(visit.node()), BlockedAnswer::all(visit.node()))?;
-    let rows = roster::others(visit).await?.into_iter().map(|party| {
+    let active = roster::others(visit).await?;
+    // They may still hold what their policy once allowed.
+    let inactive = in_force.iter().map(|it| it.party).filter(|it| !active.contains(it) && *it != visit.person.member);
+    let rows = active.iter().copied().chain(inactive).map(|party| {
         let policy = in_force.iter().find(|policy| policy.party == party);
         let kind = InForce::of(policy);
         let is_blocking = blocked.iter().any(|answer| answer.party == party);
         vec![
             Cell::link(language.member(party.as_str()), format!("/partners/{party}")),
-            if is_blocking { Cell::tag(words.blocking, Tone::Alarm) } else { kind.tag(language) },
+            match (active.contains(&party), is_blocking) {
+                (false, _) => Cell::tag(words.inactive, Tone::Alarm),
+                (true, true) => Cell::tag(words.blocking, Tone::Alarm),
+                (true, false) => kind.tag(language),
+            },
             kind.in_words(language, Some(party)).into(),
             policy.map(|policy| language.time(policy.apply_time)).unwrap_or_default().into(),
         ]

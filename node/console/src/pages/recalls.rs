@@ -3,15 +3,16 @@
 mod made;
 pub(super) mod received;
 
-use comity_client::answer::{ListedRecall, Recall};
-use comity_core::RecordId;
+use comity_client::answer::{ListedRecall, Recall, RetainedCopy};
 use comity_core::rpc::Rpc;
+use comity_core::{RecordId, Role};
 
 use super::record_page::{self, RecordPage};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Table};
+use crate::parts::{Cell, Fact, Table};
 use crate::problem::Problem;
+use crate::roster;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -41,6 +42,12 @@ texts! { struct Words {
     made: "Recalled by your ministry", "Rappels émis par votre ministère";
     received: "Recalled by partners", "Rappels émis par des partenaires";
     originator: "Originator", "Émetteur";
+    retained: "Copies that your ministry retains", "Copies conservées par votre ministère";
+    since: "Retained since", "Conservée depuis le";
+    closed: "Versions that nobody can open", "Versions que personne ne peut ouvrir";
+    open: "The present version can be opened", "La version actuelle peut être ouverte";
+    taken_back: "Taken back by its originator", "Repris par son émetteur";
+    held: "See what a partner holds, or take it back", "Voir ce que détient un partenaire, ou le lui reprendre";
     more: "Only the {} most recent recalls are shown.", "Seuls les {} rappels les plus récents sont affichés.";
 } }
 
@@ -67,13 +74,36 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let own = Table::new(language, words.made, &[common.record, common.status, common.date], own);
     let others =
         Table::new(language, words.received, &[common.record, words.originator, common.status, common.date], others);
+    let mut listings = vec![visit.listing(own), visit.named_listing("received", others)];
+    let retained = RetainedCopy::all(visit.node()).await?;
+    listings.extend((!retained.is_empty()).then(|| visit.named_listing("retained", retained_table(visit, &retained))));
+    let partners = roster::all_others(visit).await?;
+    let held = partners.iter().map(|it| Cell::link(language.member(it.as_str()), format!("/partners/{it}/records")));
     let page = RecordPage {
         lead: words.lead.to_owned(),
-        listings: vec![visit.listing(own), visit.named_listing("received", others)],
+        about: Vec::from_iter(Fact::several(words.held, held)),
+        listings,
         note: if has_more { fill(words.more, &[&LISTED_MAX.to_string()]) } else { String::new() },
         ..RecordPage::default()
     };
     PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+fn retained_table(visit: &Visit, retained: &[RetainedCopy]) -> Table {
+    let language = visit.language;
+    let words = Words::of(language);
+    let common = record_page::Words::of(language);
+    let rows = retained.iter().map(|copy| {
+        let is_operator = visit.person.role == Role::Operator;
+        let to = if is_operator { format!("/records/{}/retain", copy.record) } else { String::new() };
+        vec![
+            Cell::link(copy.record.to_string(), to),
+            if copy.open_version.is_some() { words.open } else { words.taken_back }.into(),
+            copy.closed_versions.len().to_string().into(),
+            language.time(copy.retain_time).into(),
+        ]
+    });
+    Table::new(language, words.retained, &[common.record, common.status, words.closed, words.since], rows.collect())
 }
 
 /// The id is that of the recall or of the record.

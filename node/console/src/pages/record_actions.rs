@@ -92,7 +92,8 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         // An open ballot is withdrawn on its own page, and an adopted one not at all.
         RecordState::Draft | RecordState::Shared | RecordState::Tabled => [
             record.ballot.is_none().then_some((words.withdraw, "withdraw")),
-            (record.state != RecordState::Draft || !record.all_shares.is_empty()).then_some((words.recall, "recall")),
+            (record.state != RecordState::Draft || !record.all_shares.is_empty() || !record.held_by.is_empty())
+                .then_some((words.recall, "recall")),
         ],
     };
     let needs_consent = record.state == RecordState::Received

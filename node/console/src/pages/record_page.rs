@@ -55,6 +55,14 @@ pub(super) async fn for_operator(visit: &Visit) -> Result<Record, Problem> {
     Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
 }
 
+/// The same with its consents and onward grants, for an operator who is about to take it back.
+pub(super) async fn with_grants(visit: &Visit) -> Result<Record, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    Ok(Record::get_with_grants(visit.node(), visit.parsed_id("id")?).await?)
+}
+
 /// The own evidence reference in the address, for an operator.
 pub(super) async fn own_evidence(visit: &Visit) -> Result<(Record, Box<Evidence>), Problem> {
     let record = for_operator(visit).await?;

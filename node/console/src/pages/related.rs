@@ -95,7 +95,8 @@ pub(super) fn table(visit: &Visit, caption: &str, records: &[Record]) -> Table {
     let row = |record: &Record| {
         let title =
             Some(language.record_title(record)).filter(|it| !it.is_empty() && !record.is_withdrawn_or_recalled());
-        let parties: Vec<&str> = record.shared_with.iter().map(|party| language.member(party.as_str())).collect();
+        let readers = record.readers();
+        let parties: Vec<&str> = readers.iter().map(|party| language.member(party.as_str())).collect();
         let shared = match parties.as_slice() {
             _ if record.state == RecordState::Recalled => Cell::link(words.answers, format!("/recalls/{}", record.id)),
             _ if record.state == RecordState::Received => Cell::from(words.ours),

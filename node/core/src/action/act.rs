@@ -72,6 +72,9 @@ pub enum ActKind {
     StopRetainingCopy,
     CannotComply,
     Erase,
+    TakeBack {
+        is_all: bool,
+    },
     Policy,
     /// One text for several partners.
     Policies,
@@ -106,6 +109,7 @@ impl ActKind {
             Self::RetainCopy | Self::StopRetainingCopy => ActionName::HoldCopy,
             Self::CannotComply => ActionName::CannotComply,
             Self::Erase => ActionName::Erase,
+            Self::TakeBack { .. } => ActionName::TakeBack,
             Self::Policy => ActionName::Policy,
             Self::Policies => ActionName::Policies,
             Self::People => ActionName::People,
@@ -127,6 +131,7 @@ impl ActKind {
             Self::DeclineInquiry => "decline".to_owned(),
             Self::RetainCopy => "retain".to_owned(),
             Self::StopRetainingCopy => "give_up".to_owned(),
+            Self::TakeBack { is_all: true } => "all".to_owned(),
             Self::Set(kind) => kind.as_str().to_owned(),
             _ => String::new(),
         }
@@ -157,6 +162,7 @@ impl ActKind {
             ActionName::RecallLost => vec![Self::RecallLost],
             ActionName::CannotComply => vec![Self::CannotComply],
             ActionName::Erase => vec![Self::Erase],
+            ActionName::TakeBack => vec![Self::TakeBack { is_all: false }, Self::TakeBack { is_all: true }],
             ActionName::Policy => vec![Self::Policy],
             ActionName::Policies => vec![Self::Policies],
             ActionName::People => vec![Self::People],

@@ -1,4 +1,4 @@
-//! Actions that recall or erase records, or answer recalls.
+//! Actions that recall, take back or erase records, or answer recalls.
 
 use std::collections::BTreeSet;
 
@@ -47,6 +47,27 @@ pub enum RecallAction {
     CannotComply { recall: RecordId, because: String },
     /// Erase an own record.
     Erase(Erasure),
+    /// End the shares and grants of records for one party.
+    TakeBack(TakeBack),
+}
+
+/// The decision to take records back from one party. Others keep theirs, and the records can be shared again.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TakeBack {
+    pub party: MemberId,
+    pub records: BTreeSet<RecordId>,
+    /// Whether the records are all that the requester was cleared for. Each reader is then shown those that they are
+    /// cleared for themselves, and an approver takes back only those.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_all: bool,
+}
+
+impl TakeBack {
+    /// The most records that can be chosen by their ids.
+    pub const CHOSEN_MAX: usize = 1_000;
+    /// The most records that "all" can be.
+    pub const ALL_MAX: usize = 50_000;
 }
 
 /// The decision to erase an own record.
@@ -73,6 +94,10 @@ impl RecallAction {
             }
             Self::CannotComply { recall, .. } => About::record(ApprovalKind::Recall, *recall),
             Self::Erase(erasure) => About::record(ApprovalKind::Erase, erasure.record),
+            Self::TakeBack(TakeBack { party, records, .. }) => About {
+                records: records.iter().copied().collect(),
+                ..About::new(ApprovalKind::Recall, format!("member/{party}"))
+            },
         }
     }
 
@@ -84,6 +109,9 @@ impl RecallAction {
             Self::HoldCopy { because: None, .. } => Act::new(ActKind::StopRetainingCopy),
             Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
             Self::Erase(_) => Act::new(ActKind::Erase),
+            Self::TakeBack(TakeBack { party, is_all, .. }) => {
+                Act { parties: vec![*party], ..Act::new(ActKind::TakeBack { is_all: *is_all }) }
+            }
         }
     }
 }

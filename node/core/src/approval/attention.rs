@@ -112,6 +112,24 @@ crate::code::codes! {
             intended_use: Option<IntendedUse>,
             until: Option<Timestamp>,
         },
+        /// A consent or an onward grant, in force or not, for a record that is taken back.
+        #[error(
+            "{party} was granted {record} for: {}. {}",
+            terms(purpose, *intended_use, *until),
+            if *intended_use == Some(IntendedUse::Proceedings) {
+                "A court may have it, and no node can tell that court"
+            } else {
+                "What was done with it is not undone"
+            }
+        )]
+        Granted = "GRANTED" {
+            grant: RecordId,
+            record: RecordId,
+            party: MemberId,
+            purpose: String,
+            intended_use: Option<IntendedUse>,
+            until: Option<Timestamp>,
+        },
         /// `known` are attacks of listed entries, or of other items of the same set.
         #[error(
             "the attack {} may be another spelling of {}. If it is the same, write it alike, or the list will show two",
@@ -154,7 +172,10 @@ crate::code::codes! {
             if *or_earlier { " or earlier" } else { "" }
         )]
         RosterUnconfirmed = "ROSTER_UNCONFIRMED" { since: Timestamp, or_earlier: bool },
-        #[error("this node does not have the members' newest decisions: what is shared leaves only once it has them")]
+        #[error(
+            "this node does not have the members' newest decisions: until it has them, partners get nothing new, and \
+             no narrower view of what they have"
+        )]
         ReleasesWait = "RELEASES_WAIT",
         #[error("its only reasons are the common grounds")]
         NoOwnReasons = "NO_OWN_REASONS",
@@ -195,6 +216,11 @@ impl Attention {
             | Self::ConditionHidden { record, .. } => Some(*record),
             _ => None,
         }
+    }
+
+    /// The grant whose purpose it shows, if it is about one.
+    pub const fn grant(&self) -> Option<RecordId> {
+        if let Self::Granted { grant, .. } = self { Some(*grant) } else { None }
     }
 
     /// Whether the item fails even if it is approved. It then has no command to sign.

@@ -5,6 +5,7 @@ use std::fmt;
 use crate::count::counted;
 use crate::list::BallotId;
 use crate::member::MemberId;
+use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::record::RecordId;
 
@@ -20,14 +21,19 @@ impl fmt::Display for Outcome {
             ),
             Self::Submitted => f.write_str("submitted, and not decided yet: approve it again to see the result"),
             Self::Interrupted => f.write_str("it was under way when this node stopped: approve it again to be sure"),
-            Self::Shared { record, count, parties, partly, denied, held_back } => {
+            Self::Shared { record, count, parties, partly, denied, causes, held_back } => {
                 write!(f, "{} ", records_are(*record, *count))?;
                 match parties.as_slice() {
                     [] => f.write_str("not visible to any partner yet")?,
                     parties => write!(f, "shared with {}, as far as the policy for each allows", joined(parties))?,
                 }
                 partly.iter().try_for_each(|hidden| write!(f, "; {hidden}"))?;
-                match denied.as_slice() {
+                let causes = causes.clone().unwrap_or_default();
+                for (party, cause) in &causes {
+                    write!(f, "; {party} gets nothing: {}", cause.in_words())?;
+                }
+                let by_policy = Vec::from_iter(denied.iter().filter(|party| !causes.contains_key(party)));
+                match by_policy.as_slice() {
                     [] => {}
                     [party] => write!(f, "; {party} sees nothing: no policy for it allows that")?,
                     parties => write!(f, "; {} see nothing: no policy for them allows that", joined(parties))?,
@@ -38,11 +44,11 @@ impl fmt::Display for Outcome {
                 let records = records_are(*record, *count);
                 write!(f, "{records} not shared: the time for it ended at {until}, before it was approved")
             }
-            Self::Released { record, to, grant, unseen_by } => {
-                write!(f, "{record} is released onward to {to} by {grant}{}", answer_unseen(*unseen_by))
+            Self::Released { record, to, grant, unseen_by, cause } => {
+                write!(f, "{record} is released onward to {to} by {grant}{}", answer_unseen(*unseen_by, *cause))
             }
-            Self::ReleaseRefused { record, to, grant, unseen_by } => {
-                write!(f, "{record} is not released to {to}: {grant}{}", answer_unseen(*unseen_by))
+            Self::ReleaseRefused { record, to, grant, unseen_by, cause } => {
+                write!(f, "{record} is not released to {to}: {grant}{}", answer_unseen(*unseen_by, *cause))
             }
 Self::DossierApproved => f.write_str("its requester can write the dossier within 14 days"),
             Self::HandoverAdded { record, parties } if parties.is_empty() => {
@@ -91,6 +97,10 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             }
             Self::SetCarriedOut { done, not_done, struck } => {
                 write!(f, "{done} done, {not_done} not done, {struck} struck")
+            }
+            Self::TakenBack { party, is_all } => {
+                let what = if *is_all { "all that both people are cleared for is" } else { "the records are" };
+                write!(f, "{what} taken back from {party}. It holds each until its node acknowledges the retraction")
             }
             Self::CopyRetained { record } => write!(f, "the copy of {record} is retained"),
             Self::CopyNoLongerRetained { record } => write!(f, "the copy of {record} is given up on request"),
@@ -173,8 +183,9 @@ fn records_are(record: Option<RecordId>, count: usize) -> String {
     record.map_or_else(|| format!("{count} records are"), |record| format!("{record} is"))
 }
 
-fn answer_unseen(by: Option<MemberId>) -> String {
-    by.map(|party| format!(". Of this answer {party} sees nothing: no policy for it allows that")).unwrap_or_default()
+fn answer_unseen(by: Option<MemberId>, cause: Option<NoAccess>) -> String {
+    let why = cause.unwrap_or(NoAccess::Policy).in_words();
+    by.map(|party| format!(". Of this answer {party} sees nothing: {why}")).unwrap_or_default()
 }
 
 fn joined(items: &[impl ToString]) -> String {

@@ -6,14 +6,14 @@ use comity_core::canonical::Hex32;
 use comity_core::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
+use super::item::{discover_of, open_item, seal_item};
+use super::replaced;
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::markings::{self, MarkedVersion};
 use crate::seal::Sealer;
-use crate::sql::{Row, Value, insert_rows, query, select_in};
-
-pub(super) const ITEM: &str = "item";
+use crate::sql::{Value, insert_rows, query, select_in};
 
 /// A verified page, to be stored.
 #[derive(Debug, Clone)]
@@ -133,6 +133,10 @@ pub(super) async fn apply(
     if !standing.is_empty() {
         connection.note_erasure();
         markings::keep_of_copies(connection, &keys).await?;
+        replaced::keep_consents(connection, sealer, &keys).await?;
+        let upserts = latest.iter().filter(|(_, received)| received.item.change != Change::Retract);
+        let upserts = Vec::from_iter(upserts.map(|(record, _)| record.to_string()));
+        replaced::keep_retained(connection, sealer, &upserts).await?;
     }
     let mut positions: BTreeMap<RecordId, i64> = BTreeMap::new();
     for row in &standing {
@@ -225,10 +229,7 @@ async fn note_refusals(
 
 /// The version and the marking in an item. `None` for a retraction.
 pub(crate) fn marked_version(item: &PageItem, since: Timestamp) -> Result<Option<MarkedVersion>, StoreError> {
-    let Change::Upsert(documents) = &item.change else { return Ok(None) };
-    let discover = documents.iter().find(|it| it.view == ViewName::Discover).map_or("", |it| &it.text);
-    let DiscoverView { version, marking, .. } = columns::document(discover.as_bytes(), ITEM)?;
-    Ok(Some(MarkedVersion { version, marking, since }))
+    Ok(discover_of(item)?.map(|DiscoverView { version, marking, .. }| MarkedVersion { version, marking, since }))
 }
 
 /// When the evidence arrived that these items bring again with nothing changed but its links.
@@ -254,14 +255,6 @@ async fn earlier_arrivals(
     Ok(arrivals)
 }
 
-/// The item in the row of a copy: parsed, and as it was sent.
-pub(super) fn open_item(row: &Row, sealer: &Sealer) -> Result<(PageItem, SealedItem), StoreError> {
-    let key = sealer.key(&columns::text(row, "record")?, &columns::bytes(row, "seal_key")?)?;
-    let opened = key.open(ITEM, &columns::bytes(row, ITEM)?)?;
-    let (salt, bytes) = opened.split_first_chunk::<32>().ok_or(StoreError::Corrupt { column: ITEM })?;
-    Ok((columns::document(bytes, ITEM)?, SealedItem { salt: Hex32(*salt), bytes: bytes.to_vec() }))
-}
-
 fn is_same_but_links(new: &PageItem, stored: &PageItem) -> bool {
     let (Change::Upsert(new), Change::Upsert(stored)) = (&new.change, &stored.change) else { return false };
     new.iter().filter(|it| it.view != ViewName::Links).eq(stored.iter().filter(|it| it.view != ViewName::Links))
@@ -282,8 +275,7 @@ fn row(
     received: ReceivedItem,
 ) -> Result<[Value; 13], StoreError> {
     let record = received.item.record;
-    let (key, wrapped) = sealer.new_key(&record.to_string())?;
-    let sealed = key.seal(ITEM, &[received.sealed.salt.0.as_slice(), &received.sealed.bytes].concat())?;
+    let (wrapped, sealed) = seal_item(sealer, &record.to_string(), &received.sealed)?;
     let path: Vec<u8> = received.path.iter().flat_map(|hash| hash.0).collect();
     Ok([
         record.to_string().into(),

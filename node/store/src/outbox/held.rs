@@ -167,12 +167,21 @@ async fn note_earlier_release(
     if others.is_empty() {
         return Ok(others);
     }
-    let rows = others.iter().zip(last + 1..).map(|(record, number)| -> [Value; 5] {
-        let (party, record) = (party.as_str().into(), record.to_string().into());
-        [party, sql_int(number).into(), record, 1_i64.into(), at.as_micros().into()]
+    let renumbered = held.iter().filter(|held| !written.contains(&held.record)).zip(last + 1..);
+    let rows = renumbered.map(|(held, number)| -> [Value; 7] {
+        [
+            party.as_str().into(),
+            sql_int(number).into(),
+            held.record.to_string().into(),
+            held.version.to_string().into(),
+            held.access.level.as_str().into(),
+            1_i64.into(),
+            at.as_micros().into(),
+        ]
     });
     let next = last + others.len() as u64;
-    insert_rows(connection, "INSERT INTO outbox_item (party, number, record, unsure, at)", "", rows.collect()).await?;
+    let insert = "INSERT INTO outbox_item (party, number, record, replaced_version, replaced_level, unsure, at)";
+    insert_rows(connection, insert, "", rows.collect()).await?;
     query("UPDATE outbox_party SET last_number = $2 WHERE party = $1")
         .bind(party.as_str())
         .bind(sql_int(next))

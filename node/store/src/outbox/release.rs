@@ -88,22 +88,41 @@ pub(super) async fn release(
             .execute(&mut *connection)
             .await?;
     }
-    if !released.is_empty() {
-        insert_rows(
-            connection,
-            "INSERT INTO outbox_item (party, number, record, version, level, shown, ends_at, at)",
-            "",
-            rows,
-        )
-        .await?;
-        query("UPDATE outbox_party SET last_number = $2 WHERE party = $1")
-            .bind(party.as_str())
-            .bind(sql_int(number))
-            .execute(&mut *connection)
-            .await?;
-    }
+    insert_numbered(connection, party, rows, number).await?;
     queue::enqueue_pointing_to(connection, party, &shifted).await?;
     Ok(released)
+}
+
+/// Numbers a retraction of each record, whatever the queue says.
+pub(super) async fn retract(
+    connection: &mut Connection,
+    party: MemberId,
+    records: Vec<RecordId>,
+    at: Timestamp,
+) -> Result<Vec<Numbered>, StoreError> {
+    let before = queue::last_number(connection, party).await?;
+    let change = ReleasedChange::Retract;
+    let numbers = records.into_iter().zip(before + 1..);
+    let released =
+        Vec::from_iter(numbers.map(|(record, number)| Numbered { number, record, change, superseded: false }));
+    let rows = released.iter().map(|it| row(party, it.number, it.record, change, None, at)).collect();
+    insert_numbered(connection, party, rows, before + released.len() as u64).await?;
+    Ok(released)
+}
+
+async fn insert_numbered(
+    connection: &mut Connection,
+    party: MemberId,
+    rows: Vec<[Value; 8]>,
+    last_number: u64,
+) -> Result<(), StoreError> {
+    if rows.is_empty() {
+        return Ok(());
+    }
+    let insert = "INSERT INTO outbox_item (party, number, record, version, level, shown, ends_at, at)";
+    insert_rows(connection, insert, "", rows).await?;
+    let update = query("UPDATE outbox_party SET last_number = $2 WHERE party = $1");
+    update.bind(party.as_str()).bind(sql_int(last_number)).execute(connection).await.map(drop)
 }
 
 async fn unqueue_withheld(connection: &mut Connection, party: MemberId, records: &[String]) -> Result<(), StoreError> {
@@ -313,7 +332,8 @@ pub(super) async fn rewrite_as_retraction(
     // If there is a later change, that one says what the party has.
     let unsure = i64::from(!item.superseded);
     query(
-        "UPDATE outbox_item SET version = NULL, level = NULL, shown = NULL, ends_at = NULL, unsure = $3
+        "UPDATE outbox_item SET replaced_version = version, replaced_level = level,
+             version = NULL, level = NULL, shown = NULL, ends_at = NULL, unsure = $3
          WHERE party = $1 AND number = $2",
     )
     .bind(party.as_str())

@@ -9,8 +9,8 @@ use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::handle::Outbox;
 use crate::outbox::held::{self, HeldDecisions, HeldRecord};
-use crate::outbox::queue;
 use crate::outbox::withheld::{self, Restored};
+use crate::outbox::{holders, queue};
 use crate::sql::query;
 
 /// The point from which a party's numbers continue, although this store did not give the numbers before it.
@@ -176,6 +176,7 @@ async fn resume_after_unknown(
         .bind(sql_int(number))
         .execute(&mut *connection)
         .await?;
+    holders::set_acknowledged(connection, party, number).await?;
     query("UPDATE outbox_item SET unsure = 1 WHERE party = $1").bind(party.as_str()).execute(&mut *connection).await?;
     queue::enqueue_everything(connection, party).await?;
     withheld::unqueue_withheld(connection, party, cannot_say).await?;

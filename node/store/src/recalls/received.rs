@@ -1,38 +1,39 @@
 //! Recalls by partners.
 
 use comity_core::recall::Answer;
-use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
+use comity_core::{MemberId, RecordId, Timestamp};
 
+use super::holds::{self, CopyHold, RetainedCopy};
+use super::reasons::{self, ReasonOf};
 use super::types::{NewAnswer, NewReceivedRecall, ReceivedRecall, TakenRecall};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
+use crate::copies::replaced;
 use crate::database::{Connection, Database};
 use crate::erasures::Erasures;
 use crate::error::StoreError;
 use crate::markings;
+use crate::seal::Sealer;
 use crate::sql::{Row, query};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.
 #[derive(Debug, Clone)]
 pub struct ReceivedRecalls {
     database: Database,
+    sealer: Sealer,
     erasures: Erasures,
 }
 
-/// The reason why a copy may not be destroyed when it is recalled, and the two people who decided so.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CopyHold {
-    pub record: RecordId,
-    /// It becomes part of the answer to a recall.
-    pub because: String,
-    pub author: SpiffeId,
-    pub approver: SpiffeId,
-    pub at: Timestamp,
+/// Selects recalls with their encrypted answers.
+macro_rules! select {
+    ($rest:literal) => {
+        concat!("SELECT * FROM recall_received LEFT JOIN recall_reason ON id = 'reply/' || recall ", $rest)
+    };
 }
 
 impl ReceivedRecalls {
-    pub(crate) fn new(database: Database, erasures: Erasures) -> Self {
-        Self { database, erasures }
+    pub(crate) fn new(database: Database, sealer: Sealer, erasures: Erasures) -> Self {
+        Self { database, sealer, erasures }
     }
 
     /// The position from which to continue reading an originator's recalls.
@@ -79,7 +80,8 @@ impl ReceivedRecalls {
             // database.
             self.erasures.add(new.record).await?;
         }
-        self.database.write(move |connection| Box::pin(take(connection, new))).await
+        let sealer = self.sealer.clone();
+        self.database.write(move |connection| Box::pin(async move { take(connection, &sealer, new).await })).await
     }
 
     /// Removes all deleted keys and texts from SQLite's files, and returns the recalls that can now be answered with `destroyed`.
@@ -88,19 +90,22 @@ impl ReceivedRecalls {
     /// [`StoreError::StillInLog`] while a reader prevents that.
     #[boxed]
     pub async fn destroyed_unanswered(&self, limit: usize) -> Result<Vec<ReceivedRecall>, StoreError> {
-        let rows = query("SELECT * FROM recall_received WHERE length(reply) = 0 ORDER BY received_at, recall LIMIT $1")
-            .bind(sql_limit(limit))
-            .fetch_all(&mut self.database.read().await?)
-            .await?;
+        let rows =
+            query(select!("WHERE answer = 'destroyed' AND length(reply) = 0 ORDER BY received_at, recall LIMIT $1"))
+                .bind(sql_limit(limit))
+                .fetch_all(&mut self.database.read().await?)
+                .await?;
         // INVARIANT: nobody is told that a copy is destroyed while the write-ahead log has it.
         self.database.forget_deleted().await?;
-        rows.iter().map(read).collect()
+        self.read_all(&rows)
     }
 
     /// Stores the signed answer to one of [`Self::destroyed_unanswered`].
     #[boxed]
     pub async fn answer_destroyed(&self, recall: RecordId, reply: Vec<u8>) -> Result<(), StoreError> {
-        let update = query("UPDATE recall_received SET reply = $2 WHERE recall = $1 AND length(reply) = 0");
+        let update = query(
+            "UPDATE recall_received SET reply = $2 WHERE recall = $1 AND answer = 'destroyed' AND length(reply) = 0",
+        );
         let update = update.bind(recall.to_string()).bind(reply);
         self.database.write(move |connection| Box::pin(update.execute(connection))).await.map(drop)
     }
@@ -108,29 +113,33 @@ impl ReceivedRecalls {
     /// Answers that an originator has not received yet.
     #[boxed]
     pub async fn undelivered(&self, origin: MemberId, limit: usize) -> Result<Vec<ReceivedRecall>, StoreError> {
-        let rows = query(
-            "SELECT * FROM recall_received WHERE origin = $1 AND delivered_at IS NULL AND length(reply) > 0
-             ORDER BY received_at, recall LIMIT $2",
-        )
+        let rows = query(select!(
+            "WHERE origin = $1 AND delivered_at IS NULL AND (length(reply) > 0 OR id IS NOT NULL)
+             ORDER BY received_at, recall LIMIT $2"
+        ))
         .bind(origin.as_str())
         .bind(sql_limit(limit))
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(read).collect()
+        let mut answers = self.read_all(&rows)?;
+        // The originator would refuse a damaged answer, and get no later one.
+        answers.retain(|answer| !answer.reply.is_empty());
+        Ok(answers)
     }
 
     /// Notes that the originator has received an answer, unless there is a newer answer.
     #[boxed]
     pub async fn delivered(&self, recall: RecordId, reply: Vec<u8>, at: Timestamp) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    query("UPDATE recall_received SET delivered_at = $3 WHERE recall = $1 AND reply = $2")
-                        .bind(recall.to_string())
-                        .bind(reply)
-                        .bind(at.as_micros())
-                        .execute(connection)
-                        .await?;
+                    let select = query(select!("WHERE recall = $1")).bind(recall.to_string());
+                    let Some(row) = select.fetch_optional(&mut *connection).await? else { return Ok(()) };
+                    if read(&row, &sealer)?.reply == reply {
+                        let update = query("UPDATE recall_received SET delivered_at = $2 WHERE recall = $1");
+                        update.bind(recall.to_string()).bind(at.as_micros()).execute(connection).await?;
+                    }
                     Ok::<_, StoreError>(())
                 })
             })
@@ -147,15 +156,13 @@ impl ReceivedRecalls {
     /// Recalls by partners, newest first: of one record, or of all.
     #[boxed]
     pub async fn list(&self, record: Option<RecordId>, limit: usize) -> Result<Vec<ReceivedRecall>, StoreError> {
-        let rows = query(
-            "SELECT * FROM recall_received WHERE ($1 = '' OR record = $1 OR recall = $1)
-             ORDER BY received_at DESC, recall LIMIT $2",
-        )
-        .bind(record.map(|record| record.to_string()).unwrap_or_default())
-        .bind(sql_limit(limit))
-        .fetch_all(&mut self.database.read().await?)
-        .await?;
-        rows.iter().map(read).collect()
+        let rows =
+            query(select!("WHERE ($1 = '' OR record = $1 OR recall = $1) ORDER BY received_at DESC, recall LIMIT $2"))
+                .bind(record.map(|record| record.to_string()).unwrap_or_default())
+                .bind(sql_limit(limit))
+                .fetch_all(&mut self.database.read().await?)
+                .await?;
+        self.read_all(&rows)
     }
 
     /// Recalls by partners, newest first, from the one before `after` on.
@@ -174,93 +181,64 @@ impl ReceivedRecalls {
             }
         };
         let (at, last) = after.map_or((i64::MAX, String::new()), |(at, last)| (at, last.to_string()));
-        let rows = query(
-            "SELECT * FROM recall_received WHERE received_at < $1 OR (received_at = $1 AND recall > $2)
-             ORDER BY received_at DESC, recall LIMIT $3",
-        )
+        let rows = query(select!(
+            "WHERE received_at < $1 OR (received_at = $1 AND recall > $2) ORDER BY received_at DESC, recall LIMIT $3"
+        ))
         .bind(at)
         .bind(last)
         .bind(sql_limit(limit))
         .fetch_all(&mut connection)
         .await?;
-        rows.iter().map(read).collect()
+        self.read_all(&rows)
     }
 
     /// The reason why a copy may not be destroyed, if there is one.
     #[boxed]
     pub async fn hold(&self, record: RecordId) -> Result<Option<CopyHold>, StoreError> {
-        hold(&mut self.database.read().await?, record).await
+        holds::get(&mut self.database.read().await?, &self.sealer, record).await
     }
 
-    /// Stores the reason why a copy may not be destroyed. It replaces an earlier one.
+    /// Stores the reason why a copy may not be destroyed. It replaces an earlier one. Returns `false`, and stores
+    /// nothing, if there is no copy.
     #[boxed]
-    pub async fn put_hold(&self, new: CopyHold) -> Result<(), StoreError> {
-        self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    query(
-                        "INSERT INTO copy_hold (record, because, author, approver, at) VALUES ($1, $2, $3, $4, $5)
-                         ON CONFLICT (record) DO UPDATE SET because = excluded.because, author = excluded.author,
-                             approver = excluded.approver, at = excluded.at",
-                    )
-                    .bind(new.record.to_string())
-                    .bind(new.because)
-                    .bind(new.author.to_string())
-                    .bind(new.approver.to_string())
-                    .bind(new.at.as_micros())
-                    .execute(connection)
-                    .await?;
-                    Ok::<_, StoreError>(())
-                })
-            })
-            .await
+    pub async fn put_hold(&self, new: CopyHold) -> Result<bool, StoreError> {
+        let sealer = self.sealer.clone();
+        self.database.write(move |connection| Box::pin(async move { holds::put(connection, &sealer, new).await })).await
     }
 
-    /// Allows a copy to be destroyed again. If it was taken back in the meantime, it is destroyed now.
+    /// Allows a copy to be destroyed again. What was replaced or taken back in the meantime is destroyed now.
     #[boxed]
     pub async fn lift_hold(&self, record: RecordId) -> Result<(), StoreError> {
+        let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
-                    query("DELETE FROM copy_hold WHERE record = $1")
-                        .bind(record.to_string())
-                        .execute(&mut *connection)
-                        .await?;
-                    let row = query("SELECT retained FROM copy WHERE record = $1")
-                        .bind(record.to_string())
-                        .fetch_optional(&mut *connection)
-                        .await?;
-                    if row.map_or(Ok(0), |row| columns::count(&row, "retained"))? > 0 {
-                        destroy(connection, record).await?;
+                    if holds::lift(connection, &sealer, record).await? {
+                        destroy(connection, &sealer, record).await?;
                     }
                     Ok::<_, StoreError>(())
                 })
             })
             .await
     }
+
+    /// The records whose copies may not be destroyed, in the order of their ids.
+    #[boxed]
+    pub async fn retained(&self) -> Result<Vec<RetainedCopy>, StoreError> {
+        holds::retained(&mut self.database.read().await?).await
+    }
+
+    fn read_all(&self, rows: &[Row]) -> Result<Vec<ReceivedRecall>, StoreError> {
+        rows.iter().map(|row| read(row, &self.sealer)).collect()
+    }
 }
 
-async fn hold(connection: &mut Connection, record: RecordId) -> Result<Option<CopyHold>, StoreError> {
-    let row =
-        query("SELECT * FROM copy_hold WHERE record = $1").bind(record.to_string()).fetch_optional(connection).await?;
-    row.map(|row| {
-        Ok(CopyHold {
-            record,
-            because: columns::text(&row, "because")?,
-            author: columns::parsed(&row, "author")?,
-            approver: columns::parsed(&row, "approver")?,
-            at: columns::instant(&row, "at")?,
-        })
-    })
-    .transpose()
-}
-
-async fn take(connection: &mut Connection, new: NewReceivedRecall) -> Result<TakenRecall, StoreError> {
-    let held = hold(connection, new.record).await?.is_some();
+async fn take(connection: &mut Connection, sealer: &Sealer, new: NewReceivedRecall) -> Result<TakenRecall, StoreError> {
+    let held = holds::get(connection, sealer, new.record).await?.is_some();
     let (answer, reply) = match new.answer {
-        NewAnswer::Destroyed if !held => (Answer::Destroyed, Vec::new()),
-        NewAnswer::Retained { reply } if held => (Answer::Retained, reply),
-        NewAnswer::CannotComply { reply } => (Answer::CannotComply, reply),
+        NewAnswer::Destroyed if !held => (Answer::Destroyed, None),
+        NewAnswer::Retained { reply } if held => (Answer::Retained, Some(reply)),
+        NewAnswer::CannotComply { reply } => (Answer::CannotComply, Some(reply)),
         NewAnswer::Destroyed | NewAnswer::Retained { .. } => return Ok(TakenRecall::Overtaken),
     };
     query(
@@ -274,11 +252,18 @@ async fn take(connection: &mut Connection, new: NewReceivedRecall) -> Result<Tak
     .bind(new.envelope)
     .bind(new.at.as_micros())
     .bind(answer.as_str())
-    .bind(reply)
+    .bind(Vec::<u8>::new())
     .execute(&mut *connection)
     .await?;
+    ReasonOf::Reply(new.recall).set(connection, sealer, reply.as_deref()).await?;
+    if answer == Answer::Retained {
+        // INVARIANT: nobody opens a copy after its recall, even if no retraction follows.
+        replaced::keep_consents(connection, sealer, &[new.record.to_string()]).await?;
+        let close = query("UPDATE copy SET retained = 1 WHERE record = $1");
+        close.bind(new.record.to_string()).execute(&mut *connection).await?;
+    }
     if answer == Answer::Destroyed {
-        destroy(connection, new.record).await?;
+        destroy(connection, sealer, new.record).await?;
         // Also if the copy was deleted earlier, so that those who watch erasures see to the answer.
         connection.note_erasure();
     }
@@ -286,15 +271,20 @@ async fn take(connection: &mut Connection, new: NewReceivedRecall) -> Result<Tak
 }
 
 /// Destroys a copy that is back because the database was restored from a backup.
-pub(crate) async fn destroy_unless_held(connection: &mut Connection, record: RecordId) -> Result<(), StoreError> {
-    match hold(connection, record).await? {
+pub(crate) async fn destroy_unless_held(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    record: RecordId,
+) -> Result<(), StoreError> {
+    let held = query("SELECT record FROM copy_hold WHERE record = $1").bind(record.to_string());
+    match held.fetch_optional(&mut *connection).await? {
         Some(_) => Ok(()),
-        None => destroy(connection, record).await,
+        None => destroy(connection, sealer, record).await,
     }
 }
 
 /// Deletes a copy and its key, and its page unless another copy needs it.
-async fn destroy(connection: &mut Connection, record: RecordId) -> Result<(), StoreError> {
+async fn destroy(connection: &mut Connection, sealer: &Sealer, record: RecordId) -> Result<(), StoreError> {
     let row = query("SELECT origin, page FROM copy WHERE record = $1")
         .bind(record.to_string())
         .fetch_optional(&mut *connection)
@@ -302,6 +292,7 @@ async fn destroy(connection: &mut Connection, record: RecordId) -> Result<(), St
     let Some(row) = row else { return Ok(()) };
     connection.note_erasure();
     markings::keep_of_copies(connection, &[record.to_string()]).await?;
+    replaced::keep_consents(connection, sealer, &[record.to_string()]).await?;
     query("DELETE FROM copy WHERE record = $1").bind(record.to_string()).execute(&mut *connection).await?;
     query(
         "DELETE FROM copy_page WHERE origin = $1 AND first_number = $2
@@ -314,14 +305,14 @@ async fn destroy(connection: &mut Connection, record: RecordId) -> Result<(), St
     Ok(())
 }
 
-fn read(row: &Row) -> Result<ReceivedRecall, StoreError> {
+fn read(row: &Row, sealer: &Sealer) -> Result<ReceivedRecall, StoreError> {
     Ok(ReceivedRecall {
         recall: columns::parsed(row, "recall")?,
         record: columns::parsed(row, "record")?,
         origin: columns::parsed(row, "origin")?,
         received: columns::instant(row, "received_at")?,
         answer: columns::parsed(row, "answer")?,
-        reply: columns::bytes(row, "reply")?,
+        reply: reasons::open(row, sealer)?.unwrap_or(columns::bytes(row, "reply")?),
         delivered: columns::instant_if_any(row, "delivered_at")?,
         marking: columns::bytes_if_any(row, "marking")?.map(|it| columns::document(&it, "marking")).transpose()?,
     })

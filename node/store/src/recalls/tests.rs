@@ -202,11 +202,10 @@ async fn a_held_copy_is_kept_until_the_hold_is_lifted() {
     // The answer was signed before the hold was known.
     assert_eq!(recalls.take(received(1, Answer::Destroyed)).await.unwrap(), TakenRecall::Overtaken);
     assert_eq!(recalls.take(received(1, Answer::Retained)).await.unwrap(), TakenRecall::Taken);
-    assert!(copies.get(record("DE", 1)).await.unwrap().is_some());
+    assert_eq!(copies.get(record("DE", 1)).await.unwrap(), None, "a recall closes it");
     recalls.delivered(received(1, Answer::Retained).recall, vec![1], at(6)).await.unwrap();
     let test = test.reopen().await;
-    assert!(test.store.copies().get(record("DE", 1)).await.unwrap().is_some(), "a restart does not lift it");
-    // After a retraction nobody can read it, but it is not destroyed.
+    // Neither a restart nor a retraction destroys it.
     test.store.copies().apply_page(crate::copies::tests::retractions(&[(2, 1)])).await.unwrap();
     assert_eq!(test.store.copies().get(record("DE", 1)).await.unwrap(), None);
     let kept =

@@ -107,7 +107,7 @@ impl ReceivedRecall {
 
     /// The signed answer, or [`Self::DELETED`].
     pub fn standing(&self) -> &'static str {
-        if self.reply.is_empty() { Self::DELETED } else { self.answer.as_str() }
+        if self.answer == Answer::Destroyed && self.reply.is_empty() { Self::DELETED } else { self.answer.as_str() }
     }
 }
 

@@ -364,16 +364,8 @@ impl Play {
     async fn exchange(&mut self, pair: (Member, Member)) -> usize {
         let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
         if !self.is_open(pair) {
-            if self.oracle.suspended == Some(pair.1) {
-                assert!(
-                    from.node().exchange.exchange_permit(to.member()).is_err(),
-                    "a suspended member opens a stream"
-                );
-                assert!(
-                    from.node().exchange.next_page(to.member(), 0).await.is_err(),
-                    "a suspended member is given a page"
-                );
-            } else {
+            // `record_model` has the retractions that a suspended member still gets.
+            if self.oracle.suspended != Some(pair.1) {
                 let asks = to.node().members.partners().iter().any(|row| row.member == from.member());
                 assert!(!asks, "a suspended member is asked for pages");
             }

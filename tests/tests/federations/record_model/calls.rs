@@ -25,6 +25,8 @@ pub struct Read {
 pub enum About {
     Nothing,
     Entry,
+    /// The code of the other member.
+    Partner,
     /// Once, with the ids of all records of both members.
     AllRecords,
     /// Once for each record of either member that fits.
@@ -53,7 +55,8 @@ const EACH_RECORD: About = About::Record(|_| true);
 
 #[rustfmt::skip]
 pub const READS: &[Read] = &[
-    read!("RecordService/GetRecord", EACH_RECORD, records.get_record, |ids| GetRecordRequest { id: ids.concat(), }),
+    read!("RecordService/GetRecord", EACH_RECORD, records.get_record,
+        |ids| GetRecordRequest { id: ids.concat(), with_grants: true, }),
     read!("RecordService/GetRecord", About::Recall, records.get_record, |ids| GetRecordRequest { id: ids.concat(), }),
     read!("RecordService/ListRecords", About::Nothing, records.list_records, |_| ListRecordsRequest {}),
     read!("RecordService/ListRecords", About::Record(|it| it.kind != Kind::Evidence), records.list_records,
@@ -78,6 +81,8 @@ pub const READS: &[Read] = &[
     read!("RecallService/GetRecall", About::Record(|it| it.recall.is_some()), recalls.get_recall,
         |ids| GetRecallRequest { id: ids.concat(), }),
     read!("RecallService/ListRecalls", About::Nothing, recalls.list_recalls, |_| ListRecallsRequest {}),
+    read!("RecallService/ListHeldRecords", About::Partner, recalls.list_held_records,
+        |ids| ListHeldRecordsRequest { party: ids.concat(), }),
     read!("RecallService/ListLostRecords", About::Nothing, recalls.list_lost_records, |_| ListLostRecordsRequest {}),
     read!("PersonalDataService/SearchPerson", About::Nothing, personal_data.search_person,
         |_| SearchPersonRequest { name: "canary".into(), }),
@@ -106,6 +111,7 @@ const STEPS: &[&str] = &[
     "ApprovalService/DecideApproval",
     "ApprovalService/WithdrawApproval",
     "RecallService/StartRecall",
+    "RecallService/TakeBackRecords",
     "RecallService/HoldCopy",
     "RecallService/AnswerCannotComply",
     "PersonalDataService/EraseRecord",

@@ -6,6 +6,7 @@ use comity_client::accesses::Part;
 use comity_core::Role;
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::rpc::Rpc;
+use comity_proto::v1;
 use comity_testkit::wait_until;
 use futures::future::join_all;
 use prost::Message as _;
@@ -16,7 +17,7 @@ use crate::record_model::calls::{About, READS};
 use crate::record_model::documents::{absent_record, canaries_in};
 use crate::record_model::ministries::{Ministries, head};
 use crate::record_model::model::{Canary, Model};
-use crate::record_model::plan::{Kind, MEMBERS, Person, STAFF};
+use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF};
 use crate::record_model::rules::Knowledge;
 
 /// What a node did wrong.
@@ -43,8 +44,8 @@ type Question = (usize, Option<usize>);
 pub struct Checks {
     /// What each reader could know at their last reading, and their answers.
     last: HashMap<Person, (Knowledge, HashMap<Question, Answer>)>,
-    /// The answers for ids that nothing has.
-    for_absent: HashMap<(Person, usize, String), Answer>,
+    /// The answers for ids that nothing has, with and without a suspension.
+    for_absent: HashMap<(Person, usize, String, bool), Answer>,
     /// Who has got which canary from which call, since the access logs were last read.
     got: BTreeSet<(usize, String, &'static str, usize)>,
     /// The versions that the access logs have as sent.
@@ -71,6 +72,7 @@ fn questions(model: &Model, entry: &str, person: Person) -> Vec<(Question, Vec<S
         match read.about {
             About::Nothing => questions.push(((n, None), Vec::new())),
             About::Entry => questions.push(((n, None), vec![entry.to_owned()])),
+            About::Partner => questions.push(((n, None), vec![MEMBERS[1 - person.member].to_owned()])),
             About::AllRecords => questions.push(((n, None), records().map(|(_, it)| it.id.clone()).collect())),
             About::Record(fits) => questions.extend(records().filter(|it| fits(it.1)).map(|(n, it)| each(n, &it.id))),
             About::Recall => {
@@ -185,7 +187,7 @@ impl Checks {
             }
             _ => return Ok(()),
         };
-        let key = (person, read, absent.clone());
+        let key = (person, read, absent.clone(), model.is_suspended);
         if !self.for_absent.contains_key(&key) {
             self.for_absent.insert(key.clone(), ask(ministries, person, read, &[absent]).await);
         }
@@ -250,6 +252,14 @@ impl Checks {
     }
 }
 
+/// Whether "who has it" is the copy that the partner can read. A copy that remains after a recall is closed.
+fn names_holder<'a>(model: &Model, person: Person, n: usize, shown: impl Iterator<Item = &'a v1::Holder>) -> bool {
+    let record = &model.records[n];
+    let due = model.held_by_partner(person, record);
+    let due = due.map(|(version, view)| (&*record.versions[version].etag, ACTIONS[view as usize], "acknowledged"));
+    shown.filter(|it| it.state != "retained").map(|it| (&*it.version, &*it.view, &*it.state)).eq(due)
+}
+
 /// A node that shows nothing would pass all other checks.
 fn has_what_is_due(model: &Model, person: Person, (read, subject): Question, answer: &Answer) -> Result<(), Fault> {
     let is_answered = answer.code == Code::Ok;
@@ -262,6 +272,14 @@ fn has_what_is_due(model: &Model, person: Person, (read, subject): Question, ans
             };
             is_answered == model.view_of(person, &model.records[n]).is_some()
                 && canaries_in(&answer.text()) == (0..model.canaries.len()).filter(is_due).collect()
+                && answer.get::<v1::Record>().is_none_or(|it| names_holder(model, person, n, it.holders.iter()))
+        }
+        ("RecallService/ListHeldRecords", _) => {
+            let listed = answer.get::<v1::ListHeldRecordsResponse>().map(|it| &it.records[..]).unwrap_or_default();
+            (0..model.records.len()).filter(|n| model.records[*n].kind != Kind::Reply).all(|n| {
+                let rows = listed.iter().filter(|it| it.record == model.records[n].id);
+                names_holder(model, person, n, rows.flat_map(|it| &it.holder))
+            })
         }
         ("ApprovalService/GetApproval", Some(n)) => is_answered == model.may_see_approval(person, &model.approvals[n]),
         ("RecallService/ListRecalls", _) => {

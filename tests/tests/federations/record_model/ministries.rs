@@ -11,10 +11,11 @@ use comity_proto::v1;
 use comity_testkit::{PATIENCE, wait_until};
 use comity_tests::federation::certificate;
 use comity_tests::staff::Staff;
+use serde_json::Value;
 
 use crate::record_model::documents::people;
 use crate::record_model::model::Model;
-use crate::record_model::plan::{MEMBERS, Member, Person, STAFF};
+use crate::record_model::plan::{MEMBERS, Member, Person, STAFF, SUSPENDED};
 use crate::support::Setup;
 
 /// The nodes start, elect and exchange without the pauses that long distances need.
@@ -99,10 +100,39 @@ impl Ministries {
         self.connect(member).await;
     }
 
+    /// Lets the other member suspend [`SUSPENDED`], or readmit it.
+    pub async fn decide_status(&self, is_suspended: bool) {
+        let [verb, status] = if is_suspended { ["suspend", "suspended"] } else { ["readmit", "active"] };
+        let voter = MEMBERS[1 - SUSPENDED];
+        let motion = ["member", verb, MEMBERS[SUSPENDED], "--statement", "Reasons."];
+        self.setup.approved(voter, Role::Operator, &motion).await;
+        let open = self.setup.ok(voter, Role::Operator, &["ballot", "list", "--open"]).await;
+        for ballot in open["ballots"].as_array().unwrap() {
+            self.setup.vote(voter, ballot["id"].as_str().unwrap()).await;
+        }
+        for member in MEMBERS.into_iter().filter(|it| !is_suspended || *it == voter) {
+            let is_known = |list: &Value| {
+                let mut members = list["members"].as_array().unwrap().iter();
+                members.any(|it| it["member"] == MEMBERS[SUSPENDED] && it["status"] == status)
+            };
+            let operator = self.setup.context(member, Role::Operator);
+            self.setup.runner.until(status, &operator, &["member", "list"], is_known).await;
+            self.setup.agreed(member).await;
+        }
+    }
+
     /// Waits until both nodes have sent everything, and the answers to recalls have arrived. Notes the ids of recalls.
     pub async fn settle(&self, model: &mut Model) {
         let operator = |member| self.node(head(member, Role::Operator));
-        for member in 0..MEMBERS.len() {
+        if model.is_suspended {
+            let request = v1::ListHeldRecordsRequest { party: MEMBERS[SUSPENDED].to_owned(), ..Default::default() };
+            wait_until("the retractions", async || {
+                let held = operator(1 - SUSPENDED).recalls().list_held_records(request.clone()).await.unwrap();
+                held.get_ref().records.iter().flat_map(|it| &it.holder).all(|it| it.state != "retracting")
+            })
+            .await;
+        }
+        for member in (0..MEMBERS.len()).filter(|_| !model.is_suspended) {
             wait_until("the end of the exchange", async || {
                 let status = operator(member).node().get_node_status(v1::GetNodeStatusRequest {}).await.unwrap();
                 status.get_ref().peers.iter().all(|peer| peer.queued + peer.unacknowledged == 0)

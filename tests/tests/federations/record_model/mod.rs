@@ -5,6 +5,7 @@
 //! - a step that is hidden from a person changes none of their answers, times aside;
 //! - whoever got a text is in `who-saw`;
 //! - what was taken back reaches no partner and no dossier;
+//! - whatever a partner can read, the originator's "who has it" shows, also during a suspension;
 //! - nobody gets a text of an erased record;
 //! - a decided approval shows no other text than the decided one.
 //!
@@ -66,6 +67,11 @@ async fn every_covered_call_succeeds_in_one_sequence() {
         approved(Request::Share(vec![0])),
         approved(Request::Answer { inquiry: 0, records: vec![0] }),
         approved(Request::Retain(1)),
+        Step::SuspendOrReadmit,
+        Step::Edit(1, Edit::Text, Actor::Head),
+        approved(Request::TakeBack { records: vec![1], is_all: true }),
+        Step::Restart { member: 1, is_killed: true },
+        Step::SuspendOrReadmit,
         approved(Request::Recall(1)),
         decided(Request::CannotComply(0), Decision::Withdraw),
         Step::Withdraw(0, Actor::Head),

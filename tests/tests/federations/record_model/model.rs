@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::record_model::plan::{Kind, Level, Marking, Member, Person, Policy, View};
+use crate::record_model::plan::{Kind, Level, Marking, Member, Person, Policy, SUSPENDED, View};
 
 /// Records, and for each the index of one of its versions. Records and approvals are indices into the model.
 pub type Versions = BTreeMap<usize, usize>;
@@ -15,8 +15,9 @@ pub struct Model {
     pub records: Vec<Record>,
     pub approvals: Vec<Approval>,
     pub canaries: Vec<Canary>,
-    /// How often each member has changed its policy or its clearances.
+    /// How often each member's policy or clearances have changed, or the roster.
     pub settings_changes: [u32; 2],
+    pub is_suspended: bool,
 }
 
 /// The place of a text. Its index in the model is its number in the text.
@@ -42,11 +43,13 @@ pub struct Record {
     pub kind: Kind,
     pub versions: Vec<Version>,
     pub is_shared: bool,
+    /// Whether people have taken it back from the partner, and have not shared it since.
+    pub is_share_ended: bool,
     pub is_withdrawn: bool,
     /// An erased record counts as withdrawn, too.
     pub is_erased: bool,
     pub recall: Option<Recall>,
-    /// How much of the newest version the partner's people can read now.
+    /// How much of the last received version the partner's people can read now.
     pub copy: Option<View>,
     /// The versions that the partner has ever had.
     pub received: BTreeSet<usize>,
@@ -103,6 +106,7 @@ pub enum Action {
     Share(Versions),
     Answer { inquiry: usize, records: Versions },
     Recall(usize),
+    TakeBack { records: BTreeSet<usize>, is_all: bool },
     Erase(usize),
     Retain { record: usize, is_retained: bool },
     CannotComply(usize),
@@ -119,6 +123,7 @@ impl Action {
                 records.clone()
             }
             Self::Recall(_)
+            | Self::TakeBack { .. }
             | Self::Erase(_)
             | Self::Retain { .. }
             | Self::CannotComply(_)
@@ -135,7 +140,7 @@ impl Action {
             | Self::Erase(record)
             | Self::Retain { record, .. }
             | Self::CannotComply(record) => [*record].into(),
-            Self::Dossier { left_out, .. } => left_out.clone(),
+            Self::Dossier { left_out: records, .. } | Self::TakeBack { records, .. } => records.clone(),
             Self::Share(_) | Self::Policy(_) | Self::Clearances(_) => BTreeSet::new(),
         };
         self.released().into_keys().chain(others).collect()
@@ -150,6 +155,7 @@ impl Record {
             kind,
             versions: vec![version],
             is_shared: false,
+            is_share_ended: false,
             is_withdrawn: false,
             is_erased: false,
             recall: None,
@@ -178,6 +184,11 @@ impl Record {
         self.recall.as_ref().is_some_and(|recall| recall.answer.is_some())
     }
 
+    fn share(&mut self) {
+        self.is_shared = true;
+        self.is_share_ended = false;
+    }
+
     fn answer_recall(&mut self, answer: &'static str) {
         self.recall.as_mut().unwrap().answer = Some(answer);
         self.changes = self.changes.map(|count| count + 1);
@@ -187,7 +198,7 @@ impl Record {
 impl Model {
     pub fn new(clearances: [[Level; 2]; 2], policies: [Policy; 2]) -> Self {
         let (records, approvals, canaries) = Default::default();
-        Self { clearances, policies, records, approvals, canaries, settings_changes: [0; 2] }
+        Self { clearances, policies, records, approvals, canaries, settings_changes: [0; 2], is_suspended: false }
     }
 
     /// The newest version of each record that a member's node has had.
@@ -251,13 +262,22 @@ impl Model {
         record.changes[record.owner] += 1;
     }
 
+    pub fn suspend_or_readmit(&mut self) {
+        self.is_suspended = !self.is_suspended;
+        self.settings_changes = self.settings_changes.map(|count| count + 1);
+    }
+
     /// Ends an approval without carrying it out.
     pub fn close(&mut self, approval: usize) {
         let Approval { author, action, .. } = &self.approvals[approval];
         self.approvals[approval].decided = Some(self.newest_at(author.member, action.records()));
     }
 
-    pub fn carry_out(&mut self, approval: usize) {
+    /// `cleared` are the records of the approval that its approver is cleared for.
+    pub fn carry_out(&mut self, approval: usize, cleared: BTreeSet<usize>) {
+        if let Action::TakeBack { records, .. } = &mut self.approvals[approval].action {
+            *records = cleared;
+        }
         self.close(approval);
         self.approvals[approval].is_done = true;
         let Approval { author, action, requested, .. } = &self.approvals[approval];
@@ -268,9 +288,9 @@ impl Model {
             self.records[record].changes[member] += u32::from(!is_left_out);
         }
         match action {
-            Action::Share(records) => records.keys().for_each(|it| self.records[*it].is_shared = true),
+            Action::Share(records) => records.keys().for_each(|it| self.records[*it].share()),
             Action::Answer { inquiry, records } => {
-                records.keys().for_each(|it| self.records[*it].is_shared = true);
+                records.keys().for_each(|it| self.records[*it].share());
                 let reply = Record::new(String::new(), member, Kind::Reply, as_requested(&self.records, *inquiry));
                 self.records.push(Record { is_shared: true, ..reply });
             }
@@ -280,6 +300,12 @@ impl Model {
                 record.recall = Some(Recall { id: String::new(), level, answer: None });
                 if !record.received.is_empty() {
                     record.answer_recall(if record.is_retained { "retained" } else { "destroyed" });
+                }
+            }
+            Action::TakeBack { records, .. } => {
+                for n in records {
+                    self.records[*n].is_shared = false;
+                    self.records[*n].is_share_ended = true;
                 }
             }
             Action::Retain { record, is_retained } => {
@@ -298,9 +324,14 @@ impl Model {
         self.settings_changes[member] += u32::from(matches!(action, Action::Policy(_) | Action::Clearances(_)));
     }
 
-    /// Gives each partner what the share, the marking and the policy allow, and takes away all else.
+    /// Gives each partner what the share, the marking and the policy allow, and takes away all else. A suspension stops
+    /// that: only recalls go on, and the suspended member loses what people take back from it.
     pub fn exchange(&mut self) {
         for record in &mut self.records {
+            let is_retracted = record.owner != SUSPENDED && (record.is_withdrawn || record.is_share_ended);
+            if self.is_suspended && !is_retracted && record.recall.is_none() {
+                continue;
+            }
             let (policy, Marking { level, is_releasable }) = (self.policies[record.owner], record.newest().marking);
             let is_released = record.is_shared && is_releasable && !record.is_taken_back();
             let copy = (is_released && policy.up_to.covers(level)).then_some(policy.view);

@@ -11,8 +11,12 @@ pub type Member = usize;
 pub type Pick = usize;
 
 pub const MEMBERS: [&str; 2] = ["FR", "DE"];
+/// The member that some sequences suspend.
+pub const SUSPENDED: Member = 1;
 /// The people whose clearances are drawn. All others are cleared for everything.
 pub const STAFF: [&str; 2] = ["ada", "ben"];
+/// The names of the views that can leave a node.
+pub const ACTIONS: [&str; 3] = ["discover", "read", "read_sources"];
 const TIERS: [&str; 3] = ["restricted", "confidential", "secret"];
 /// How many steps are drawn, not counting the shares that follow some of them.
 const STEPS_MAX: usize = 26;
@@ -76,7 +80,7 @@ impl Policy {
     pub const EVERYTHING: Self = Self { up_to: Level::HIGHEST, view: View::Sources };
 
     pub fn cedar(self) -> String {
-        let actions = ["discover", "read", "read_sources"].map(|it| format!("Action::\"{it}\""));
+        let actions = ACTIONS.map(|it| format!("Action::\"{it}\""));
         let actions = actions[..=self.view as usize].join(", ");
         // Cedar counts from `public`.
         let tier = format!("when {{ resource.tier <= {} }}", self.up_to.tier + 2);
@@ -136,6 +140,8 @@ pub enum Step {
         member: Member,
         is_killed: bool,
     },
+    /// Suspends the second member, or readmits it.
+    SuspendOrReadmit,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -160,6 +166,11 @@ pub enum Request {
     /// Of the member that owns the first record.
     Share(Vec<Pick>),
     Recall(Pick),
+    /// Of the member that owns the first record: these records, or all.
+    TakeBack {
+        records: Vec<Pick>,
+        is_all: bool,
+    },
     Erase(Pick),
     /// Retains a copy, or stops retaining it.
     Retain(Pick),
@@ -237,6 +248,7 @@ fn step() -> impl Strategy<Value = Step> {
         8 => (pick(), decision(), actor()).prop_map(|(approval, decision, by)| Step::Decide(approval, decision, by)),
         4 => (pick(), actor()).prop_map(|(dossier, by)| Step::WriteDossier(dossier, by)),
         1 => (0..2usize, any::<bool>()).prop_map(|(member, is_killed)| Step::Restart { member, is_killed }),
+        4 => Just(Step::SuspendOrReadmit),
     ]
 }
 
@@ -249,6 +261,7 @@ fn request() -> impl Strategy<Value = Request> {
     prop_oneof![
         6 => vec(pick(), 1..3).prop_map(Request::Share),
         4 => pick().prop_map(Request::Recall),
+        4 => (vec(pick(), 1..3), any::<bool>()).prop_map(|(records, is_all)| Request::TakeBack { records, is_all }),
         5 => pick().prop_map(Request::Erase),
         3 => pick().prop_map(Request::Retain),
         2 => pick().prop_map(Request::CannotComply),

@@ -109,6 +109,12 @@ impl Play {
                 self.ministries.restart(member, is_killed).await;
                 Ok(())
             }
+            Step::SuspendOrReadmit => {
+                self.model.suspend_or_readmit();
+                self.story.push(format!("suspended: {}", self.model.is_suspended));
+                self.ministries.decide_status(self.model.is_suspended).await;
+                Ok(())
+            }
         }
     }
 
@@ -253,7 +259,8 @@ impl Play {
         };
         let is_allowed = may_decide && (decision != Decision::Approve || self.model.may_carry_out(approval));
         let verdict = Verdict::of(self.model.may_see_approval(person, approval), is_allowed);
-        let is_due = is_allowed && matches!(approval.action, Action::Erase(_));
+        let is_due = is_allowed && matches!(approval.action, Action::Erase(_) | Action::TakeBack { .. });
+        let cleared = self.model.cleared_among(person, approval);
         let (mut approvals, planted) = (self.ministries.node(person).approvals(), self.model.canaries.len());
         let (rpc, answer) = if decision == Decision::Withdraw {
             let request = v1::WithdrawApprovalRequest { id: id.clone(), ..Default::default() };
@@ -272,7 +279,7 @@ impl Play {
         };
         let answer = Answer::of(answer);
         match (self.outcome(person, &format!("{decision:?} {n}"), verdict, &answer)?, decision) {
-            (true, Decision::Approve) => self.model.carry_out(n),
+            (true, Decision::Approve) => self.model.carry_out(n, cleared),
             (true, Decision::Refuse | Decision::Withdraw) => self.model.close(n),
             (false, _) if is_due => return Err("the last step had to succeed".to_owned()),
             (false, _) => {

@@ -46,7 +46,32 @@ impl Model {
             || (record.kind == Kind::Inquiry && self.may_have_known(person, record))
     }
 
-    /// How much of the newest version a person can open.
+    /// The version and the view that the partner can read of an own record, if a person may know that.
+    pub fn held_by_partner(&self, person: Person, record: &Record) -> Option<(usize, View)> {
+        let held = (*record.received.last()?, record.copy?);
+        let is_own = record.owner == person.member;
+        (is_own && self.may_know(person, record) && self.is_cleared(person, record, held.0)).then_some(held)
+    }
+
+    /// The own records that the partner holds or may get, as far as a person may know.
+    pub fn with_partner(&self, person: Person) -> BTreeSet<usize> {
+        let is_shared = |it: &Record| it.owner == person.member && it.is_shared && !it.is_taken_back();
+        let fits =
+            |it: &Record| (is_shared(it) && self.may_know(person, it)) || self.held_by_partner(person, it).is_some();
+        (0..self.records.len()).filter(|n| fits(&self.records[*n])).collect()
+    }
+
+    /// Those of an approval's records for which a person is cleared: as requested, as decided, and as they are now.
+    pub fn cleared_among(&self, person: Person, approval: &Approval) -> BTreeSet<usize> {
+        let now = self.newest_at(approval.author.member, approval.action.records());
+        let is_cleared = |n: &usize| {
+            let times = [&approval.requested, &now].into_iter().chain(&approval.decided);
+            times.filter_map(|it| it.get(n)).all(|version| self.is_cleared(person, &self.records[*n], *version))
+        };
+        approval.action.records().into_iter().filter(is_cleared).collect()
+    }
+
+    /// How much of the newest version at their node a person can open.
     pub fn view_of(&self, person: Person, record: &Record) -> Option<View> {
         let view = if record.owner == person.member { Some(View::Whole) } else { record.copy };
         view.filter(|_| !record.is_erased && person.reads_records() && self.may_know(person, record))
@@ -79,11 +104,10 @@ impl Model {
             Action::Policy(_) | Action::Clearances(_) => is_own && matches!(person.role, Role::Approver | Role::Policy),
             // It shows nothing of the record, and keeps the marking that its author was cleared for.
             Action::CannotComply(_) => is_own && is_cleared(&approval.requested),
-            _ => {
-                let now = self.newest_at(approval.author.member, approval.action.records());
-                let mut times = [&approval.requested, &now].into_iter().chain(&approval.decided);
-                is_own && person.reads_records() && times.all(is_cleared)
+            Action::TakeBack { is_all: true, .. } => {
+                is_own && person.reads_records() && !self.cleared_among(person, approval).is_empty()
             }
+            _ => is_own && person.reads_records() && self.cleared_among(person, approval) == approval.action.records(),
         }
     }
 
@@ -102,7 +126,7 @@ impl Model {
             Canary::Reason { approval } | Canary::Statement { approval } if self.is_erased(person, approval) => false,
             Canary::Field { record, version, view } => {
                 let record = &self.records[record];
-                version + 1 == record.versions.len() && self.view_of(person, record) >= Some(view)
+                record.versions_at(person.member).last() == Some(&version) && self.view_of(person, record) >= Some(view)
             }
             Canary::Condition { record, version } => {
                 let record = &self.records[record];

@@ -15,6 +15,7 @@ mod desk;
 mod drafts;
 mod evidence;
 mod gaps;
+mod held;
 mod inquiries;
 mod links;
 mod officers;

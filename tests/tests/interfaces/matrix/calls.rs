@@ -118,7 +118,7 @@ impl Caller<'_> {
                 v1::ChangeConditionsRequest { id: record, add: "Ask first.".into(), ..Default::default() }
                     .encode_to_vec()
             }
-            "RecordService/GetRecord" => v1::GetRecordRequest { id: record }.encode_to_vec(),
+            "RecordService/GetRecord" => v1::GetRecordRequest { id: record, with_grants: true }.encode_to_vec(),
             "RecordService/ListTitles" | "AuditService/ListAuditedTitles" => {
                 v1::ListTitlesRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
             }
@@ -203,6 +203,13 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "RecallService/ListHeldRecords" => {
+                v1::ListHeldRecordsRequest { party: "DE".into(), ..Default::default() }.encode_to_vec()
+            }
+            "RecallService/TakeBackRecords" => {
+                v1::TakeBackRecordsRequest { party: "DE".into(), records: vec![record], ..Default::default() }
+                    .encode_to_vec()
+            }
             "RecallService/ListLostRecords" => v1::ListLostRecordsRequest::default().encode_to_vec(),
             "RecallService/RecallLostRecords" => {
                 v1::RecallLostRecordsRequest { reason: "The store was lost.".into(), ..Default::default() }

@@ -112,7 +112,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 let shown = call(
                     &channel,
                     "RecordService/GetRecord",
-                    v1::GetRecordRequest { id: paper.clone() }.encode_to_vec(),
+                    v1::GetRecordRequest { id: paper.clone(), with_grants: true }.encode_to_vec(),
                 )
                 .await;
                 assert_eq!(shown.outcome(&[&paper]), "shows", "what is marked official");

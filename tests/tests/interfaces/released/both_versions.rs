@@ -147,7 +147,7 @@ impl Programs {
         setup
     }
 
-    fn output(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Output {
+    pub(crate) fn output(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Output {
         let mut command = Command::new(&self.comity);
         command.arg("--config").arg(setup.federation.contexts()).arg("--state").arg(setup.file_at("state-of-then"));
         command.args(["--context", &setup.context(member, role), "-o", "json"]).args(arguments).stdin(Stdio::null());

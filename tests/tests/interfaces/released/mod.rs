@@ -14,6 +14,7 @@ mod keep;
 mod kept;
 mod published;
 mod raised;
+mod suspended;
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -74,7 +74,14 @@ impl RecordChange {
 
 impl Record {
     pub async fn get(node: &Node, id: RecordId) -> Result<Self, CallError> {
-        Self::read(node.records().get_record(v1::GetRecordRequest { id: id.to_string() }).await?.into_inner())
+        let request = v1::GetRecordRequest { id: id.to_string(), with_grants: false };
+        Self::read(node.records().get_record(request).await?.into_inner())
+    }
+
+    /// For whoever is about to take a record back.
+    pub async fn get_with_grants(node: &Node, id: RecordId) -> Result<Self, CallError> {
+        let request = v1::GetRecordRequest { id: id.to_string(), with_grants: true };
+        Self::read(node.records().get_record(request).await?.into_inner())
     }
 
     /// The newest `limit` records, and whether there are more.

@@ -131,7 +131,8 @@ impl Draft {
 
     fn of(record: Record) -> Result<Self, CallError> {
         let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
-        let Record { id, etag: version, state, author, struck_from, is_struck, was_left_out, shared_with, .. } = record;
+        let shared_with = record.losing_by_edit();
+        let Record { id, etag: version, state, author, struck_from, is_struck, was_left_out, .. } = record;
         Ok(Self { id, version, state, author, struck_from, is_struck, was_left_out, shared_with, proposal })
     }
 }

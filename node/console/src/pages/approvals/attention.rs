@@ -3,6 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{Ballot, CaseOutline, ItemState, ListStatus, SetItem};
 use comity_core::approval::Attention;
+use comity_core::document::IntendedUse;
 use comity_core::list::{BallotId, CaseId, EntryId, Ground, Motion};
 use comity_core::outcome::Outcome;
 use comity_core::{MemberId, RecordId};
@@ -72,8 +73,8 @@ texts! { struct Words {
     unconfirmed_since: "Since {}. Your ministry’s node would not know if a receiver had been suspended or expelled.",
         "Depuis le {}. Le nœud de votre ministère ignorerait la suspension ou l’exclusion d’un destinataire.";
     or_earlier: "{} or earlier", "{} ou avant";
-    releases_wait: "It will leave only once your ministry’s node has the states’ newest decisions",
-        "L’envoi attendra que le nœud de votre ministère ait reçu les dernières décisions des États";
+    releases_wait: "Partners will get this change only once your ministry’s node has the states’ newest decisions",
+        "Ce changement ne parviendra aux partenaires que lorsque le nœud de votre ministère aura reçu les dernières décisions des États";
     behind: "Some recipients have not upgraded", "Certains destinataires n’ont pas effectué la mise à niveau";
     until_upgrade: "{}. Until they do, they learn of no suspension or expulsion, and go on sharing with such \
         states.",
@@ -111,6 +112,10 @@ texts! { struct Words {
     condition_text: "“{}” – {}, {}", "« {} » – {}, {}";
     removed_by: "{}. Removed by {}: {}", "{}. Supprimée par {} : {}";
     not_cleared: "You are not cleared to read it – {}", "Votre habilitation ne permet pas de la lire – {}";
+    in_court: "A court may have this record, and no node can tell it",
+        "Une juridiction peut détenir ce document, et aucun nœud ne peut l’informer";
+    granted: "This record was released onward", "Ce document a fait l’objet d’une transmission autorisée";
+    granted_to: "{}, {}: {}", "{}, {} : {}";
     replaces_terms: "This replaces earlier terms", "Les conditions de communication antérieures sont remplacées";
     earlier_terms: "{}, until now: {}", "{}, jusqu’ici : {}";
     expiry: "expiry: {}", "expiration : {}";
@@ -170,6 +175,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::Condition { .. } | Attention::ConditionHidden { is_removed: false, .. }) => words.condition,
         Some(Attention::ConditionRemoved { .. } | Attention::ConditionHidden { .. }) => words.condition_removed,
         Some(Attention::ReplacesTerms { .. }) => words.replaces_terms,
+        Some(Attention::Granted { intended_use: Some(IntendedUse::Proceedings), .. }) => words.in_court,
+        Some(Attention::Granted { .. }) => words.granted,
         Some(Attention::OtherSpelling { .. }) => words.other_spelling,
         Some(Attention::OutdatedTranslation { .. }) => words.outdated,
         Some(Attention::NeedsRules { .. }) => words.needs_rules,
@@ -268,6 +275,7 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             terms @ (Attention::Condition { record, .. }
             | Attention::ConditionRemoved { record, .. }
             | Attention::ConditionHidden { record, .. }
+            | Attention::Granted { record, .. }
             | Attention::ReplacesTerms { record, .. }),
         ) => Cell::link(of_terms(language, terms, *record), record_page::address_of(*record).unwrap_or_default()),
         Some(
@@ -301,11 +309,16 @@ fn of_terms(language: Language, terms: &Attention, record: RecordId) -> String {
         Attention::ConditionRemoved { text, banner, by, reason, .. } => {
             fill(words.removed_by, &[&quoted(text, banner), by, reason])
         }
-        Attention::ReplacesTerms { party, purpose, intended_use, until, .. } => {
+        Attention::ReplacesTerms { party, purpose, intended_use, until, .. }
+        | Attention::Granted { party, purpose, intended_use, until, .. } => {
             let mut parts = Vec::from_iter((!purpose.is_empty()).then(|| purpose.clone()));
             parts.extend(intended_use.map(|it| language.term("use", it.as_str())));
             parts.extend(until.map(|until| fill(words.expiry, &[&language.end(Some(until.to_jiff()))])));
-            fill(words.earlier_terms, &[language.member(party.as_str()), &parts.join(" – ")])
+            let party = language.member(party.as_str());
+            match terms {
+                Attention::Granted { .. } => fill(words.granted_to, &[party, &record, &parts.join(" – ")]),
+                _ => fill(words.earlier_terms, &[party, &parts.join(" – ")]),
+            }
         }
         _ => fill(words.not_cleared, &[&record]),
     }

@@ -13,7 +13,7 @@ use crate::texts::{fill, texts};
 texts! { struct Words {
     dossier: "if you approve, your colleague can export this dossier and hand it to the authority. No sharing policy applies, and it cannot be recalled.", "si vous approuvez, votre collègue peut exporter ce dossier et le remettre à l’autorité. Aucune politique de partage ne s’applique, et il ne pourra pas être rappelé.";
     share: "if you approve, it is sent immediately {}. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}. Il pourra être rappelé, mais aura peut-être déjà été lu.";
-    share_nobody: "if you approve, nothing is sent yet, because your policies let none of these partners see it. They will receive it as soon as a policy allows.", "si vous approuvez, rien n’est encore transmis, car vos politiques de partage n’en autorisent la communication à aucun de ces partenaires. Ils le recevront dès qu’une politique le permettra.";
+    share_nobody: "if you approve, nothing is sent yet, because none of these partners may see it, for the reasons above. They will receive it as soon as they may.", "si vous approuvez, rien n’est encore transmis, car aucun de ces partenaires ne peut y accéder, pour les motifs indiqués plus haut. Ils le recevront dès que ce sera possible.";
     grant: "if you approve, your reply is sent immediately to the state that asked, and anything you release is sent too. It can be recalled later, but may already have been read.", "si vous approuvez, votre réponse est transmise immédiatement à l’État demandeur, de même que ce que vous acceptez de communiquer. Un rappel restera possible, mais le contenu aura peut-être déjà été lu.";
     answer_inquiry: "if you approve, these records are sent immediately {}, unless it has them already. They can be recalled later, but may already have been read.", "si vous approuvez, ces documents sont transmis immédiatement {}, si ce n’est déjà fait. Ils pourront être rappelés, mais auront peut-être déjà été lus.";
     decline_inquiry: "if you approve, the requester is told that your ministry declines, if your policy allows replies. No reason is given.", "si vous approuvez, le demandeur est informé du refus de votre ministère, si votre politique autorise les réponses. Aucun motif n’est donné.";
@@ -29,8 +29,12 @@ texts! { struct Words {
     publish: "if you approve, this is published immediately and stays in the public record. It cannot be undone.", "si vous approuvez, cette décision est publiée immédiatement et reste dans l’historique public. Elle est irrévocable.";
     recall: "if you approve, every partner that has ever received it is asked immediately to destroy its copy. This cannot be undone.", "si vous approuvez, tout partenaire qui l’a reçu est invité immédiatement à détruire sa copie. Cette décision est irrévocable.";
     recall_from: "if you approve, the recall is sent immediately {}, and the record can never be shared again. This cannot be undone.", "si vous approuvez, le rappel est adressé immédiatement {}, et le document ne pourra plus jamais être partagé. Cette décision est irrévocable.";
+    take_back: "if you approve, this partner’s node is told to delete these records. Other partners keep \
+        theirs, and the records can be shared again.",
+        "si vous approuvez, le nœud de ce partenaire reçoit l’ordre de supprimer ces documents. Les \
+        autres partenaires conservent les leurs, et les documents pourront être partagés de nouveau.";
     retain: "if you approve, your node keeps its copy even if the record is withdrawn or recalled. The originator reads your reason only if it recalls the record.", "si vous approuvez, votre nœud conserve sa copie même en cas de retrait ou de rappel du document. L’émetteur ne prend connaissance de votre motif qu’en cas de rappel.";
-    stop_retaining: "if you approve, the copy is no longer protected. If the record has been recalled, the copy is destroyed immediately, which cannot be undone.", "si vous approuvez, la copie n’est plus protégée. Si le document a été rappelé, elle est détruite immédiatement et définitivement.";
+    stop_retaining: "if you approve, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is destroyed immediately, which cannot be undone.", "si vous approuvez, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est détruit immédiatement et définitivement.";
     cannot_comply: "if you approve, this reply and its reason are sent immediately to the originator. This cannot be undone.", "si vous approuvez, cette réponse et son motif sont transmis immédiatement à l’émetteur. Cette décision est irrévocable.";
     policy: "if you approve, the new policy for {} applies immediately, including to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, la nouvelle politique pour {} s’applique immédiatement, y compris aux documents déjà partagés. Elle pourra être modifiée, mais ce qui aura été transmis aura peut-être déjà été lu.";
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
@@ -110,6 +114,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Pins => words.pins.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
+        ActKind::TakeBack { .. } => words.take_back.to_owned(),
         ActKind::Erase => words.erase.to_owned(),
         ActKind::RetainCopy => words.retain.to_owned(),
         ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),
@@ -147,7 +152,7 @@ mod tests {
         assert!(
             english(vec![reads.clone(), denied.clone(), reads]).contains("immediately to Germany. It can be recalled")
         );
-        assert!(english(vec![denied]).contains("your policies let none of these partners see it"));
+        assert!(english(vec![denied]).contains("none of these partners may see it"));
         let old = Obstacle::DocumentVersion {
             party: ca,
             needed: DocumentVersion::CURRENT,

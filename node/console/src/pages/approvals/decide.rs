@@ -24,7 +24,7 @@ texts! { struct Words {
     set_approved: "Approved. The result of each item is below: {}", "Approuvé. Le résultat de chaque élément figure ci-dessous : {}";
     set_running: "Approved. It is being carried out, and will continue if you leave this page: {}", "Approuvé. L’exécution est en cours et se poursuivra si vous quittez cette page : {}";
     no_effect: "Approved, but it had no effect: {}", "Approuvé, mais sans effet : {}";
-    blocked: "Approved, but not sent, because your ministry’s sharing policy blocks it: {}", "Approuvé, mais non transmis, car la politique de partage de votre ministère s’y oppose : {}";
+    blocked: "Approved, but not sent, for the reason below: {}", "Approuvé, mais non transmis, pour le motif indiqué ci-dessous : {}";
 } }
 
 /// The value of the form that withdraws one's own request.

@@ -2,6 +2,7 @@
 
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::list::Choice;
+use comity_core::no_access::NoAccess;
 use comity_core::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use comity_core::{MemberId, RecordId};
 
@@ -24,6 +25,12 @@ texts! { struct Words {
     released: "{} is released {}.", "{} est communiqué {}.";
     release_refused: "{} is not released {}.", "{} n’est pas communiqué {}.";
     answer_unseen: "Your sharing policy for {} blocks your reply. Ask your policy officer to review it.", "Votre politique de partage pour {} bloque votre réponse. Demandez à votre responsable des politiques de la réexaminer.";
+    of_reply: "Your reply is held up.", "Votre message de réponse est bloqué.";
+    taken_back: "The records have been taken back {}.", "Les documents ont été repris {}.";
+    taken_back_all: "All records that both people are cleared for have been taken back {}.",
+        "Tous les documents pour lesquels les deux personnes sont habilitées ont été repris {}.";
+    until_acknowledged: "That partner holds each of them until its node has acknowledged the retraction.",
+        "Ce partenaire détient chacun d’eux tant que son nœud n’a pas confirmé le retrait.";
     handover: "The handover has been recorded. The reference remains shared with {}.", "La remise a été consignée. La référence reste partagée avec {}.";
     handover_unshared: "The handover has been recorded. The reference is no longer shared.", "La remise a été consignée. La référence n’est plus partagée.";
     tabled: "It was tabled for decision by all states.", "Le texte a été déposé pour décision de tous les États.";
@@ -104,10 +111,14 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Some(outcome) => vec![first, ballot_outcome::sentence(language, outcome)],
         None => vec![first, words.still_open.to_owned()],
     };
-    let answer = |text: &str, record: &RecordId, to: &MemberId, unseen_by: &Option<MemberId>| {
-        let unseen = of_parties(words.answer_unseen, unseen_by.as_slice());
-        one(text, &[&record.to_string(), &language.to_state(to.as_str())]).into_iter().chain(unseen).collect()
-    };
+    let answer =
+        |text: &str, record: &RecordId, to: &MemberId, unseen_by: &Option<MemberId>, cause: &Option<NoAccess>| {
+            let unseen = match unseen_by.zip(cause.filter(|cause| *cause != NoAccess::Policy)) {
+                Some((party, cause)) => Some(format!("{} {}", words.of_reply, language.not_sent_to(party, cause))),
+                None => of_parties(words.answer_unseen, unseen_by.as_slice()),
+            };
+            one(text, &[&record.to_string(), &language.to_state(to.as_str())]).into_iter().chain(unseen).collect()
+        };
     match outcome {
         Outcome::Refused { reason } => vec![reason.clone()],
         Outcome::Withdrawn => one(words.withdrawn, &[]),
@@ -118,15 +129,21 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::Failed { reason: None, message } => vec![language.in_english(message)],
         Outcome::Submitted | Outcome::Interrupted => one(words.uncertain, &[]),
-        Outcome::Shared { parties, partly, denied, held_back, .. } => {
+        Outcome::Shared { parties, partly, denied, causes, held_back, .. } => {
             let shared = of_parties(words.shared, parties).unwrap_or_else(|| words.shared_with_nobody.to_owned());
             let partly = partly.iter().map(|hidden| partly_hidden(language, hidden));
-            let others = of_parties(words.denied, denied).into_iter().chain(of_parties(words.held_back, held_back));
+            let causes = causes.clone().unwrap_or_default();
+            let by_policy = Vec::from_iter(denied.iter().copied().filter(|party| !causes.contains_key(party)));
+            let others = causes.iter().map(|(party, cause)| language.not_sent_to(*party, *cause));
+            let others =
+                others.chain(of_parties(words.denied, &by_policy)).chain(of_parties(words.held_back, held_back));
             [shared].into_iter().chain(partly).chain(others).collect()
         }
         Outcome::ShareExpired { .. } => one(words.share_expired, &[]),
-        Outcome::Released { record, to, unseen_by, .. } => answer(words.released, record, to, unseen_by),
-        Outcome::ReleaseRefused { record, to, unseen_by, .. } => answer(words.release_refused, record, to, unseen_by),
+        Outcome::Released { record, to, unseen_by, cause, .. } => answer(words.released, record, to, unseen_by, cause),
+        Outcome::ReleaseRefused { record, to, unseen_by, cause, .. } => {
+            answer(words.release_refused, record, to, unseen_by, cause)
+        }
         Outcome::HandoverAdded { parties, .. } => {
             vec![of_parties(words.handover, parties).unwrap_or_else(|| words.handover_unshared.to_owned())]
         }
@@ -165,6 +182,10 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::Erased { record, remains } => {
             let remains = remains.iter().map(|it| language.remainder(it));
             one(words.erased, &[&record.to_string()]).into_iter().chain(remains).collect()
+        }
+        Outcome::TakenBack { party, is_all } => {
+            let text = if *is_all { words.taken_back_all } else { words.taken_back };
+            vec![fill(text, &[&language.away_from([party.as_str()])]), words.until_acknowledged.to_owned()]
         }
         Outcome::CopyRetained { record } => one(words.retained, &[&record.to_string()]),
         Outcome::CopyNoLongerRetained { record } => one(words.not_retained, &[&record.to_string()]),

@@ -1,26 +1,55 @@
-//! What the approver of a recall or an erasure must know: who holds copies, and the reason.
+//! What the approver of a recall, a taking back or an erasure must know: the copies, and the reason.
 
-use comity_core::action::{Action, RecallAction};
+use comity_client::answer::Titles;
+use comity_core::action::{Action, RecallAction, TakeBack};
 use comity_core::approval::Details;
 
 use crate::language::Language;
+use crate::pages::record_page::{address_of, name_of};
 use crate::parts::{Cell, Fact};
+use crate::problem::Problem;
 use crate::remainder;
-use crate::texts::texts;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
 
 texts! { struct Words {
     dossiers: "Authorities that you must inform yourselves: it is in a dossier for them", "Autorités à informer vous-mêmes : il figure dans un dossier qui leur est destiné";
     parties: "Partners that have received it", "Partenaires qui l’ont reçu";
     reason: "Reason for the recall", "Motif du rappel";
     at_home: "It stays within your ministry. Partners are told only the record’s number.", "Il reste interne à votre ministère. Les partenaires ne reçoivent que le numéro du document.";
+    take_back: "What is taken back", "Ce qui est repris";
+    records: "Records", "Documents";
+    more: "and {} more, whose numbers are in the full details", "et {} autres, dont les numéros figurent dans le détail";
+    limit: "Not included", "Non compris";
+    uncleared: "Any record that you or your colleague are not cleared for. It is not listed, and stays with the partner.",
+        "Tout document pour lequel vous ou votre collègue n’êtes pas habilité. Il n’est pas affiché et reste chez le \
+        partenaire.";
     recall: "About this recall", "À propos de ce rappel";
     erasure: "About this erasure", "À propos de cet effacement";
 } }
 
 /// The heading above [`facts`].
 pub(super) fn heading(language: Language, details: Option<&Details>) -> &'static str {
-    let is_erasure = details.is_some_and(|it| matches!(it.action, Action::Recall(RecallAction::Erase(_))));
-    if is_erasure { Words::of(language).erasure } else { Words::of(language).recall }
+    match details.map(|details| &details.action) {
+        Some(Action::Recall(RecallAction::Erase(_))) => Words::of(language).erasure,
+        Some(Action::Recall(RecallAction::TakeBack(_))) => Words::of(language).take_back,
+        _ => Words::of(language).recall,
+    }
+}
+
+/// The records that are taken back from a partner, by their titles.
+pub(super) async fn taken_back(visit: &Visit, take_back: &TakeBack) -> Result<Vec<Fact>, Problem> {
+    let words = Words::of(visit.language);
+    let named = Vec::from_iter(take_back.records.iter().copied().take(TakeBack::CHOSEN_MAX));
+    let titles = Titles::get(visit.node(), named.iter().copied()).await?;
+    let cells = named.iter().map(|id| {
+        let cell = Cell::link(name_of(visit.language, &titles, *id), address_of(*id).unwrap_or_default());
+        cell.note(titles.of(*id).map(|found| format!("{id}, {}", found.banner)).unwrap_or_default())
+    });
+    let unnamed = take_back.records.len() - named.len();
+    let more = (unnamed > 0).then(|| fill(words.more, &[&unnamed.to_string()]).into());
+    let limit = take_back.is_all.then(|| Fact::new(words.limit, words.uncleared));
+    Ok(Fact::several(words.records, cells.chain(more)).into_iter().chain(limit).collect())
 }
 
 /// Empty for any other action.

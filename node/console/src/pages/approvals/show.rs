@@ -8,7 +8,7 @@ use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::widening::Widening;
-use super::{dossier, policies, questions, set};
+use super::{dossier, policies, questions, recall, set};
 use crate::consequences;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
@@ -112,6 +112,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if let Some((title, facts, of_questions)) = Box::pin(questions::answered(visit, &approval)).await? {
         page.content.documents.insert(0, (title, facts));
         marking = marking.and(&of_questions);
+    }
+    if let Some(take_back) = approval.take_back() {
+        page.content.recall = Box::pin(recall::taken_back(visit, take_back)).await?;
     }
     name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
     let mut content = PageContent::new(title, marking, &page)?;

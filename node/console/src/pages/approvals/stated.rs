@@ -62,6 +62,7 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         }
         // The request and the records are shown as documents.
         Action::Record(RecordAction::Reply(_)) => Vec::new(),
+        Action::Recall(RecallAction::TakeBack(_)) => Vec::new(),
         // Each item has details of its own.
         Action::Set(_) => Vec::new(),
     };

@@ -29,6 +29,8 @@ texts! { pub(crate) struct Words {
     unchanged: "There were no changes to save.", "Il n’y avait aucune modification à enregistrer.";
     already: "Your changes are already saved.", "Vos modifications sont déjà enregistrées.";
     combined: "A colleague changed this section while you were editing it. Their changes have been kept too.", "Un collègue a modifié cette rubrique pendant votre saisie. Ses modifications ont également été conservées.";
+    kept: "The earlier version stays with these suspended or expelled partners until you take it back: {}.",
+        "Ces partenaires suspendus ou exclus conservent la version antérieure tant que vous ne la reprenez pas : {}.";
     withdrawn: "It is no longer shared with {}. Share the new version to restore access.", "Le partage avec {} a pris fin. Partagez la nouvelle version pour rétablir l’accès.";
     conflict: "A colleague changed this while you were editing it. Compare your text with theirs, shown at the top of the page, then save again.", "Un collègue a modifié ce champ pendant votre saisie. Comparez votre texte au sien, affiché en haut de la page, puis enregistrez de nouveau.";
     theirs: "Your colleague’s version", "La version de votre collègue";
@@ -115,9 +117,13 @@ pub(crate) fn effect(language: Language, record: &Record) -> &'static str {
 
 /// The message after a change, which names the partners that had the version `before`.
 pub(crate) fn saved(language: Language, before: &Record, what: &str) -> String {
-    let (words, parties) = (Words::of(language), language.the_states(before.shared_with.iter().map(|it| it.as_str())));
+    let words = Words::of(language);
     let saved = fill(words.saved, &[what]);
-    if before.shared_with.is_empty() { saved } else { format!("{saved} {}", fill(words.withdrawn, &[&parties])) }
+    let effects = [(words.withdrawn, before.losing_by_edit()), (words.kept, before.keeping_after_edit())];
+    let effects = effects.into_iter().filter(|(_, parties)| !parties.is_empty());
+    let effects =
+        effects.map(|(text, parties)| fill(text, &[&language.the_states(parties.iter().map(|it| it.as_str()))]));
+    Vec::from_iter([saved].into_iter().chain(effects)).join(" ")
 }
 
 /// One page of a stored draft.

@@ -44,8 +44,9 @@ pub(crate) fn is_editable(record: &Record) -> bool {
 
 /// The warning that a change would end the access of partners.
 pub(crate) fn share_warning(language: Language, record: &Record) -> Option<Cell> {
-    let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
-    let applies = is_editable(record) && !record.shared_with.is_empty();
+    let losing = record.losing_by_edit();
+    let parties = language.the_states(losing.iter().map(|party| party.as_str()));
+    let applies = is_editable(record) && !losing.is_empty();
     applies.then(|| fill(Words::of(language).shared, &[&parties]).into())
 }
 

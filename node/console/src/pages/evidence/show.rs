@@ -11,6 +11,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::editor::{marking, sources};
+use crate::pages::partners::held;
 use crate::pages::proposals::record::{record_of, shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
@@ -136,6 +137,7 @@ fn about(language: Language, record: &Record, own: Option<&Document>, targets: V
     if own.is_some() {
         let shared = shares(language, record);
         facts.push(Fact::several(words.shared, shared).unwrap_or_else(|| Fact::new(words.shared, words.nobody)));
+        facts.extend(held::fact(language, record));
     }
     facts
 }

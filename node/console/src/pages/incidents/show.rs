@@ -11,6 +11,7 @@ use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::editor::{marking, occurrence, sources};
+use crate::pages::partners::held;
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
@@ -109,6 +110,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let about = about
         .into_iter()
         .chain(Fact::several(words.shared_with, shares(language, &record)))
+        .chain(held::fact(language, &record))
         .chain(terms(language, &record));
     let is_withheld = details.is_empty() && record.state == RecordState::Received;
     let takes_evidence = visit.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();

@@ -1,6 +1,7 @@
 //! Whether a question, opinion or reply of this ministry has left it, and what to do if it has not.
 
 use comity_client::answer::{Record, Share, ShareRequest};
+use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, Role};
 
 use crate::language::capitalised;
@@ -58,7 +59,7 @@ async fn blocked(visit: &Visit, message: &Record) -> Vec<Cell> {
     }
     let cell = |share: &Share| {
         let obstacle = reached.iter().find(|it| it.party == share.party).and_then(|it| it.obstacle.as_ref());
-        let why = match share.is_refused {
+        let why = match share.cause == Some(NoAccess::Refused) {
             true => words.refused.to_owned(),
             false => obstacle.map(|obstacle| language.obstacle(obstacle)).unwrap_or_default(),
         };

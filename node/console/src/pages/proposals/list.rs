@@ -59,7 +59,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let statuses = ProposalStatus::of_all(visit.node(), &records).await?;
     let rows = records.iter().zip(&statuses).map(|(record, status)| {
         let title = Some(language.record_title(record)).filter(|title| !title.is_empty());
-        let shared = match names(language, &record.shared_with) {
+        let shared = match names(language, &record.readers()) {
             _ if record.originator != visit.person.member => words.ours.to_owned(),
             names if names.is_empty() => words.nobody.to_owned(),
             names => names,

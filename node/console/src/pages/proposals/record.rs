@@ -7,9 +7,11 @@ use comity_core::proposal::Proposal;
 use comity_core::{MemberId, Role, VersionId};
 
 use crate::language::Language;
+use crate::no_access;
+use crate::pages::partners::held;
 use crate::parts::{Cell, Fact, Tone};
 use crate::problem::Problem;
-use crate::texts::texts;
+use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 /// The record in the address.
@@ -42,20 +44,14 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
     let words = Terms::of(language);
     record.all_shares.iter().map(move |share| {
         let name = language.member(share.party.as_str());
-        let (why, tone) = if record.is_withdrawn_or_recalled() {
-            (words.withdrawn, Tone::Neutral)
-        } else if share.until.is_some_and(|until| until <= jiff::Timestamp::now()) {
-            (words.expired, Tone::Neutral)
-        } else if share.is_annulled {
-            (words.annulled, Tone::Neutral)
-        } else if share.is_refused {
-            (words.refused, Tone::Alarm)
-        } else if share.is_held_back {
-            (words.held_back, Tone::Waiting)
-        } else {
-            (words.not_allowed, Tone::Alarm)
+        let cell = match share.cause_in(record) {
+            None => Cell::from(name),
+            Some(cause) => {
+                let text = if share.sees_nothing { words.no_access } else { words.nothing_new };
+                Cell::tag(name, no_access::tone(cause)).note(fill(text, &[language.no_access(cause)]))
+            }
         };
-        if share.sees_nothing { Cell::tag(name, tone).note(why) } else { Cell::from(name) }
+        Cell { to: held::address_from(share.party, record), ..cell }
     })
 }
 
@@ -84,13 +80,8 @@ texts! { struct Terms {
     in_court: "Use in court", "Usage en justice";
     with_consent: "only with the originator’s consent", "uniquement avec l’accord de l’émetteur";
     released_for: "Purpose of the release", "Finalité de la communication";
-    withdrawn: "has no access: the record was withdrawn or recalled", "aucun accès : le document a été retiré ou rappelé";
-    expired: "has no access: the share has expired", "aucun accès : le partage a expiré";
-    not_allowed: "has no access: your ministry’s sharing policy does not allow it", "aucun accès : la politique de partage de votre ministère ne le permet pas";
-    annulled: "has no access: the entry was annulled", "aucun accès : l’inscription a été annulée";
-    refused: "has refused it: its node rates the marking above its accreditation. Sharing again resends it",
-        "l’a refusé : son nœud juge le marquage supérieur à son homologation. Un nouveau partage le renvoie";
-    held_back: "has no access until its node is upgraded", "aucun accès avant la mise à jour de son nœud";
+    no_access: "has no access: {}", "aucun accès : {}";
+    nothing_new: "receives nothing new: {}", "ne reçoit plus rien : {}";
     consent: "Consent given", "Accord donné";
     only_below: "only for the purpose below", "uniquement pour la finalité ci-dessous";
     ends: "Your access ends", "Fin de votre accès";

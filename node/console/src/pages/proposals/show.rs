@@ -16,6 +16,7 @@ use crate::links::name_links;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::case_part::CasePart;
+use crate::pages::partners::held;
 use crate::pages::record_actions;
 use crate::parts::{Cell, Fact, Item};
 use crate::problem::Problem;
@@ -194,6 +195,7 @@ fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Optio
         Fact::several(words.marking, [Cell::marking(&record.banner)]),
         Fact::several(words.may_go_to, may_go_to),
         Fact::several(words.shared, shares(language, record)),
+        held::fact(language, record),
         Fact::several(words.author, (!record.author.is_empty()).then(|| visit.colleague(&record.author))),
         record.update_time.map(|_| Fact::new(words.changed, language.time(record.update_time))),
     ];

@@ -82,7 +82,8 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
         ..RecordPage::default()
     };
     let marking = HighestMarking::of(marked.iter().map(|record| record.banner.as_str()));
-    Ok(PageContent::new(words.title, marking, &page)?.status(status(language, &recall).note("")))
+    let content = PageContent::new(words.title, marking, &page)?.status(status(language, &recall).note(""));
+    Ok(content.warning_of(language, &recall.grants))
 }
 
 fn row(language: Language, party: &RecallParty) -> Vec<Cell> {

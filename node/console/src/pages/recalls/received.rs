@@ -66,6 +66,7 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
         page.links.push(Cell::link(words.stop, format!("/records/{}/retain", recall.record)));
     }
     page.links.extend(tick::offer(visit, Tick::PrintoutsDestroyed, recall.id.to_string()).await?);
+    page.links.extend(tick::offer(visit, Tick::CourtTold, recall.record.to_string()).await?);
     if is_operator && is_automatic(recall.answer) {
         let reason = visit.field("because", words.why).rows(4).into();
         let sentence = fill(words.sentence, &[&language.to_state(originator)]);

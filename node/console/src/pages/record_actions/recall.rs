@@ -3,7 +3,7 @@
 use comity_client::answer::{Recall, Record, RecordState};
 
 use crate::page::{Done, PageContent};
-use crate::pages::record_page::{self, RecordPage, for_operator, page_of};
+use crate::pages::record_page::{self, RecordPage, page_of, with_grants};
 use crate::parts::{Cell, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
 use crate::signatures;
@@ -24,7 +24,7 @@ texts! { struct Words {
 } }
 
 async fn own(visit: &Visit) -> Result<Record, Problem> {
-    Some(for_operator(visit).await?).filter(|record| record.originator == visit.person.member).ok_or(Problem::Missing)
+    Some(with_grants(visit).await?).filter(|record| record.originator == visit.person.member).ok_or(Problem::Missing)
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -36,7 +36,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     } else {
         let reason = visit.field("reason", words.reason).hint(fill(words.reason_hint, &[&record.id.to_string()]));
         let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
-        let shared = record.shared_with.iter().map(|party| language.member(party.as_str()));
+        let readers = record.readers();
+        let shared = readers.iter().map(|party| language.member(party.as_str()));
         RecordPage {
             lead: words.lead.to_owned(),
             warning: if record.ballot.is_some() { words.tabled.to_owned() } else { String::new() },
@@ -45,7 +46,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             ..RecordPage::default()
         }
     };
-    page.below(visit, words.title, &record).await
+    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &record.grants))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -1,6 +1,8 @@
 //! The retention of the copy of a partner's record in spite of a recall, and its end.
 
-use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, RecallAnswer, ReceivedRecall, Titles};
+use comity_client::answer::{
+    Approval, ApprovalFilter, ApprovalState, RecallAnswer, ReceivedRecall, RetainedCopy, Titles,
+};
 use comity_core::action::ActKind;
 use comity_core::{RecordId, Role};
 
@@ -20,19 +22,21 @@ const APPROVALS_MAX: usize = 200;
 texts! { struct Words {
     title: "Retain your copy", "Conserver votre copie";
     lead: "Your node destroys its copy as soon as the originator withdraws or recalls the record. If you are obliged to keep it, for example under a court order, arrange that beforehand.", "Votre nœud détruit sa copie dès que l’émetteur retire ou rappelle le document. Si vous êtes tenu de la conserver, par exemple sur décision de justice, prenez cette mesure au préalable.";
-    note: "After a withdrawal or a recall, a retained copy stays on the node, but nobody can open it.", "Après un retrait ou un rappel, la copie conservée demeure sur le nœud, mais personne ne peut plus l’ouvrir.";
+    note: "Every version is kept on the node. Once the originator has replaced, withdrawn or recalled one, nobody can open it.", "Chaque version demeure sur le nœud. Dès que l’émetteur en a remplacé, retiré ou rappelé une, personne ne peut plus l’ouvrir.";
     reason: "Reason for retaining it", "Motif de la conservation";
     reason_hint: "It is sent {} if the record is recalled.", "Il est communiqué {} en cas de rappel.";
     no_reason: "Enter why you must retain the copy.", "Indiquez pourquoi vous devez conserver la copie.";
     sentence: "the copy is protected only once a second person in your ministry has approved this.", "la copie n’est protégée qu’après l’approbation d’une seconde personne de votre ministère.";
     stop_title: "Stop retaining your copy", "Cesser de conserver votre copie";
     stop_lead: "Your ministry has decided to retain its copy of this record, even if it is withdrawn or recalled.", "Votre ministère a décidé de conserver sa copie de ce document, même en cas de retrait ou de rappel.";
-    stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. If the record has been recalled, the copy is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Si le document a été rappelé, elle est alors détruite définitivement.";
+    stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est alors détruit définitivement.";
 } }
 
-/// The node does not list retained copies, so this follows from the answer to a recall, or from the last approved decision.
+/// A node before 0.6.0 does not list retained copies. Then this follows from the answer to a recall, or from the last
+/// approved decision.
 async fn is_retained(visit: &Visit, record: RecordId, recall: Option<&ReceivedRecall>) -> Result<bool, Problem> {
-    if recall.is_some_and(|recall| recall.answer == RecallAnswer::Retained) {
+    let is_listed = RetainedCopy::all(visit.node()).await?.iter().any(|copy| copy.record == record);
+    if is_listed || recall.is_some_and(|recall| recall.answer == RecallAnswer::Retained) {
         return Ok(true);
     }
     let filter = ApprovalFilter { decided: true, about: Some(record.to_string()) };

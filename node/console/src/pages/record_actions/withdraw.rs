@@ -4,7 +4,7 @@ use comity_client::answer::{Record, RecordChange, RecordState};
 use comity_core::{MemberId, RecordKind};
 
 use crate::page::{Done, PageContent};
-use crate::pages::record_page::{RecordPage, for_operator, page_of};
+use crate::pages::record_page::{RecordPage, page_of, with_grants};
 use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::signatures;
@@ -15,7 +15,7 @@ texts! { struct Words {
     title: "Withdraw this record", "Retirer ce document";
     unshared: "No partner has access to this record at present. Once withdrawn, it can no longer be edited, shared or tabled.", "Aucun partenaire n’a actuellement accès à ce document. Une fois retiré, il ne pourra plus être modifié, partagé ni déposé.";
     shared: "This record is shared with {}. If you withdraw it, that access ends, and it can no longer be edited, shared or tabled.", "Ce document est partagé avec {}. Si vous le retirez, cet accès prend fin et il ne pourra plus être modifié, partagé ni déposé.";
-    or_recall: "A withdrawal is not acknowledged. If you need every partner that received any version to destroy it and confirm this, recall it, before or after withdrawing it.", "Un retrait ne donne lieu à aucun accusé de réception. Pour que chaque partenaire en ayant reçu une version la détruise et le confirme, rappelez le document, avant ou après son retrait.";
+    or_recall: "A withdrawal gets no signed reply. If you need every partner that received any version to destroy it and confirm this, recall it, before or after withdrawing it.", "Un retrait ne donne lieu à aucune réponse signée. Pour que chaque partenaire en ayant reçu une version la détruise et le confirme, rappelez le document, avant ou après son retrait.";
     recall: "Recall from partners", "Rappeler auprès des partenaires";
     recall_status: "See the status of the recall", "Voir le suivi du rappel";
     withdrawn: "This record has already been withdrawn.", "Ce document a déjà été retiré.";
@@ -28,7 +28,7 @@ texts! { struct Words {
 } }
 
 async fn own(visit: &Visit) -> Result<Record, Problem> {
-    let record = for_operator(visit).await?;
+    let record = with_grants(visit).await?;
     let is_decision = matches!(record.kind, RecordKind::Grant | RecordKind::Recall);
     if record.originator == visit.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
 }
@@ -48,7 +48,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         (_, None) => {
             let confirm = Confirm::new(language, words.sentence, words.send).warning();
             RecordPage {
-                lead: match record.shared_with.as_slice() {
+                lead: match record.readers().as_slice() {
                     [] => words.unshared.to_owned(),
                     parties => fill(words.shared, &[&language.the_states(parties.iter().map(MemberId::as_str))]),
                 },
@@ -61,7 +61,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             }
         }
     };
-    page.below(visit, words.title, &record).await
+    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &record.grants))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -3,6 +3,7 @@
 use comity_client::answer::{OnwardRelease, Record, RecordFilter, ReleaseState, ReleaseTerms};
 use comity_core::document::IntendedUse;
 use comity_core::marking::Handling;
+use comity_core::no_access::NoAccess;
 use comity_core::{RecordId, RecordKind, Role};
 
 use super::status::{Releases, Status};
@@ -53,7 +54,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (status, is_own_record) = (releases.status(release), release.record.originator() == visit.person.member);
     let is_consent = release.to == release.requested_by;
     let mut page = RecordPage {
-        lead: status.explanation(language).into(),
+        lead: status.explanation(language),
         warning: Box::pin(unseen_decision(visit, release, status)).await?,
         about: about(visit, &releases, release),
         ..RecordPage::default()
@@ -69,7 +70,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             }));
             page.form = Some(form(visit, release));
         }
-        Status::Sent | Status::Blocked | Status::HeldBack => {
+        Status::Sent | Status::Blocked | Status::Undelivered(..) | Status::HeldBack => {
             page.links.push(Cell::link(words.withdraw, format!("/records/{id}/withdraw")));
         }
         Status::NotSent | Status::Withdrawn | Status::Refused | Status::Expired
@@ -102,8 +103,13 @@ async fn unseen_decision(visit: &Visit, release: &OnwardRelease, status: Status)
     let filter = RecordFilter { id_prefix: grant.to_string(), ..RecordFilter::of_kind(RecordKind::Grant) };
     let (found, _) = Record::list(visit.node(), &filter, 1).await?;
     let unseen = found.iter().flat_map(|grant| &grant.all_shares).find(|it| it.sees_nothing && !it.is_held_back);
-    let partner = unseen.map(|share| visit.language.the(share.party.as_str()));
-    Ok(partner.map(|partner| fill(Words::of(visit.language).unseen, &[&partner])).unwrap_or_default())
+    let Some(share) = unseen else { return Ok(String::new()) };
+    Ok(match share.cause {
+        None | Some(NoAccess::Policy) => {
+            fill(Words::of(visit.language).unseen, &[&visit.language.the(share.party.as_str())])
+        }
+        Some(cause) => visit.language.not_sent_to(share.party, cause),
+    })
 }
 
 fn about(visit: &Visit, releases: &Releases, release: &OnwardRelease) -> Vec<Fact> {

@@ -6,6 +6,7 @@ use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, OnwardRelease, Record, RecordFilter, ReleaseState, Titles,
 };
 use comity_core::action::ActKind;
+use comity_core::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
@@ -49,7 +50,10 @@ pub(super) enum Status {
     /// This ministry's request or answer needs a second person.
     AwaitingApproval,
     NotSent,
+    /// By the policy.
     Blocked,
+    /// It does not go to this partner for another cause.
+    Undelivered(MemberId, NoAccess),
     HeldBack,
     Sent,
     ToAnswer,
@@ -70,6 +74,7 @@ impl Status {
             Self::AwaitingApproval => (words.awaiting_approval, words.awaiting_approval_lead, Tone::Waiting),
             Self::NotSent => (words.not_sent, words.not_sent_lead, Tone::Neutral),
             Self::Blocked => (words.blocked, words.blocked_lead, Tone::Alarm),
+            Self::Undelivered(..) => (words.blocked, "", Tone::Alarm),
             Self::HeldBack => (words.held_back, words.held_back_lead, Tone::Waiting),
             Self::Sent => (words.sent, words.sent_lead, Tone::Active),
             Self::ToAnswer => (words.to_answer, words.to_answer_lead, Tone::Waiting),
@@ -87,8 +92,11 @@ impl Status {
         Cell::tag(name, tone)
     }
 
-    pub(super) fn explanation(self, language: Language) -> &'static str {
-        self.described(language).1
+    pub(super) fn explanation(self, language: Language) -> String {
+        match self {
+            Self::Undelivered(party, cause) => language.not_sent_to(party, cause),
+            _ => self.described(language).1.to_owned(),
+        }
     }
 }
 
@@ -150,7 +158,10 @@ impl Releases {
         let id = request.id.to_string();
         match request.all_shares.first() {
             Some(share) if share.is_held_back => Status::HeldBack,
-            Some(share) if share.sees_nothing => Status::Blocked,
+            Some(share) if share.sees_nothing => match share.cause {
+                None | Some(NoAccess::Policy) => Status::Blocked,
+                Some(cause) => Status::Undelivered(share.party, cause),
+            },
             Some(_) => Status::Sent,
             None if self.pending.iter().any(|approval| approval.resource == id) => Status::AwaitingApproval,
             None => Status::NotSent,

@@ -2,6 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{DelistingRequest, DelistingState};
+use comity_core::no_access::NoAccess;
 use comity_core::task::Tick;
 use comity_core::{RecordId, Role};
 
@@ -50,7 +51,7 @@ struct One {
     words: &'static Words,
     about: Vec<Fact>,
     /// What the ministry that registered it should do. Empty if nothing.
-    next: &'static str,
+    next: String,
     button: Option<Cell>,
     answer: Option<Answer>,
 }
@@ -81,9 +82,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (is_own, not_sent) = (request.member == visit.person.member, not_sent.get(&request.id).copied());
     let is_settled =
         matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
-    let next = not_sent.map_or(if is_own && is_settled { words.inform } else { "" }, |why| why.in_words(language));
+    let settled = if is_own && is_settled { words.inform } else { "" };
+    let next = not_sent.map_or_else(|| settled.to_owned(), |why| why.in_words(language));
     let withdraw = (visit.person.role == Role::Operator
-        && not_sent.is_some_and(|it| it.is_held_back && !it.is_refusal))
+        && not_sent.is_some_and(|it| it.cause == NoAccess::HeldBack && !it.is_refusal))
     .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
     let told = match is_own && request.state == DelistingState::Refused {
         true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_client::answer::{DelistingRequest, DelistingState, Entry, Record, RecordFilter, RecordState};
 use comity_core::document::Title;
 use comity_core::list::EntryId;
-use comity_core::{RecordId, RecordKind};
+use comity_core::no_access::NoAccess;
+use comity_core::{MemberId, RecordId, RecordKind};
 
 use super::words::Words;
 use crate::language::Language;
@@ -17,8 +18,8 @@ use crate::visit::Visit;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::pages) struct NotSent {
     pub(in crate::pages) is_refusal: bool,
-    /// Whether the reason is that state's old node, and not the policy.
-    pub(in crate::pages) is_held_back: bool,
+    pub(in crate::pages) to: MemberId,
+    pub(in crate::pages) cause: NoAccess,
 }
 
 impl NotSent {
@@ -45,17 +46,19 @@ impl NotSent {
             };
             let addressee = addressees.get(&request)?;
             let share = record.all_shares.iter().find(|share| share.party == *addressee)?;
-            Some((request, Self { is_refusal, is_held_back: share.is_held_back }))
+            Some((request, Self { is_refusal, to: *addressee, cause: share.cause_in(record)? }))
         };
         Ok(records.iter().filter_map(why).collect())
     }
 
-    pub(in crate::pages) fn in_words(self, language: Language) -> &'static str {
-        match (self.is_refusal, self.is_held_back) {
-            (false, false) => Words::of(language).denied,
-            (false, true) => Words::of(language).held_back,
-            (true, false) => Words::of(language).refusal_denied,
-            (true, true) => Words::of(language).refusal_held_back,
+    pub(in crate::pages) fn in_words(self, language: Language) -> String {
+        let words = Words::of(language);
+        match (self.is_refusal, self.cause) {
+            (false, NoAccess::Policy) => words.denied.to_owned(),
+            (false, NoAccess::HeldBack) => words.held_back.to_owned(),
+            (true, NoAccess::Policy) => words.refusal_denied.to_owned(),
+            (true, NoAccess::HeldBack) => words.refusal_held_back.to_owned(),
+            (_, cause) => language.not_sent_to(self.to, cause),
         }
     }
 }

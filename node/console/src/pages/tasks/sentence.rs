@@ -8,6 +8,7 @@ use comity_core::document::Title;
 use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::no_access::NoAccess;
 use comity_core::subject::Slug;
 use comity_core::task::TaskKind;
 
@@ -118,6 +119,18 @@ impl Describing<'_> {
                 };
                 self.say(words.authority, &[authority, case], to).note(note)
             }
+            TaskKind::TellCourt { record, purposes, is_recalled } => {
+                let (text, to) = match is_recalled {
+                    true => (words.court_recalled, format!("/recalls/{record}")),
+                    false => (words.court_retracted, String::new()),
+                };
+                let note = fill(words.court_note, &[&record.to_string(), &purposes.join("; ")]);
+                self.say(text, &[&the(record.originator())], to).note(note)
+            }
+            TaskKind::DecideHeldRecords { party, is_expelled, records } => {
+                let note = fill(if *is_expelled { words.expelled } else { words.suspended }, &[&records.to_string()]);
+                self.say(words.held_records, &[&the(*party)], format!("/partners/{party}/records")).note(note)
+            }
             TaskKind::EraseEarlierTexts { entry } => {
                 self.say(words.erase_texts, &[name], format!("/list/{entry}/erase-texts"))
             }
@@ -159,11 +172,11 @@ impl Describing<'_> {
             TaskKind::TellApplicant { request, entry } => {
                 self.say(words.applicant, &[&self.numbered(entry)], format!("/requests/{request}"))
             }
-            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back } => {
+            TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause } => {
+                let cause = cause.unwrap_or(if *is_held_back { NoAccess::HeldBack } else { NoAccess::Policy });
                 let text = if *is_refusal { words.refusal_not_sent } else { words.request_not_sent };
                 let sentence = self.say(text, &[&self.numbered(entry), &self.to(*to)], format!("/requests/{request}"));
-                sentence
-                    .note(requests::NotSent { is_refusal: *is_refusal, is_held_back: *is_held_back }.in_words(language))
+                sentence.note(requests::NotSent { is_refusal: *is_refusal, to: *to, cause }.in_words(language))
             }
             TaskKind::AnswerInquiry { inquiry, is_reply_blocked } => {
                 let shared = inquiries::words::Words::of(language);

@@ -16,6 +16,8 @@ texts! { struct Words {
     applicant: "The applicant has been told", "Le demandeur a été informé";
     measure: "Our state keeps the measure", "Notre État maintient la mesure";
     authority: "The authority has been told", "L’autorité a été informée";
+    court: "The court has been told", "La juridiction a été informée";
+    kept: "They may keep them", "Il peut les conserver";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -43,6 +45,8 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::ApplicantTold => words.applicant,
         Tick::AuthorityTold => words.authority,
         Tick::MeasureKept => words.measure,
+        Tick::CourtTold => words.court,
+        Tick::RecordsKept => words.kept,
     }
 }
 

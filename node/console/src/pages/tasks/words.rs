@@ -27,6 +27,17 @@ texts! { pub(super) struct Words {
     erase_texts: "Propose to erase the earlier texts of {}, which name the subject of an annulled entry",
         "Proposer l’effacement des textes antérieurs de {}, qui nomment le sujet d’une inscription annulée";
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
+    court_recalled: "Tell the court that an exhibit was recalled by {}",
+        "Informer la juridiction du rappel d’une pièce par {}";
+    court_retracted: "Tell the court that an exhibit is no longer shared by {}",
+        "Informer la juridiction qu’une pièce n’est plus partagée par {}";
+    court_note: "{} was released for use in proceedings: {}", "{} avait été communiqué pour un usage en justice : {}";
+    held_records: "Take back the records held by {}, or decide that they may be kept",
+        "Reprendre les documents détenus par {}, ou décider de les lui laisser";
+    suspended: "This partner is suspended. Records that it can still read: {}",
+        "Ce partenaire est suspendu. Documents qu’il peut encore lire : {}";
+    expelled: "This partner was expelled. Records that it can still read: {}",
+        "Ce partenaire a été exclu. Documents qu’il peut encore lire : {}";
     printouts: "Destroy your printouts and copies of a record recalled by {}",
         "Détruire vos impressions et copies d’un document rappelé par {}";
     printouts_many: "Destroy your printouts and copies of {} records recalled by {}",

@@ -67,6 +67,21 @@ impl Play {
                 )?;
                 by_operator(model.records[n].owner, Action::Recall(n))
             }
+            Request::TakeBack { ref records, is_all } => {
+                let first = self.record(records[0], |it| actor.picks(it) && (it.is_shared || it.copy.is_some()))?;
+                let owner = model.records[first].owner;
+                if is_all {
+                    let (author, _) = self.person(owner, Role::Operator, actor, |_| true);
+                    let records = model.with_partner(author);
+                    return Some((
+                        author,
+                        Verdict::of(true, !records.is_empty()),
+                        Action::TakeBack { records, is_all },
+                    ));
+                }
+                let records = self.own_records(owner, &records[1..], actor).into_keys().chain([first]).collect();
+                by_operator(owner, Action::TakeBack { records, is_all })
+            }
             Request::Erase(pick) => {
                 let may_fit = |it: &Record| !it.is_erased && (it.received.is_empty() || it.recall.is_some());
                 let n = self.record(pick, |it| matches!(actor, Actor::Regardless(_)) || may_fit(it))?;
@@ -141,6 +156,12 @@ impl Play {
             Action::Recall(n) => {
                 let request = v1::StartRecallRequest { record: id(n), reason: text, ..Default::default() };
                 ("RecallService/StartRecall", node.recalls().start_recall(request).await)
+            }
+            Action::TakeBack { records, is_all } => {
+                let records = records.iter().filter(|_| !is_all).map(id).collect();
+                let request =
+                    v1::TakeBackRecordsRequest { party: partner, records, all: *is_all, ..Default::default() };
+                ("RecallService/TakeBackRecords", node.recalls().take_back_records(request).await)
             }
             Action::Erase(n) => {
                 let request = v1::EraseRecordRequest { record: id(n), reason, ..Default::default() };

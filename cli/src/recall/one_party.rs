@@ -1,0 +1,76 @@
+//! What one party holds, and taking it back from that party alone.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use comity_client::answer::{Approval, HeldRecords, Titles};
+use comity_core::{MemberId, RecordId};
+
+use crate::failure::Failure;
+use crate::member_codes::banner_in_cell;
+use crate::page::table;
+use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
+use crate::records::view::title;
+use crate::refusal::Asked;
+use crate::selection::Limit;
+use crate::session::Session;
+use crate::when;
+
+#[derive(Debug, Clone, Args)]
+pub(crate) struct TakeBackOptions {
+    /// This member's records, at most 1000
+    #[arg(value_name = "RECORD", required_unless_present = "all")]
+    records: Vec<RecordId>,
+    /// The party, which may be suspended or expelled
+    #[arg(long, alias = "party", value_name = "PARTY")]
+    from: MemberId,
+    /// All that the party holds or may get now, as far as both you and the approver are cleared for them
+    #[arg(long, conflicts_with = "records")]
+    all: bool,
+}
+
+pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limit) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let refused = |error| Asked::about(format!("what {party} holds"), "comity member list").refused(error);
+    let mut held = HeldRecords::get(&node, party).await.map_err(refused)?;
+    let left_out = limit.cut(&mut held.records, session.output.format());
+    let mut titles = Titles::default();
+    if session.output.format() == crate::output::Format::Table {
+        titles = Titles::get(&node, held.records.iter().map(|it| it.id)).await.map_err(refused)?;
+    }
+    session.output.show(&held, |style| {
+        let rows = held.records.iter().map(|held| {
+            vec![
+                titles.of(held.id).map_or_else(|| "-".to_owned(), |found| title(&found.title)),
+                held.id.to_string(),
+                banner_in_cell(&held.banner),
+                view_in_words(held.holder.view).to_owned(),
+                format!("{:.8}", held.holder.version.to_string()),
+                when::minute(held.holder.since),
+                state_in_words(held.holder.state).to_owned(),
+            ]
+        });
+        table(style, &["TITLE", "ID", "MARKING", "HOLDS", "VERSION", "SINCE", "STATUS"], rows.collect())
+    })?;
+    left_out.tell(session.output);
+    session.output.note("records above your clearance are not listed");
+    if held.may_be_incomplete {
+        session.output.note(&format!("warning: {MAY_BE_INCOMPLETE}"));
+    }
+    Ok(())
+}
+
+pub(super) async fn take_back(session: &mut Session<'_>, options: TakeBackOptions) -> Result<Approval, Failure> {
+    let TakeBackOptions { records, from: party, all } = options;
+    let node = session.node().await?;
+    let records = Vec::from_iter(BTreeSet::from_iter(records));
+    let asked = match all {
+        true => HeldRecords::take_back_all(&node, party).await,
+        false => HeldRecords::take_back(&node, party, &records).await,
+    };
+    let what = match records.as_slice() {
+        [only] => format!("record {only}"),
+        _ => format!("records for {party}"),
+    };
+    asked.map_err(|error| Asked::about(what, format!("comity recall held --party {party}")).refused(error))
+}

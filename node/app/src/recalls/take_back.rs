@@ -1,0 +1,110 @@
+//! Takes records back from one party. Others keep theirs, and the records can be shared again.
+
+use std::collections::BTreeSet;
+
+use comity_core::action::{RecallAction, TakeBack};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations, counted};
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::recalls::Recalls;
+
+/// Which records are to be taken back.
+#[derive(Debug, Clone)]
+pub enum Chosen {
+    /// All that the party has or may get, as far as the requester is cleared for them.
+    All,
+    /// These, each of which the party must have or be able to get.
+    Records(BTreeSet<RecordId>),
+}
+
+impl Recalls {
+    /// Asks that the shares and grants of records be ended for one party, which may be suspended or expelled.
+    ///
+    /// # Errors
+    /// The party is not in the roster, a chosen record is missing or is not with the party, or there is none at all.
+    #[boxed]
+    pub async fn ask_take_back(&self, author: &SpiffeId, party: MemberId, chosen: Chosen) -> Result<Asked, AppError> {
+        self.members.ensure_in_roster(party, "party")?;
+        let take_back = match chosen {
+            Chosen::All => TakeBack { party, records: self.all_with(author, party).await?, is_all: true },
+            Chosen::Records(records) => {
+                self.ensure_all_with(author, party, &records).await?;
+                TakeBack { party, records, is_all: false }
+            }
+        };
+        // INVARIANT: the summary of "all" has no count, and always names its limit. So it says nothing of hidden records.
+        let what = match take_back.records.first() {
+            _ if take_back.is_all => "all records that both the requester and the approver are cleared for".to_owned(),
+            Some(only) if take_back.records.len() == 1 => only.to_string(),
+            _ => counted(take_back.records.len(), "record"),
+        };
+        Ok(Asked::new(author, RecallAction::TakeBack(take_back), format!("take back from {party}: {what}"), None))
+    }
+
+    async fn all_with(&self, author: &SpiffeId, party: MemberId) -> Result<BTreeSet<RecordId>, AppError> {
+        let mut all = BTreeSet::new();
+        let mut after = None;
+        loop {
+            let step = self.store.outbox().concerned(party, after, TakeBack::CHOSEN_MAX).await;
+            let step = step.map_err(InternalError::Store)?;
+            let Some(last) = step.last() else { break };
+            after = Some(*last);
+            all.extend(self.those_with(author, party, &step).await?);
+            if all.len() > TakeBack::ALL_MAX {
+                let problem = FieldProblem::TooMany { max: TakeBack::ALL_MAX };
+                let advice =
+                    format!("{party} has more than {} records: take some back by their ids first", TakeBack::ALL_MAX);
+                return Err(Violations::one("all", problem.explained(advice)).into());
+            }
+        }
+        if all.is_empty() {
+            let problem = format!("of the records that you are cleared for, {party} holds none and can get none");
+            return Err(AppError::Precondition { reason: Reason::NothingToRecall, problem });
+        }
+        Ok(all)
+    }
+
+    async fn ensure_all_with(
+        &self,
+        author: &SpiffeId,
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
+    ) -> Result<(), AppError> {
+        if !(1..=TakeBack::CHOSEN_MAX).contains(&records.len()) {
+            let problem = FieldProblem::none_or_too_many(records.len(), TakeBack::CHOSEN_MAX);
+            return Err(Violations::one("records", problem).into());
+        }
+        let with_party = self.those_with(author, party, &Vec::from_iter(records.iter().copied())).await?;
+        let Some(other) = records.difference(&with_party).next() else { return Ok(()) };
+        // A hidden record gives the same error as a missing one.
+        self.records.own_row(author, *other).await?;
+        let problem = format!("{party} cannot read {other}, and it is not shared with {party}: leave it out");
+        Err(AppError::Precondition { reason: Reason::NothingToRecall, problem })
+    }
+
+    /// Those of the records that are shared with a party, or that it can still read, as far as a person may know.
+    async fn those_with(
+        &self,
+        person: &SpiffeId,
+        party: MemberId,
+        records: &[RecordId],
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        let candidates = self.store.outbox().candidates(party, records).await.map_err(InternalError::Store)?;
+        let shared = candidates.iter().filter(|it| it.share.is_some() && !it.taken_back);
+        let mut found: BTreeSet<RecordId> =
+            shared.filter(|it| self.policies.may_discover(person, it)).map(|it| it.record).collect();
+        let held = self.records.held_copies(person, Some(party), records).await?;
+        found.extend(held.iter().filter(|it| it.holder.can_read()).map(|it| it.record));
+        Ok(found)
+    }
+
+    pub(super) async fn take_back(&self, take_back: &TakeBack) -> Result<Outcome, AppError> {
+        let TakeBack { party, records, is_all } = take_back.clone();
+        self.store.records().take_back(party, records).await.map_err(InternalError::Store)?;
+        Ok(Outcome::TakenBack { party, is_all })
+    }
+}

@@ -1,0 +1,288 @@
+//! Who holds what, and what becomes of it when people take it back or the holder is suspended.
+
+use std::collections::BTreeSet;
+
+use comity_core::approval::Attention;
+use comity_core::conditions::ConditionChange;
+use comity_core::document::{GrantDecision, IntendedUse};
+use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
+use comity_core::no_access::NoAccess;
+use comity_core::task::{TaskKind, Tick};
+use comity_core::testing::{member, proposal_id};
+use comity_core::view::{Change, PageItem, Terms};
+use comity_core::{RecordId, RecordKind, SpiffeId, canonical};
+use serde_json::json;
+
+use crate::action::Asked;
+use crate::approvals::link_tests::adopt;
+use crate::error::AppError;
+use crate::onward::NewGrant;
+use crate::recalls::take_back::Chosen;
+use crate::records::shown::Origin;
+use crate::tasks::TaskFilter;
+use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
+
+const COPY: bool = true;
+const RETRACTION: bool = false;
+
+/// A node whose policies give DE and CA the texts. The person `low` is cleared for RESTRICTED alone.
+async fn node() -> TestNode {
+    let node = TestNode::new().await;
+    let people = json!({"default": {"tier": "secret"}, "people": {"low": {"tier": "restricted"}}}).to_string();
+    node.approve(node.policies.ask_people(&policy_officer(), people.as_bytes(), None).await.unwrap()).await;
+    for party in ["DE", "CA"] {
+        node.approve(ask_policy(&node, party, &["discover", "read"]).await).await;
+    }
+    node
+}
+
+async fn ask_policy(node: &TestNode, party: &str, actions: &[&str]) -> Asked {
+    node.policies.ask_policy(&policy_officer(), member(party), policy(party, actions), None).await.unwrap()
+}
+
+async fn share(node: &TestNode, id: RecordId) {
+    let parties = vec![member("DE"), member("CA")];
+    node.approve(node.records.ask_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
+}
+
+/// A new proposal that is shared with DE and CA.
+async fn shared(node: &TestNode, tier: &str) -> RecordId {
+    let document = proposal("A title").replace("confidential", tier);
+    let created = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    let id = created.unwrap().id;
+    share(node, id).await;
+    id
+}
+
+/// A partner's end of the exchange.
+struct Partner<'a> {
+    node: &'a TestNode,
+    code: &'static str,
+    acknowledged: u64,
+}
+
+impl<'a> Partner<'a> {
+    fn of(node: &'a TestNode, code: &'static str) -> Self {
+        Self { node, code, acknowledged: 0 }
+    }
+
+    /// The next page, which it does not acknowledge.
+    async fn peek(&self) -> Vec<(RecordId, bool)> {
+        let page = self.node.exchange.next_page(member(self.code), self.acknowledged).await.unwrap();
+        let items = page.iter().flat_map(|page| &page.items);
+        let items = items.map(|sealed| canonical::from_slice::<PageItem>(&sealed.bytes).unwrap());
+        items.map(|item| (item.record, item.change != Change::Retract)).collect()
+    }
+
+    /// Gets and acknowledges all that there is.
+    async fn fetch(&mut self) -> BTreeSet<(RecordId, bool)> {
+        let mut all = BTreeSet::new();
+        loop {
+            let items = self.peek().await;
+            if items.is_empty() {
+                return all;
+            }
+            self.acknowledged += items.len() as u64;
+            self.node.store.outbox().note_position(member(self.code), self.acknowledged).await.unwrap();
+            all.extend(items);
+        }
+    }
+
+    /// What a person at the originator is told that it holds.
+    async fn holds(&self, person: &SpiffeId) -> Vec<(RecordId, HolderState)> {
+        let held = self.node.records.held_by(person, member(self.code), None, 100).await.unwrap();
+        held.iter().map(|it| (it.record, it.holder.state)).collect()
+    }
+}
+
+async fn decide_on_germany(node: &TestNode, verb: &str) {
+    let motion = json!({verb: {"target": "DE"}}).to_string();
+    adopt(node, node.ballots.ask_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+}
+
+async fn ask_take_back(node: &TestNode, records: &[RecordId]) -> Result<Asked, AppError> {
+    node.recalls.ask_take_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect())).await
+}
+
+async fn tasks(node: &TestNode, person: &SpiffeId, kind: &str) -> Vec<TaskKind> {
+    let filter = TaskFilter { kind: Some(kind.into()), ..TaskFilter::default() };
+    node.tasks.list(person, &filter, None, 10).await.unwrap().tasks.into_iter().map(|task| task.kind).collect()
+}
+
+#[tokio::test]
+async fn a_record_is_held_from_its_sending_until_its_retraction_is_acknowledged() {
+    let node = node().await;
+    let [mut germany, mut canada] = ["DE", "CA"].map(|code| Partner::of(&node, code));
+    let id = shared(&node, "restricted").await;
+    assert_eq!(germany.holds(&operator()).await, []);
+    germany.peek().await;
+    assert_eq!(germany.holds(&operator()).await, [(id, Sent)]);
+    germany.fetch().await;
+    canada.fetch().await;
+    assert_eq!(germany.holds(&operator()).await, [(id, Acknowledged)]);
+
+    node.approve(ask_take_back(&node, &[id]).await.unwrap()).await;
+    assert_eq!(germany.holds(&operator()).await, [(id, Retracting)]);
+    assert_eq!(germany.fetch().await, [(id, RETRACTION)].into());
+    assert_eq!(germany.holds(&operator()).await, []);
+    assert_eq!(canada.fetch().await, [].into());
+    assert!(matches!(ask_take_back(&node, &[id]).await, Err(AppError::Precondition { .. })));
+
+    share(&node, id).await;
+    assert_eq!(germany.fetch().await, [(id, COPY)].into());
+    let nothing = policy("CA", &["discover"]).replace("permit", "forbid");
+    node.approve(node.policies.ask_policy(&policy_officer(), member("CA"), nothing, None).await.unwrap()).await;
+    assert_eq!(canada.holds(&operator()).await, [(id, Retracting)], "before the retraction has a number");
+}
+
+#[tokio::test]
+async fn a_suspended_party_is_told_only_what_people_took_back() {
+    let node = node().await;
+    let mut germany = Partner::of(&node, "DE");
+    let mut ids = Vec::new();
+    for _ in 0..4 {
+        ids.push(shared(&node, "restricted").await);
+    }
+    let [kept, edited, withdrawn, taken] = ids[..] else { panic!("{ids:?}") };
+    germany.fetch().await;
+    let underway = shared(&node, "restricted").await;
+    assert_eq!(germany.peek().await, [(underway, COPY)]);
+    let unsent = shared(&node, "restricted").await;
+
+    decide_on_germany(&node, "suspend").await;
+    node.edit(edited, &proposal("Another title")).await;
+    node.approve(ask_policy(&node, "DE", &["discover"]).await).await;
+    assert_eq!(germany.fetch().await, [(underway, RETRACTION)].into());
+    let Origin::Own(facts) = node.records.record(&operator(), kept).await.unwrap().origin else { panic!() };
+    assert_eq!(facts.blind, [(member("DE"), NoAccess::Suspended)].into());
+    assert_eq!(Vec::from_iter(facts.holders.iter().map(|it| (it.party, it.state))), [(member("DE"), Acknowledged)]);
+
+    node.records.withdraw_record(&operator(), withdrawn, None).await.unwrap();
+    node.approve(ask_take_back(&node, &[taken]).await.unwrap()).await;
+    assert_eq!(germany.fetch().await, [(withdrawn, RETRACTION), (taken, RETRACTION)].into());
+    let held = BTreeSet::from_iter(germany.holds(&operator()).await.into_iter().map(|it| it.0));
+    assert_eq!(held, [kept, edited].into());
+
+    decide_on_germany(&node, "readmit").await;
+    assert_eq!(germany.fetch().await, [(kept, COPY), (edited, RETRACTION), (underway, COPY), (unsent, COPY)].into());
+}
+
+#[tokio::test]
+async fn all_is_fixed_at_the_request_and_covers_what_both_people_are_cleared_for() {
+    for (author, decider) in [(person("operator", "low"), approver()), (operator(), person("approver", "low"))] {
+        let node = node().await;
+        let mut germany = Partner::of(&node, "DE");
+        let open = shared(&node, "restricted").await;
+        shared(&node, "confidential").await;
+        germany.fetch().await;
+        assert_eq!(germany.holds(&person("operator", "low")).await, [(open, Acknowledged)]);
+        let asked = node.recalls.ask_take_back(&author, member("DE"), Chosen::All).await.unwrap();
+        let id = node.approvals.ask(asked).await.unwrap().approval.id;
+        let later = shared(&node, "restricted").await;
+        let decided = crate::approvals::view::Decided::Yes(None);
+        node.approvals.decide(&decider, &id, decided).await.unwrap();
+        assert_eq!(germany.fetch().await, [(open, RETRACTION), (later, COPY)].into());
+        assert_eq!(node.approvals.approval(&approver(), &id).await.unwrap().action.records(), [open]);
+    }
+}
+
+#[tokio::test]
+async fn a_suspension_is_a_task_until_each_record_is_taken_back_or_may_be_kept() {
+    let node = node().await;
+    let low = person("operator", "low");
+    let party = member("DE");
+    shared(&node, "restricted").await;
+    let hidden = shared(&node, "confidential").await;
+    Partner::of(&node, "DE").fetch().await;
+    let open = async |person| tasks(&node, person, "decide_held_records").await;
+    let task = |records, is_expelled| [TaskKind::DecideHeldRecords { party, is_expelled, records }];
+    let head = operator();
+    assert_eq!(open(&head).await, []);
+
+    decide_on_germany(&node, "suspend").await;
+    assert_eq!(open(&head).await, task(2, false));
+    assert_eq!(open(&low).await, task(1, false));
+    node.tasks.tick(&low, Tick::RecordsKept, [party.to_string()].into(), false).await.unwrap();
+    assert_eq!(open(&low).await, []);
+    assert_eq!(open(&head).await.len(), 1, "nobody has decided on the hidden record");
+    node.approve(ask_take_back(&node, &[hidden]).await.unwrap()).await;
+    assert_eq!(open(&head).await, []);
+
+    decide_on_germany(&node, "expel").await;
+    assert_eq!(open(&head).await, task(1, true));
+}
+
+#[tokio::test]
+async fn whoever_takes_a_record_back_is_shown_its_grants() {
+    let node = node().await;
+    let id = shared(&node, "restricted").await;
+    for party in ["DE", "CA"] {
+        let new = NewGrant {
+            about: id,
+            to: Some(member(party)),
+            purpose: Some(format!("a trial in {party}")),
+            intended_use: Some(IntendedUse::Proceedings),
+            until: None,
+            decision: GrantDecision::Granted,
+        };
+        node.approve(node.onward.ask_grant(&operator(), new).await.unwrap()).await;
+        Partner::of(&node, party).fetch().await;
+    }
+    let purposes = async |asked| {
+        let cautions = node.approvals.ask(asked).await.unwrap().warnings.cautions;
+        let purpose = |caution| if let Attention::Granted { purpose, .. } = caution { Some(purpose) } else { None };
+        Vec::from_iter(cautions.into_iter().filter_map(purpose))
+    };
+    assert_eq!(purposes(ask_take_back(&node, &[id]).await.unwrap()).await, ["a trial in DE"]);
+    // An edit ends the grants, but the courts still have the record.
+    node.edit(id, &proposal("Another title")).await;
+    let recall = node.recalls.ask_recall(&operator(), id, "A forgery.".into()).await.unwrap();
+    assert_eq!(purposes(recall).await, ["a trial in CA", "a trial in DE"]);
+}
+
+#[tokio::test]
+async fn the_court_is_told_of_a_retraction_and_again_of_a_recall() {
+    let node = node().await;
+    let de = member("DE");
+    let record = proposal_id(de, 1);
+    let document = proposal("Theirs").replace(r#""DE""#, r#""FR""#);
+    let terms = Terms { until: None, purpose: Some("[Use: in proceedings] Paris, 7/27".into()) };
+    let open = async || tasks(&node, &operator(), "tell_court").await;
+    let task = |is_recalled| [TaskKind::TellCourt { record, purposes: vec!["Paris, 7/27".into()], is_recalled }];
+    node.receive_on_terms(record, &document, terms).await;
+    // A later share without the consent does not make the node forget the court.
+    node.receive(record, Some(&document)).await;
+    assert_eq!(open().await, []);
+
+    node.receive(record, None).await;
+    assert_eq!(open().await, task(false));
+    assert_eq!(tasks(&node, &person("operator", "low"), "tell_court").await, []);
+    node.tasks.tick(&operator(), Tick::CourtTold, [record.to_string()].into(), false).await.unwrap();
+    assert_eq!(open().await, []);
+    node.recalls.answer(de, RecordId::new(de, RecordKind::Recall, [1; 10]), record, vec![1], None).await.unwrap();
+    assert_eq!(open().await, task(true));
+}
+
+#[tokio::test]
+async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
+    let node = node().await;
+    let mut ids = Vec::new();
+    for title in ["Shared", "A draft"] {
+        let marking = json!({"tier": "restricted", "releasable_to": ["DE", "CA"]});
+        let tape = json!({"title": title, "marking": marking, "material": "audio", "sha256": "07".repeat(32)});
+        let tape = tape.to_string();
+        let id = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+        ids.push(id);
+    }
+    share(&node, ids[0]).await;
+    for id in &ids {
+        node.records.change_conditions(&operator(), *id, ConditionChange::Add("Not to DE.".into())).await.unwrap();
+    }
+    let with_conditions = async |actions| {
+        let id = node.approvals.ask(ask_policy(&node, "DE", actions).await).await.unwrap().approval.id;
+        let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
+        Vec::from_iter(cautions.iter().filter_map(Attention::condition_of))
+    };
+    assert_eq!(with_conditions(&["discover", "read", "read_sources"]).await, [ids[0]]);
+    assert_eq!(with_conditions(&["discover"]).await, []);
+}

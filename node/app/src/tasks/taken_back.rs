@@ -1,0 +1,88 @@
+//! The tasks around taking records back: what a suspended party holds, and the courts that must be told.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::RecordId;
+use comity_core::holder::HolderState;
+use comity_core::roster::MemberStatus;
+use comity_core::task::{TaskKind, Tick};
+use comity_store::copies::FormerConsent;
+
+use crate::error::{AppError, InternalError};
+use crate::tasks::item::Item;
+use crate::tasks::rooms::{Asking, Rooms};
+
+impl Rooms {
+    /// One for each suspended or expelled party that holds records which nobody has taken back.
+    pub(super) async fn records_of_inactive_parties(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let inactive = self.members.roster(|roster| {
+            let others = roster.iter().filter(|it| it.status != MemberStatus::Active && it.row.member != of.own);
+            Vec::from_iter(others.map(|it| (it.row.member, it.status == MemberStatus::Expelled, it.since)))
+        });
+        let mut items = Vec::new();
+        for (party, is_expelled, since) in inactive {
+            if !of.about.is_empty() && !of.about.contains(party.as_str()) {
+                continue;
+            }
+            let mut held = self.records.held_by(of.person, party, None, usize::MAX).await?;
+            held.retain(|it| matches!(it.holder.state, HolderState::Acknowledged | HolderState::Sent));
+            let records = BTreeSet::from_iter(held.iter().map(|it| it.record));
+            if records.is_empty() {
+                continue;
+            }
+            // An expulsion, or another suspension, needs a new decision.
+            let occasion =
+                format!("{party}/{}/{}", if is_expelled { "expelled" } else { "suspended" }, since.as_micros());
+            let item = Item::new(TaskKind::DecideHeldRecords { party, is_expelled, records: records.len() }, party);
+            items.push(Item {
+                keys: vec![format!("held/{occasion}")],
+                // INVARIANT: a tick covers only the records that its person was cleared for.
+                tick_keys: records.iter().map(|record| format!("{occasion}/{record}")).collect(),
+                ..item
+            });
+        }
+        self.with_ticks(Tick::RecordsKept, of, items).await
+    }
+
+    /// One for each partner's record that was released for proceedings, and that the person cannot open any more. A
+    /// retraction has no reason, so an edit or an expiry gives this task, too, until the record comes back.
+    pub(super) async fn courts_to_tell(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+        let mut consents = BTreeMap::<RecordId, Vec<FormerConsent>>::new();
+        for consent in self.store.copies().former_consents().await.map_err(InternalError::Store)? {
+            if self.policies.is_cleared(of.person, consent.record.originator(), &consent.marking, consent.since) {
+                consents.entry(consent.record).or_default().push(consent);
+            }
+        }
+        let mut items = Vec::new();
+        for (record, consents) in consents {
+            match self.records.visible(of.person, record).await {
+                Ok(_) => {}
+                Err(AppError::NotFound(_)) => items.push(self.court_item(of, record, &consents).await?),
+                Err(error) => return Err(error),
+            }
+        }
+        self.with_ticks(Tick::CourtTold, of, items).await
+    }
+
+    async fn court_item(
+        &self,
+        of: &Asking<'_>,
+        record: RecordId,
+        consents: &[FormerConsent],
+    ) -> Result<Item, AppError> {
+        let recalls = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
+        let is_recalled = !recalls.is_empty();
+        let history = self.records.marking_history(record).await?;
+        let last_known =
+            history.iter().rfind(|it| self.policies.is_cleared(of.person, record.originator(), &it.marking, it.since));
+        // The court must be told again of a recall after a withdrawal, and if the record came back and has gone again.
+        let occasion = match last_known {
+            Some(last) if !is_recalled => format!("{record}/{}", last.since.as_micros()),
+            _ => format!("{record}/recalled"),
+        };
+        let purposes = Vec::from_iter(BTreeSet::from_iter(consents.iter().map(|it| it.purpose.clone())));
+        let item = Item::new(TaskKind::TellCourt { record, purposes, is_recalled }, record);
+        let item = consents.iter().fold(item, |item, consent| item.marked(&consent.marking));
+        Ok(Item { keys: vec![format!("court/{occasion}")], tick_keys: vec![occasion], ..item })
+    }
+}

@@ -1,0 +1,39 @@
+//! Who has a record of this member. That follows from what was sent and acknowledged, never from today's policy.
+
+use crate::member::MemberId;
+use crate::record::VersionId;
+use crate::release::Action;
+use crate::timestamp::Timestamp;
+
+/// A copy that a party has, or may have. While a change is on its way, a party can be the holder of two.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Holder {
+    pub party: MemberId,
+    pub version: VersionId,
+    /// How much of it was sent.
+    pub view: Action,
+    /// When it was sent.
+    pub since: Timestamp,
+    pub state: HolderState,
+}
+
+crate::words! {
+    /// What is known of a copy that was sent.
+    pub enum HolderState {
+        /// The party's node has acknowledged it.
+        Acknowledged = "acknowledged",
+        /// It was sent, and is not acknowledged. It counts as held.
+        Sent = "sent",
+        /// Its retraction waits or was sent, and is not acknowledged. It counts as held.
+        Retracting = "retracting",
+        /// The party has answered the recall that a copy remains.
+        Retained = "retained",
+    } else Unknown = "unknown"
+}
+
+impl Holder {
+    /// Whether the party's people may be able to open it.
+    pub fn can_read(&self) -> bool {
+        self.state != HolderState::Retained
+    }
+}

@@ -1,0 +1,58 @@
+//! Why a share gives its party nothing now. The party may still hold what it got before: see [`crate::holder`].
+
+use crate::release::{HardRule, PartyStatus};
+
+crate::words! {
+    #[derive(serde::Deserialize)]
+    pub enum NoAccess {
+        /// No policy allows it.
+        Policy = "policy",
+        Suspended = "suspended",
+        Expelled = "expelled",
+        /// Its tier is above the accreditation of the party's node.
+        AboveCeiling = "above_ceiling",
+        /// Its marking does not name the party, or it answers a record of another.
+        NotReleasable = "not_releasable",
+        Expired = "expired",
+        /// The record was withdrawn or recalled.
+        Withdrawn = "withdrawn",
+        /// The party's node cannot read the record, and nothing else prevents the release.
+        HeldBack = "held_back",
+        /// It was shared before its entry was annulled, and the party does not have it.
+        Annulled = "annulled",
+        /// The party's node has refused to store it, because its own equivalences rate it above its ceiling.
+        Refused = "refused",
+    }
+}
+
+impl NoAccess {
+    /// The cause if this rule forbids a release to a party with this status.
+    pub fn of_rule(rule: HardRule, status: PartyStatus) -> Self {
+        match rule {
+            HardRule::NotActive if status == PartyStatus::Expelled => Self::Expelled,
+            HardRule::NotActive => Self::Suspended,
+            HardRule::AboveCeiling => Self::AboveCeiling,
+            HardRule::NotOriginator | HardRule::Addressed | HardRule::NotReleasable | HardRule::NotShared => {
+                Self::NotReleasable
+            }
+            HardRule::Ended => Self::Expired,
+            HardRule::DocumentVersion => Self::HeldBack,
+        }
+    }
+
+    /// In English, to follow the name of the party and a colon.
+    pub const fn in_words(self) -> &'static str {
+        match self {
+            Self::Policy => "no policy for it allows that",
+            Self::Suspended => "it is suspended",
+            Self::Expelled => "it was expelled",
+            Self::AboveCeiling => "the marking is above the accreditation of its node",
+            Self::NotReleasable => "the marking does not allow that",
+            Self::Expired => "the share has expired",
+            Self::Withdrawn => "the record was withdrawn or recalled",
+            Self::HeldBack => "its node needs an upgrade",
+            Self::Annulled => "the record was shared before its entry was annulled",
+            Self::Refused => "its node has refused the marking as above its ceiling. Sharing again resends it",
+        }
+    }
+}

@@ -1,0 +1,54 @@
+//! What a suspended or expelled party is still sent: the retractions of what people have taken back.
+
+use comity_core::{MemberId, RecordId, Timestamp};
+
+use super::handle::Outbox;
+use super::release;
+use super::types::Numbered;
+use crate::boxed::boxed;
+use crate::columns::{self, sql_limit};
+use crate::database::Connection;
+use crate::error::StoreError;
+use crate::sql::query;
+
+/// The records whose last item is no certain retraction, and that people took back. Also those whose last item was
+/// turned into a retraction, which the party may have stored as a copy before.
+const DUE: &str = "SELECT f.record
+    FROM (SELECT record FROM outbox_queue WHERE party = $1 UNION SELECT record FROM share_taken_back WHERE party = $1) f
+    JOIN record r ON r.id = f.record JOIN outbox_item i ON i.record = f.record AND i.party || '' = $1
+    WHERE (i.level IS NOT NULL OR i.unsure = 1)
+    AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
+    AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR i.replaced_level IS NOT NULL
+         OR EXISTS (SELECT 1 FROM share_taken_back b WHERE b.party = i.party AND b.record = i.record))
+    ORDER BY f.record LIMIT $2";
+
+impl Outbox {
+    /// Numbers the retractions that are due to a party that is not active.
+    ///
+    /// INVARIANT: an edit, a policy and the suspension itself retract nothing, which would tell the party what has
+    /// changed. No row leaves the queue, so that each is decided after a readmission.
+    #[boxed]
+    pub async fn retract_taken_back(
+        &self,
+        party: MemberId,
+        limit: usize,
+        at: Timestamp,
+    ) -> Result<Vec<Numbered>, StoreError> {
+        if due(&mut self.database.read().await?, party, 1).await?.is_empty() {
+            return Ok(Vec::new());
+        }
+        self.database
+            .write(move |connection| {
+                Box::pin(async move {
+                    let records = due(connection, party, limit).await?;
+                    release::retract(connection, party, records, at).await
+                })
+            })
+            .await
+    }
+}
+
+async fn due(connection: &mut Connection, party: MemberId, limit: usize) -> Result<Vec<RecordId>, StoreError> {
+    let rows = query(DUE).bind(party.as_str()).bind(sql_limit(limit)).fetch_all(connection).await?;
+    rows.iter().map(|row| columns::parsed(row, "record")).collect()
+}
