@@ -306,6 +306,9 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
             session.output.show(&view, |_| format!("{}  {}", view.id, view.state))?;
             let withdrawn = Record::get_with_grants(&node, id).await.map_err(|e| asked(id).refused(e))?;
             approve::warnings::caution(session, &withdrawn.grants);
+            if withdrawn.held_by_may_be_incomplete {
+                session.output.note(&format!("warning: {}", holders::UNKNOWN_HOLDERS));
+            }
             ""
         }
     };

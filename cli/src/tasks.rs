@@ -154,7 +154,8 @@ fn next_command(task: &Task) -> String {
         }
         TaskKind::EraseEarlierTexts { entry } => format!("comity list erase-texts {entry} --statement TEXT"),
         TaskKind::RecallAnnulled { record, .. } => format!("comity {} show {record}", record.kind()),
-        TaskKind::TellCourt { record, .. } => format!("comity recall list --name {record}"),
+        TaskKind::TellCourt { record, is_recalled: true, .. } => format!("comity recall list --name {record}"),
+        TaskKind::TellCourt { .. } => "comity tasks --kind tell_court".to_owned(),
         TaskKind::DecideHeldRecords { party, .. } => {
             format!("comity recall held --party {party};  comity recall take-back --all --from {party}")
         }

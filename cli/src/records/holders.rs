@@ -8,6 +8,9 @@ use crate::when;
 pub(crate) const MAY_BE_INCOMPLETE: &str =
     "this may be incomplete, because this node's store has lost what was sent after its backup: see comity recall lost";
 
+pub(super) const UNKNOWN_HOLDERS: &str = "this node's store has had a loss, so a suspended or expelled party may hold \
+    the record unknown to it: use  comity recall take-back RECORD --from PARTY";
+
 /// One line for each copy of an own record.
 pub(super) fn lines(record: &Record) -> impl Iterator<Item = String> {
     let line = |holder: &Holder| {

@@ -15,7 +15,6 @@ use comity_core::document::{Document, Recall};
 use comity_core::dossier::Addressee;
 use comity_core::dsse::Envelope;
 use comity_core::outcome::Outcome;
-use comity_core::reason::Reason;
 use comity_core::recall::{AnswerStatement, RecallStatement, sign_recall, verify_answer};
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
@@ -133,7 +132,7 @@ impl Recalls {
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
         let dossiers = self.dossiers.addressees_of(record).await?;
         if parties.is_empty() && dossiers.is_empty() {
-            return Err(RecallError::NobodyHasIt { record }.into());
+            return Err(self.records.nobody_to_recall_from(&row).await?);
         }
         let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
         let recall = Recall { marking, about: record, reason };
@@ -432,9 +431,7 @@ pub(crate) fn answer_statement(envelope: &[u8]) -> Option<AnswerStatement> {
 
 impl From<RecallError> for AppError {
     fn from(error: RecallError) -> Self {
-        let problem = error.to_string();
         match error {
-            RecallError::NobodyHasIt { .. } => Self::Precondition { reason: Reason::NothingToRecall, problem },
             RecallError::NotAsked { .. } | RecallError::NotARecall { .. } => Self::NotFound("recall"),
             RecallError::Record(error) => error.into(),
             RecallError::Store(error) => Self::Internal(InternalError::Store(error)),

@@ -63,7 +63,7 @@ crate::code::codes! {
         #[error(
             "tell the court that {} {} a record that you could use in proceedings ({})",
             record.originator(),
-            if *is_recalled { "has recalled" } else { "no longer shares" },
+            if *is_recalled { "has recalled" } else { "has ended its consent for" },
             purposes.join("; ")
         )]
         TellCourt = "TELL_COURT" { record: RecordId, purposes: Vec<String>, is_recalled: bool },

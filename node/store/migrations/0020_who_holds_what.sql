@@ -14,6 +14,8 @@ ALTER TABLE outbox_item ADD COLUMN replaced_level TEXT;
 CREATE TABLE share_taken_back (
     party  TEXT NOT NULL,
     record TEXT NOT NULL,
+    -- 1 while a retraction is due although no item shows that the party has the record, because items were lost.
+    blind  BIGINT NOT NULL DEFAULT 0,
     PRIMARY KEY (party, record)
 ) CLUSTERED;
 

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::erased_record::ErasedRecord;
-use comity_core::{MemberId, RecordId, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
 use crate::open_error::OpenError;
@@ -33,12 +33,32 @@ const ALL_VERSIONS: &str = "all";
 /// The last word of its line, so that a line which a crash has cut does not count.
 const ERASED: &str = " erased";
 
-comity_core::words! {
-    /// The last word of a line about one party.
-    pub(crate) enum ShareChange {
-        Ended = "ended",
-        /// It cancels the earlier lines with this record and party.
-        Renewed = "renewed",
+/// What a line says of a record and one party. The last line about them counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ShareChange {
+    Ended,
+    /// It was shared again, on these terms.
+    Renewed {
+        grant: Option<RecordId>,
+        until: Option<Timestamp>,
+    },
+}
+
+impl ShareChange {
+    /// The last word says what it is, so that a line which a crash has cut does not count.
+    fn text(self) -> String {
+        let Self::Renewed { grant, until } = self else { return "ended".to_owned() };
+        let grant = grant.map_or_else(|| "-".to_owned(), |id| id.to_string());
+        let until = until.map_or_else(|| "-".to_owned(), |time| time.as_micros().to_string());
+        format!("{grant} {until} renewed")
+    }
+
+    fn parse(text: &str) -> Option<Self> {
+        let Some(terms) = text.strip_suffix(" renewed") else { return (text == "ended").then_some(Self::Ended) };
+        let (grant, until) = terms.split_once(' ')?;
+        let grant = if grant == "-" { None } else { Some(grant.parse().ok()?) };
+        let until = if until == "-" { None } else { Some(Timestamp::from_micros(until.parse().ok()?)?) };
+        Some(Self::Renewed { grant, until })
     }
 }
 
@@ -61,28 +81,27 @@ impl Erasures {
         Ok(length)
     }
 
-    /// Appends a line for each share, and syncs the file. Returns the file's new length in bytes.
+    /// Appends a line for each record, and syncs the file. Returns the file's new length in bytes.
     pub(crate) async fn add_shares(
         &self,
-        shares: &[(RecordId, MemberId)],
+        party: MemberId,
+        records: &BTreeSet<RecordId>,
         change: ShareChange,
     ) -> Result<u64, StoreError> {
-        let lines = Vec::from_iter(shares.iter().map(|(record, party)| format!("{record} {party} {change}")));
+        let lines = Vec::from_iter(records.iter().map(|record| format!("{record} {party} {}", change.text())));
         self.append(lines.join("\n")).await
     }
 
-    /// The records that were taken back from each party after the first `known` bytes of the file, and not shared with
-    /// it again.
-    pub(crate) fn shares_ended_since(&self, known: u64) -> Result<BTreeMap<MemberId, BTreeSet<RecordId>>, OpenError> {
-        let mut ended = BTreeMap::<MemberId, BTreeSet<RecordId>>::new();
+    /// For each party, the last change of each share after the first `known` bytes of the file.
+    pub(crate) fn share_changes_since(
+        &self,
+        known: u64,
+    ) -> Result<BTreeMap<MemberId, BTreeMap<RecordId, ShareChange>>, OpenError> {
+        let mut changes = BTreeMap::<MemberId, BTreeMap<_, _>>::new();
         for (record, party, change) in after(&self.text()?, known).lines().filter_map(parse_share) {
-            let records = ended.entry(party).or_default();
-            match change {
-                ShareChange::Ended => records.insert(record),
-                ShareChange::Renewed => records.remove(&record),
-            };
+            changes.entry(party).or_default().insert(record, change);
         }
-        Ok(ended)
+        Ok(changes)
     }
 
     /// Appends an own record that is being erased, and syncs the file.
@@ -143,7 +162,7 @@ fn after(text: &str, known: u64) -> &str {
 fn parse_share(line: &str) -> Option<(RecordId, MemberId, ShareChange)> {
     let (record, rest) = line.split_once(' ')?;
     let (party, change) = rest.split_once(' ')?;
-    Some((record.parse().ok()?, party.parse().ok()?, change.parse().ok()?))
+    Some((record.parse().ok()?, party.parse().ok()?, ShareChange::parse(change)?))
 }
 
 fn parse_taken_back(line: &str) -> Option<TakenBack> {

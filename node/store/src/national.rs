@@ -323,7 +323,7 @@ async fn prepare(
     let known = taken_back::known(&mut database.writer().await?).await?;
     let (taken_back, length) = erasures.taken_back_since(known)?;
     let all = erasures.known().clone();
-    let ended_shares = erasures.shares_ended_since(known)?;
+    let share_changes = erasures.share_changes_since(known)?;
     let again = database
         .write(move |connection| {
             Box::pin(async move {
@@ -337,8 +337,8 @@ async fn prepare(
                     received::destroy_unless_held(connection, &claiming, record).await?;
                 }
                 // INVARIANT: the same holds for own records that were taken back.
-                for (party, records) in &ended_shares {
-                    taken_back::delete_shares(connection, *party, records).await?;
+                for (party, changes) in &share_changes {
+                    taken_back::end_shares_again(connection, *party, changes).await?;
                 }
                 let again = taken_back::take_back_again(connection, &taken_back, &all, length).await?;
                 approvals::put_back_running(connection, &claiming).await?;

@@ -256,13 +256,19 @@ impl Records {
         self.create_and_share(Vec::new(), vec![new]).await
     }
 
-    /// Ends the shares and grants of records for one party, which gets a retraction of each that it has.
+    /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
+    /// active and `may_hold_any`, it gets one of each.
     #[boxed]
-    pub async fn take_back(&self, party: MemberId, records: BTreeSet<RecordId>) -> Result<(), StoreError> {
+    pub async fn take_back(
+        &self,
+        party: MemberId,
+        records: BTreeSet<RecordId>,
+        may_hold_any: bool,
+    ) -> Result<(), StoreError> {
         let erasures = self.erasures.clone();
-        let ended = self
-            .database
-            .write(move |c| Box::pin(async move { taken_back::end_shares(c, &erasures, party, &records).await }));
+        let ended = self.database.write(move |c| {
+            Box::pin(async move { taken_back::end_shares(c, &erasures, party, &records, may_hold_any).await })
+        });
         self.notified(ended.await)
     }
 
@@ -425,7 +431,7 @@ async fn create_and_share(
     for new in &shares {
         let records = Vec::from_iter(new.records.iter().map(|(record, _)| *record));
         for party in &new.parties {
-            taken_back::note_shared(connection, erasures, *party, &records).await?;
+            taken_back::note_shared(connection, erasures, *party, &records, &new.terms).await?;
         }
     }
     Ok(())

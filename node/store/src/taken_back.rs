@@ -1,15 +1,16 @@
 //! The own records that this member took back are also noted in a file beside the database. Otherwise a database that is restored from a
 //! copy would share them again. Nobody gets or keeps them until somebody decides again.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::{MemberId, RecordId, VersionId};
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
 use crate::erasures::{Erasures, ShareChange, TakenBack};
 use crate::error::StoreError;
 use crate::outbox::{queue, withheld};
+use crate::records::types::StoredShare;
 use crate::sql::{Value, insert_rows, query, select_in};
 
 /// The name of the note that says how many bytes of the file the database has taken into account.
@@ -33,15 +34,49 @@ pub(crate) async fn end_shares(
     erasures: &Erasures,
     party: MemberId,
     records: &BTreeSet<RecordId>,
+    may_hold_any: bool,
 ) -> Result<(), StoreError> {
-    let shares = Vec::from_iter(records.iter().map(|record| (*record, party)));
-    let length = erasures.add_shares(&shares, ShareChange::Ended).await?;
+    let length = erasures.add_shares(party, records, ShareChange::Ended).await?;
     set_known(connection, length).await?;
-    delete_shares(connection, party, records).await
+    delete_shares(connection, party, records).await?;
+    if may_hold_any {
+        let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+        let update = "UPDATE share_taken_back SET blind = 1 WHERE party = $1 AND record IN ";
+        select_in(connection, update, Some(party.as_str().into()), &keys, "").await?;
+    }
+    Ok(())
+}
+
+/// Applies the lines about one party to a database that comes from a copy.
+///
+/// INVARIANT: a share that was ended and renewed since stays only on terms that both it and the renewal have.
+pub(crate) async fn end_shares_again(
+    connection: &mut Connection,
+    party: MemberId,
+    changes: &BTreeMap<RecordId, ShareChange>,
+) -> Result<(), StoreError> {
+    let mut ended = BTreeSet::new();
+    for (record, change) in changes {
+        let ShareChange::Renewed { grant, until } = change else {
+            ended.insert(*record);
+            continue;
+        };
+        let keep = query(
+            "UPDATE record_share SET ends_at = CASE WHEN ends_at IS NULL OR ends_at > $4 THEN COALESCE($4, ends_at)
+                                                    ELSE ends_at END
+             WHERE record = $1 AND party = $2 AND COALESCE(onward, '') = $3",
+        );
+        let keep = keep.bind(record.to_string()).bind(party.as_str());
+        let keep = keep.bind(grant.map(|id| id.to_string()).unwrap_or_default()).bind(until.map(Timestamp::as_micros));
+        if keep.execute(&mut *connection).await? == 0 {
+            ended.insert(*record);
+        }
+    }
+    delete_shares(connection, party, &ended).await
 }
 
 /// [`end_shares`] without the lines in the file. Records that this store does not have are left out.
-pub(crate) async fn delete_shares(
+async fn delete_shares(
     connection: &mut Connection,
     party: MemberId,
     records: &BTreeSet<RecordId>,
@@ -66,17 +101,19 @@ pub(crate) async fn note_shared(
     erasures: &Erasures,
     party: MemberId,
     records: &[RecordId],
+    terms: &StoredShare,
 ) -> Result<(), StoreError> {
     let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
     let delete = "DELETE FROM share_taken_back WHERE party = $1 AND record IN ";
-    let mut renewed = Vec::new();
+    let mut renewed = BTreeSet::new();
     for row in select_in(connection, delete, Some(party.as_str().into()), &keys, " RETURNING record").await? {
-        renewed.push((columns::parsed(&row, "record")?, party));
+        renewed.insert(columns::parsed(&row, "record")?);
     }
     if renewed.is_empty() {
         return Ok(());
     }
-    let length = erasures.add_shares(&renewed, ShareChange::Renewed).await?;
+    let change = ShareChange::Renewed { grant: terms.onward.as_ref().map(|it| it.grant), until: terms.until };
+    let length = erasures.add_shares(party, &renewed, change).await?;
     set_known(connection, length).await
 }
 

@@ -11,6 +11,7 @@ use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
+use crate::restored;
 
 /// Which records are to be taken back.
 #[derive(Debug, Clone)]
@@ -62,7 +63,10 @@ impl Recalls {
             }
         }
         if all.is_empty() {
-            let problem = format!("of the records that you are cleared for, {party} holds none and can get none");
+            let problem = match self.may_hold_any(party).await? {
+                true => format!("since a loss of this node's store, nobody knows what {party} holds: name the records"),
+                false => format!("of the records that you are cleared for, {party} holds none and can get none"),
+            };
             return Err(AppError::Precondition { reason: Reason::NothingToRecall, problem });
         }
         Ok(all)
@@ -79,11 +83,23 @@ impl Recalls {
             return Err(Violations::one("records", problem).into());
         }
         let with_party = self.those_with(author, party, &Vec::from_iter(records.iter().copied())).await?;
-        let Some(other) = records.difference(&with_party).next() else { return Ok(()) };
-        // A hidden record gives the same error as a missing one.
-        self.records.own_row(author, *other).await?;
-        let problem = format!("{party} cannot read {other}, and it is not shared with {party}: leave it out");
-        Err(AppError::Precondition { reason: Reason::NothingToRecall, problem })
+        let may_hold_any = self.may_hold_any(party).await?;
+        for other in records.difference(&with_party) {
+            // A hidden record gives the same error as a missing one.
+            self.records.own_row(author, *other).await?;
+            if !may_hold_any {
+                let problem = format!("{party} cannot read {other}, and it is not shared with {party}: leave it out");
+                return Err(AppError::Precondition { reason: Reason::NothingToRecall, problem });
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether this node's store has lost what it sent, and the party is not asked what it holds: it is not active.
+    async fn may_hold_any(&self, party: MemberId) -> Result<bool, AppError> {
+        let resume_point = self.store.outbox().resume_point(party).await.map_err(InternalError::Store)?;
+        let loss = restored::last(&self.store).await?;
+        Ok(!self.members.exchanges_with(party) && restored::lacks_report(loss, resume_point.as_ref()))
     }
 
     /// Those of the records that are shared with a party, or that it can still read, as far as a person may know.
@@ -104,7 +120,8 @@ impl Recalls {
 
     pub(super) async fn take_back(&self, take_back: &TakeBack) -> Result<Outcome, AppError> {
         let TakeBack { party, records, is_all } = take_back.clone();
-        self.store.records().take_back(party, records).await.map_err(InternalError::Store)?;
+        let may_hold_any = self.may_hold_any(party).await?;
+        self.store.records().take_back(party, records, may_hold_any).await.map_err(InternalError::Store)?;
         Ok(Outcome::TakenBack { party, is_all })
     }
 }

@@ -249,13 +249,15 @@ async fn the_court_is_told_of_a_retraction_and_again_of_a_recall() {
     let terms = Terms { until: None, purpose: Some("[Use: in proceedings] Paris, 7/27".into()) };
     let open = async || tasks(&node, &operator(), "tell_court").await;
     let task = |is_recalled| [TaskKind::TellCourt { record, purposes: vec!["Paris, 7/27".into()], is_recalled }];
-    node.receive_on_terms(record, &document, terms).await;
-    // A later share without the consent does not make the node forget the court.
-    node.receive(record, Some(&document)).await;
+    for _ in 0..2 {
+        node.receive_on_terms(record, &document, terms.clone()).await;
+    }
     assert_eq!(open().await, []);
 
     node.receive(record, None).await;
     assert_eq!(open().await, task(false));
+    node.receive(record, Some(&document)).await;
+    assert_eq!(open().await, task(false), "it is back without the consent");
     assert_eq!(tasks(&node, &person("operator", "low"), "tell_court").await, []);
     node.tasks.tick(&operator(), Tick::CourtTold, [record.to_string()].into(), false).await.unwrap();
     assert_eq!(open().await, []);

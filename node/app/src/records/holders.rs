@@ -3,10 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::holder::{Holder, HolderState};
+use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 use comity_store::markings::MarkedVersion;
 use comity_store::outbox::SentCopy;
+use comity_store::records::StoredRecord;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -124,6 +126,19 @@ impl Records {
     /// Whether a record from this time may have more holders than are known, for the same reason.
     pub(crate) async fn may_have_more_holders(&self, created: Timestamp) -> Result<bool, AppError> {
         self.is_in_doubt(&self.members.recall_sources(), Some(created)).await
+    }
+
+    /// The refusal to recall a record of which no release is known.
+    pub(crate) async fn nobody_to_recall_from(&self, row: &StoredRecord) -> Result<AppError, AppError> {
+        let problem = match self.may_have_more_holders(row.created).await? {
+            true => format!(
+                "this node knows of no release of {}, but its store has had a loss: withdraw it, and take it back from \
+                 each suspended or expelled party that may have it",
+                row.id
+            ),
+            false => format!("{} was never released to anybody: withdraw it instead", row.id),
+        };
+        Ok(AppError::Precondition { reason: Reason::NothingToRecall, problem })
     }
 
     async fn is_in_doubt(&self, parties: &[MemberId], created: Option<Timestamp>) -> Result<bool, AppError> {

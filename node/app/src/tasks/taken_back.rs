@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::RecordId;
+use comity_core::document::{IntendedUse, Purpose};
 use comity_core::holder::HolderState;
 use comity_core::roster::MemberStatus;
 use comity_core::task::{TaskKind, Tick};
 use comity_store::copies::FormerConsent;
 
 use crate::error::{AppError, InternalError};
+use crate::records::view::{ReceivedCopy, RecordView};
 use crate::tasks::item::Item;
 use crate::tasks::rooms::{Asking, Rooms};
 
@@ -44,8 +46,8 @@ impl Rooms {
         self.with_ticks(Tick::RecordsKept, of, items).await
     }
 
-    /// One for each partner's record that was released for proceedings, and that the person cannot open any more. A
-    /// retraction has no reason, so an edit or an expiry gives this task, too, until the record comes back.
+    /// One for each partner's record that was released for proceedings, and that the person cannot read for them
+    /// any more. A retraction has no reason, so an edit or an expiry gives this task, too, until a consent comes back.
     pub(super) async fn courts_to_tell(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         let mut consents = BTreeMap::<RecordId, Vec<FormerConsent>>::new();
         for consent in self.store.copies().former_consents().await.map_err(InternalError::Store)? {
@@ -56,27 +58,19 @@ impl Rooms {
         let mut items = Vec::new();
         for (record, consents) in consents {
             match self.records.visible(of.person, record).await {
-                Ok(_) => {}
-                Err(AppError::NotFound(_)) => items.push(self.court_item(of, record, &consents).await?),
+                Ok(RecordView::Received(copy)) if is_for_proceedings(&copy) => {}
+                Ok(_) | Err(AppError::NotFound(_)) => items.push(self.court_item(record, &consents).await?),
                 Err(error) => return Err(error),
             }
         }
         self.with_ticks(Tick::CourtTold, of, items).await
     }
 
-    async fn court_item(
-        &self,
-        of: &Asking<'_>,
-        record: RecordId,
-        consents: &[FormerConsent],
-    ) -> Result<Item, AppError> {
+    async fn court_item(&self, record: RecordId, consents: &[FormerConsent]) -> Result<Item, AppError> {
         let recalls = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
         let is_recalled = !recalls.is_empty();
-        let history = self.records.marking_history(record).await?;
-        let last_known =
-            history.iter().rfind(|it| self.policies.is_cleared(of.person, record.originator(), &it.marking, it.since));
-        // The court must be told again of a recall after a withdrawal, and if the record came back and has gone again.
-        let occasion = match last_known {
+        // The court must be told again of a recall after a withdrawal, and if a consent came back and has gone again.
+        let occasion = match consents.last() {
             Some(last) if !is_recalled => format!("{record}/{}", last.since.as_micros()),
             _ => format!("{record}/recalled"),
         };
@@ -85,4 +79,9 @@ impl Rooms {
         let item = consents.iter().fold(item, |item, consent| item.marked(&consent.marking));
         Ok(Item { keys: vec![format!("court/{occasion}")], tick_keys: vec![occasion], ..item })
     }
+}
+
+fn is_for_proceedings(copy: &ReceivedCopy) -> bool {
+    let purpose = copy.discover.terms.as_ref().and_then(|terms| terms.purpose.as_deref()).map(Purpose::from_text);
+    copy.body.is_some() && purpose.is_some_and(|it| it.intended_use == Some(IntendedUse::Proceedings))
 }

@@ -1,6 +1,6 @@
 //! Who has a record, from the items that were numbered for each party and from what the party has acknowledged.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::holder::{Holder, HolderState};
 use comity_core::recall::Answer;
@@ -135,9 +135,12 @@ impl History {
         };
         match self.answer {
             Some(Answer::Destroyed) => return Vec::new(),
+            // The answer does not say since when the party has retained it, so any version may remain.
             Some(Answer::Retained | Answer::CannotComply) => {
-                let last = self.items.iter().rposition(|item| item.copy.is_some());
-                return Vec::from_iter(last.and_then(|index| holder(index, HolderState::Retained)));
+                return self
+                    .widest_of_each_version()
+                    .filter_map(|index| holder(index, HolderState::Retained))
+                    .collect();
             }
             None => {}
         }
@@ -149,6 +152,15 @@ impl History {
             }
         }
         holders
+    }
+
+    /// The positions of the items that gave most of each version, the oldest first.
+    fn widest_of_each_version(&self) -> impl Iterator<Item = usize> {
+        let mut widest = BTreeMap::<VersionId, (Action, usize)>::new();
+        for (index, (version, view)) in self.items.iter().enumerate().filter_map(|(at, it)| Some((at, it.copy?))) {
+            widest.entry(version).and_modify(|most| *most = (view, index).max(*most)).or_insert((view, index));
+        }
+        BTreeSet::from_iter(widest.into_values().map(|(_, index)| index)).into_iter()
     }
 
     fn state_of(&self, item: &Item) -> HolderState {
@@ -226,5 +238,12 @@ mod tests {
         assert_eq!(held(&History { answer: Some(Answer::Destroyed), ..history("1!") }), []);
         let retained = History { answer: Some(Answer::Retained), ..history("1-!") };
         assert_eq!(held(&retained), [(version(1), at(1), Retained)]);
+    }
+
+    #[test]
+    fn a_party_that_retains_a_record_may_have_the_widest_view_of_each_version() {
+        let mut retained = History { answer: Some(Answer::Retained), ..history("11-2-!") };
+        retained.items[1].copy = Some((version(1), Action::Discover));
+        assert_eq!(held(&retained), [(version(1), at(1), Retained), (version(2), at(4), Retained)]);
     }
 }

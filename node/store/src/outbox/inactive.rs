@@ -9,18 +9,19 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::sql::query;
+use crate::sql::{query, select_in};
 
 /// The records whose last item is no certain retraction, and that people took back. Also those whose last item was
-/// turned into a retraction, which the party may have stored as a copy before.
-const DUE: &str = "SELECT f.record
+/// turned into a retraction, which the party may have stored as a copy before, and those whose items may be lost.
+const DUE: &str = "SELECT f.record AS record
     FROM (SELECT record FROM outbox_queue WHERE party = $1 UNION SELECT record FROM share_taken_back WHERE party = $1) f
     JOIN record r ON r.id = f.record JOIN outbox_item i ON i.record = f.record AND i.party || '' = $1
     WHERE (i.level IS NOT NULL OR i.unsure = 1)
     AND NOT EXISTS (SELECT 1 FROM outbox_item l WHERE l.record = i.record AND l.party = i.party AND l.number > i.number)
     AND (r.state = 'withdrawn' OR r.recalled_at IS NOT NULL OR i.replaced_level IS NOT NULL
          OR EXISTS (SELECT 1 FROM share_taken_back b WHERE b.party = i.party AND b.record = i.record))
-    ORDER BY f.record LIMIT $2";
+    UNION SELECT record FROM share_taken_back WHERE party = $1 AND blind = 1
+    ORDER BY record LIMIT $2";
 
 impl Outbox {
     /// Numbers the retractions that are due to a party that is not active.
@@ -41,6 +42,9 @@ impl Outbox {
             .write(move |connection| {
                 Box::pin(async move {
                     let records = due(connection, party, limit).await?;
+                    let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
+                    let update = "UPDATE share_taken_back SET blind = 0 WHERE party = $1 AND record IN ";
+                    select_in(connection, update, Some(party.as_str().into()), &keys, "").await?;
                     release::retract(connection, party, records, at).await
                 })
             })

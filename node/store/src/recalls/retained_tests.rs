@@ -4,6 +4,7 @@ use comity_core::recall::Answer;
 
 use super::{CopyHold, NewAnswer, NewReceivedRecall};
 use crate::copies::tests::{page_of, retractions};
+use crate::records::{NewShare, Onward, StoredShare};
 use crate::test_store::{FEDERATION, TestStore, at, member, open_copy, person, record, version};
 
 const BECAUSE: &str = "order of the canary court";
@@ -87,19 +88,43 @@ async fn the_reason_for_retaining_is_encrypted_also_that_of_an_earlier_release_o
 
 #[tokio::test]
 async fn a_restore_ends_a_share_again_for_that_party_unless_it_was_renewed_on_sqlite() {
-    let test = TestStore::with_drafts(3).await;
-    for n in 1..=3 {
+    let test = TestStore::with_drafts(4).await;
+    for n in 1..=4 {
         test.share(n, n, &["DE", "CA"]).await;
     }
+    let share = async |n, terms| {
+        let records = vec![(record("FR", n), version(n))];
+        test.store
+            .records()
+            .share(NewShare { records, parties: [member("DE")].into(), terms, at: at(3) })
+            .await
+            .unwrap();
+    };
+    let grant = comity_core::RecordId::new(member("FR"), comity_core::RecordKind::Grant, [1; 10]);
+    share(1, StoredShare { until: None, onward: Some(Onward { grant, purpose: "a trial".into() }) }).await;
     let (folder, _) = test.crash_copy();
-    test.store.records().take_back(member("DE"), [record("FR", 1), record("FR", 2)].into()).await.unwrap();
-    test.share(2, 2, &["DE"]).await;
+    test.store.records().take_back(member("DE"), [1, 2, 3].map(|n| record("FR", n)).into(), false).await.unwrap();
+    share(1, StoredShare::PLAIN).await;
+    share(3, StoredShare { until: Some(at(90)), onward: None }).await;
     std::fs::copy(test.erasures(), folder.path().join("erasures")).unwrap();
 
     let restored = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
-    let all = [1, 2, 3].map(|n| record("FR", n));
-    for (party, expected) in [("DE", &all[1..]), ("CA", &all[..])] {
+    let all = [1, 2, 3, 4].map(|n| record("FR", n));
+    let ends = async |party| {
         let candidates = restored.outbox().candidates(member(party), &all).await.unwrap();
-        assert_eq!(Vec::from_iter(candidates.iter().filter(|it| it.share.is_some()).map(|it| it.record)), expected);
+        Vec::from_iter(candidates.into_iter().map(|it| it.share.map(|share| share.until)))
+    };
+    assert_eq!(ends("DE").await, [None, None, Some(Some(at(90))), Some(None)], "the old grant does not come back");
+    assert_eq!(ends("CA").await, [Some(None); 4]);
+}
+
+#[tokio::test]
+async fn a_party_whose_items_may_be_lost_gets_one_retraction_of_each_record_that_is_taken_back() {
+    let test = TestStore::with_drafts(2).await;
+    test.store.records().take_back(member("DE"), [record("FR", 1)].into(), false).await.unwrap();
+    test.store.records().take_back(member("DE"), [record("FR", 2)].into(), true).await.unwrap();
+    for expected in [vec![record("FR", 2)], vec![]] {
+        let numbered = test.store.outbox().retract_taken_back(member("DE"), 10, at(5)).await.unwrap();
+        assert_eq!(Vec::from_iter(numbered.iter().map(|it| it.record)), expected);
     }
 }

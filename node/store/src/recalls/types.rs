@@ -116,8 +116,6 @@ impl ReceivedRecall {
 pub enum RecallError {
     #[error("{id} is no recall")]
     NotARecall { id: RecordId },
-    #[error("{record} was never released to anybody: withdraw it instead")]
-    NobodyHasIt { record: RecordId },
     #[error("{party} was not asked by {recall}")]
     NotAsked { recall: RecordId, party: MemberId },
     #[error(transparent)]

@@ -17,7 +17,7 @@ use crate::record_model::calls::{About, READS};
 use crate::record_model::documents::{absent_record, canaries_in};
 use crate::record_model::ministries::{Ministries, head};
 use crate::record_model::model::{Canary, Model};
-use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF};
+use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF, SUSPENDED};
 use crate::record_model::rules::Knowledge;
 
 /// What a node did wrong.
@@ -110,7 +110,10 @@ impl Checks {
         };
         for (person, answers) in join_all(readers().into_iter().map(read)).await {
             let knowledge = model.knowledge(person);
-            let before = self.last.remove(&person).filter(|it| it.0 == knowledge).map(|it| it.1).unwrap_or_default();
+            // A suspended node begins to warn of its roster after some seconds, whatever the step was.
+            let is_steady = !model.is_suspended || person.member != SUSPENDED;
+            let before = self.last.remove(&person).filter(|it| is_steady && it.0 == knowledge);
+            let before = before.map(|it| it.1).unwrap_or_default();
             for (question, answer, ids) in &answers {
                 let rpc = READS[question.0].rpc;
                 let fault = |what: String| format!("{person:?}, {rpc} {ids:?}: {what}\nanswer: {}", answer.readable());

@@ -111,7 +111,8 @@ texts! { struct Words {
         "Condition du fournisseur de la pièce, supprimée";
     condition_text: "“{}” – {}, {}", "« {} » – {}, {}";
     removed_by: "{}. Removed by {}: {}", "{}. Supprimée par {} : {}";
-    not_cleared: "You are not cleared to read it – {}", "Votre habilitation ne permet pas de la lire – {}";
+    not_cleared: "Your role or clearance does not let you read it – {}",
+        "Votre rôle ou votre habilitation ne permet pas de la lire – {}";
     in_court: "A court may have this record, and no node can tell it",
         "Une juridiction peut détenir ce document, et aucun nœud ne peut l’informer";
     granted: "This record was released onward", "Ce document a fait l’objet d’une transmission autorisée";

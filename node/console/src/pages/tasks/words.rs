@@ -29,8 +29,8 @@ texts! { pub(super) struct Words {
     annulled_name: "Remove an annulled name from {}", "Retirer un nom annulé de l’inscription {}";
     court_recalled: "Tell the court that an exhibit was recalled by {}",
         "Informer la juridiction du rappel d’une pièce par {}";
-    court_retracted: "Tell the court that an exhibit is no longer shared by {}",
-        "Informer la juridiction qu’une pièce n’est plus partagée par {}";
+    court_retracted: "Tell the court that an exhibit is no longer released for proceedings by {}",
+        "Informer la juridiction qu’une pièce n’est plus communiquée pour un usage en justice par {}";
     court_note: "{} was released for use in proceedings: {}", "{} avait été communiqué pour un usage en justice : {}";
     held_records: "Take back the records held by {}, or decide that they may be kept",
         "Reprendre les documents détenus par {}, ou décider de les lui laisser";
