@@ -156,9 +156,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::RecallAnnulled { record, .. } => format!("comity {} show {record}", record.kind()),
         TaskKind::TellCourt { record, is_recalled: true, .. } => format!("comity recall list --name {record}"),
         TaskKind::TellCourt { .. } => "comity tasks --kind tell_court".to_owned(),
-        TaskKind::DecideHeldRecords { party, .. } => {
-            format!("comity recall held --party {party};  comity recall take-back --all --from {party}")
-        }
+        TaskKind::DecideHeldRecords { party, .. } => format!("comity recall held --party {party}"),
         TaskKind::DestroyPrintouts { recall, .. } => format!("comity recall list --name {recall}"),
         TaskKind::Vote { ballot, .. }
         | TaskKind::SilenceRuns { ballot, .. }

@@ -29,8 +29,8 @@ pub(crate) struct Rows {
     separator: u8,
     /// How many columns the header has, if there is one.
     header_columns: Option<usize>,
-    /// The lines that were skipped for an unclosed quote, and how many of them were reported.
-    unclosed: Vec<u64>,
+    /// The number and the text of each line that was skipped for an unclosed quote, and how many were reported.
+    unclosed: Vec<(u64, String)>,
     reported: usize,
 }
 
@@ -78,8 +78,29 @@ impl Rows {
         self.cells().filter(is_between).map(|cell| memchr::memchr_iter(b'\n', cell).count()).sum()
     }
 
+    /// Whether two stray quotes in one column have made a single cell of the rows from one to the other: the cell's
+    /// lines then have the separators of rows. In a real text, a space follows a comma.
+    pub(crate) fn has_swallowed_rows(&self) -> bool {
+        let columns = self.columns();
+        let has_rows = |(at, cell): (usize, &[u8])| {
+            let width = |line: &[u8]| 1 + memchr::memchr_iter(self.separator, line).count();
+            let widths = Vec::from_iter(cell.split(|byte| *byte == b'\n').map(width));
+            let [first, middle @ .., last] = widths.as_slice() else { return false };
+            let are_ends_whole = columns > 2 && at + first == columns && *last == at + 1;
+            (are_ends_whole || middle.contains(&columns))
+                && memchr::memmem::find(cell, &[self.separator, b' ']).is_none()
+        };
+        let mut with_lines = self.cells().enumerate().filter(|(_, cell)| cell.contains(&b'\n'));
+        columns > 1 && with_lines.any(has_rows) && self.lines_between_dittos() == 0
+    }
+
     /// The lines that were skipped since the last call.
     pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
+        self.take_unclosed_lines().into_iter().map(|(line, _)| line).collect()
+    }
+
+    /// The same with their texts.
+    pub(crate) fn take_unclosed_lines(&mut self) -> Vec<(u64, String)> {
         let from = std::mem::replace(&mut self.reported, self.unclosed.len());
         self.unclosed.get(from..).unwrap_or_default().to_vec()
     }
@@ -118,7 +139,8 @@ impl Rows {
             let Some(next) = has_lines.then(|| self.joined_row_start(&begin)).flatten() else {
                 return found.map_err(|error| self.failure(error));
             };
-            self.unclosed.push(next.line() - 1);
+            let line = self.code_page.read(self.reader.get_ref().between(begin.byte(), next.byte())).into_owned();
+            self.unclosed.push((next.line() - 1, line));
             self.reader.seek(next).map_err(|error| self.failure(error))?;
         }
     }
@@ -131,7 +153,7 @@ impl Rows {
         let blank = row.iter().take_while(|byte| **byte == b'\n').count();
         let mut lines = row.get(blank..)?.split_inclusive(|byte| *byte == b'\n');
         let (first, second) = (lines.next()?, lines.next()?);
-        if is_whole(row) || !is_whole(second) {
+        if (is_whole(row) && !self.has_swallowed_rows()) || !is_whole(second) {
             return None;
         }
         let mut next = begin.clone();

@@ -2,12 +2,15 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use std::sync::Arc;
+
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Slug, Subject};
 use comity_names::{NotChecked, Reason, Verdict};
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::alert::Alert;
+use crate::cell::{ColumnName, FurtherCell, RowKind};
 use crate::customer_field::CustomerField;
 use crate::decisions::Decision;
 use crate::lists::Entry;
@@ -28,6 +31,11 @@ pub struct Answer<'a> {
     /// The party that could not be checked, if it is not the first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked_party: Option<PartyName>,
+    /// The code with which that can be dismissed. Only in a screening with a receipt, for a customer with an id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_checked_alert: Option<Alert>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_checked_dismissal: Option<Decision>,
     /// The fields with a value that was left out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unread: Vec<CustomerField>,
@@ -43,6 +51,22 @@ pub struct Answer<'a> {
     pub has_id: bool,
     #[serde(skip)]
     pub(crate) parties: Vec<Party>,
+    #[serde(skip)]
+    pub(crate) cells: Vec<FurtherCell>,
+    #[serde(skip)]
+    pub(crate) kind: RowKind,
+}
+
+impl Answer<'_> {
+    /// Whether it was not checked, and nobody has dismissed that.
+    pub fn is_unchecked(&self) -> bool {
+        self.not_checked.is_some() && self.not_checked_dismissal.is_none()
+    }
+
+    /// The further cell in which a hit was found.
+    pub(crate) fn cell_of(&self, hit: &ListHit<'_>) -> Option<&FurtherCell> {
+        self.cells.get(hit.party.position.checked_sub(self.parties.len())?)
+    }
 }
 
 /// A listed person who would be a hit, but for another date of birth.
@@ -59,9 +83,16 @@ pub struct ListNamesake<'a> {
 pub struct PartyName {
     pub role: Role,
     pub name: String,
-    /// Among the parties of the row.
+    /// Set for a further cell.
+    #[serde(flatten, serialize_with = "shared")]
+    pub column: Option<Arc<ColumnName>>,
+    /// Among the parties of the row, which its further cells follow.
     #[serde(skip)]
     pub(crate) position: usize,
+}
+
+fn shared<S: Serializer>(column: &Option<Arc<ColumnName>>, serializer: S) -> Result<S::Ok, S::Error> {
+    column.as_deref().serialize(serializer)
 }
 
 #[derive(Debug, Serialize)]

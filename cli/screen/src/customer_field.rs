@@ -47,10 +47,6 @@ impl CustomerField {
         matches!(self, Self::Name | Self::GivenNames | Self::FamilyName)
     }
 
-    pub(crate) fn may_hold_names(self) -> bool {
-        self.is_name() || matches!(self, Self::Aliases | Self::Text)
-    }
-
     /// The text in a map.
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -94,6 +90,14 @@ const HEADERS: [(CustomerField, &[Field], &str); 10] = [
         "text|payment text|payment reference|payment details|remittance information|narrative|verwendungszweck",
     ),
 ];
+
+/// Whether a header says that its column has a surname which a person had before.
+pub(crate) fn is_former_surname(header: &str) -> bool {
+    const FORMER: &str = "maiden name|birth name|name at birth|previous name|prior name|former surname|previous surname|\
+        former last name|previous last name|née|geburtsname|früherer name|nom de naissance|nom de jeune fille";
+    let key = header_key(header);
+    FORMER.split('|').any(|former| header_key(former) == key.trim_end_matches(|c: char| c.is_ascii_digit()))
+}
 
 /// The field of a header, given as its [`header_key`].
 pub(crate) fn of_key(key: &str) -> Option<CustomerField> {

@@ -1,24 +1,24 @@
-//! Reads the customers in all sheets and tables of CSV or a workbook, and notes what it leaves out.
+//! Reads every row in all sheets and tables of CSV or a workbook, and notes what it leaves out.
 
 mod doubts;
+mod further;
 mod headers;
 mod looks;
 mod parties;
 mod table;
-mod unread;
 
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
 use comity_import::spreadsheet::{Column, ColumnMap, SpreadsheetError};
-use comity_import::{Grid, GridRow, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables};
+use comity_import::{Grid, GridRow, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters};
 use comity_names::Customer;
 
 use self::headers::CustomerHeaders;
 use self::table::Table;
-use self::unread::{UnreadColumns, UnreadRows};
 use crate::answer::Unchecked;
+use crate::cell::{FurtherCell, RowKind};
 use crate::customer_field::CustomerField as Field;
 use crate::left_out::{FilePart, LeftOut};
 use crate::party::{Party, PartyField};
@@ -51,6 +51,10 @@ pub struct CustomerRow {
     pub row: Option<u64>,
     /// The first one gives the row its name.
     pub parties: Vec<Party>,
+    /// The other cells.
+    pub cells: Vec<FurtherCell>,
+    /// Whether it is a customer at all.
+    pub kind: RowKind,
     /// The fields with a value that was left out.
     pub unread: Vec<Field>,
     /// Why its cells may be in the wrong columns.
@@ -63,39 +67,74 @@ impl From<Customer> for CustomerRow {
     }
 }
 
-/// A row of a table with names. Reading it takes time, so any thread can.
+impl CustomerRow {
+    /// Whether a row that is no customer looks like one, and not like a title.
+    pub(crate) fn may_name_somebody(&self) -> bool {
+        match self.cells.as_slice() {
+            _ if self.kind != RowKind::Other => false,
+            [first, ..] if looks::is_remark(&first.text) => false,
+            [heading] if self.row == Some(1) => looks::is_full_name(&heading.text),
+            cells => cells.iter().any(|cell| looks::may_be_name(&cell.text)),
+        }
+    }
+}
+
+/// A row of a file. Reading it takes time, so any thread can.
 #[derive(Debug)]
 pub struct FileRow {
     table: Arc<Table>,
     sheet: Option<(Arc<str>, bool)>,
     row: GridRow,
+    kind: RowKind,
     shape: Shape,
     short_rows: usize,
     is_doubtful: bool,
 }
 
 impl FileRow {
-    /// Reads its parties.
+    /// Reads its parties and its further cells.
     pub fn customer(&self) -> CustomerRow {
-        let Self { table, row, .. } = self;
-        let doubt = match self.shape {
-            Shape::Broken => Some(Unchecked::BrokenRow),
-            shape => (self.is_doubtful || doubts::is_doubtful(table, row, shape, self.short_rows))
-                .then_some(Unchecked::DoubtfulRow),
-        };
-        let mut unread = Vec::new();
-        let parties = table.parties(row, &mut unread);
-        CustomerRow { id: table.id(row), sheet: self.sheet.clone(), row: Some(row.number), parties, unread, doubt }
+        let Self { table, row, kind, .. } = self;
+        let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind: *kind, ..Default::default() };
+        match kind {
+            RowKind::Header => {
+                CustomerRow { id: Some("header".to_owned()), row: None, cells: table.further.headers(), ..place }
+            }
+            RowKind::Other => CustomerRow { id: table.id(row), cells: table.further_cells(row, &[]), ..place },
+            RowKind::Customer if self.shape == Shape::Lost => {
+                let parties = table.parties(&GridRow::default(), &mut Vec::new());
+                let cells = Table::default().further_cells(row, &[]);
+                CustomerRow { parties, cells, doubt: Some(Unchecked::BrokenRow), ..place }
+            }
+            RowKind::Customer => {
+                let mut unread = Vec::new();
+                let parties = table.parties(row, &mut unread);
+                let cells = table.further_cells(row, &parties);
+                CustomerRow { id: table.id(row), parties, cells, unread, doubt: self.doubt(), ..place }
+            }
+        }
+    }
+
+    fn doubt(&self) -> Option<Unchecked> {
+        if self.shape == Shape::Broken {
+            return Some(Unchecked::BrokenRow);
+        }
+        let is_doubtful = self.is_doubtful || doubts::is_doubtful(&self.table, &self.row, self.shape, self.short_rows);
+        is_doubtful.then_some(Unchecked::DoubtfulRow)
     }
 }
 
 /// What is known of a file once all its rows are read.
 #[derive(Debug, Default)]
 pub struct FileSummary {
-    /// What may hold names, and was not screened.
+    /// What was not read.
     pub left_out: BTreeSet<LeftOut>,
-    /// For people: the other columns that are not read, and what is hidden or struck out.
+    /// For people: what was searched only as text, and what is hidden or struck out.
     pub notes: Vec<String>,
+    /// The headers that say nothing of their columns.
+    pub(crate) unknown_headers: BTreeSet<String>,
+    /// Set if no table has a column of names. Then finding nothing clears nobody.
+    pub no_names: Option<CustomersError>,
 }
 
 /// The rows of a file, in their order.
@@ -105,31 +144,33 @@ pub struct CustomerFile {
     hints: Hints,
     sheet: Option<Arc<str>>,
     is_sheet_wanted: bool,
-    /// The first sheet with customers, and whether the present one has any.
+    /// Whether the present sheet has had a header or a row.
+    is_sheet_read: bool,
+    /// The first sheet with customers.
     first_sheet: Option<Arc<str>>,
-    has_table: bool,
     present: Option<Present>,
-    unread_rows: UnreadRows,
-    /// Why the first table that was left out has no names.
+    /// How the rows are read that are below no header with names.
+    without_names: Arc<Table>,
+    has_customers: bool,
+    /// Why the first table without names has none.
     refused: Option<CustomersError>,
     summary: FileSummary,
 }
 
-/// The table whose rows come next.
+/// The table of customers whose rows come next.
 struct Present {
     table: Arc<Table>,
     short_rows: usize,
-    unread: UnreadColumns,
     above: GridRow,
     /// Whether another header may have come, in which no column is known to have the names.
     is_outdated: bool,
 }
 
 impl CustomerFile {
-    /// Finds the first table with names. Without names of `sheets` it reads all.
+    /// Without names of `sheets` it reads all.
     ///
     /// # Errors
-    /// The file cannot be read, has no column of names, or lacks a column of the map.
+    /// The file cannot be read, or lacks a column of the map.
     pub fn open(
         path: &Path,
         sheets: &[String],
@@ -138,121 +179,155 @@ impl CustomerFile {
         progress: &Progress,
     ) -> Result<Self, CustomersError> {
         let open = |progress: &Progress| Tables::open(path, sheets, hints, CustomerHeaders(map.clone()), progress);
-        let mut file = Self {
-            tables: open(progress)?,
+        let tables = open(progress)?;
+        let mut failure = None;
+        let again = std::iter::once_with(|| open(&Progress::default())).flatten().flatten();
+        let again = again.map_while(|next| next.map_err(|error| failure = Some(error)).ok());
+        let samples = again.filter_map(|it| if let Streamed::Table(sample, _) = it { Some(*sample) } else { None });
+        let checked = map.check(samples);
+        failure.map_or(Ok(()), Err)?;
+        checked?;
+        Ok(Self {
+            tables,
             map: map.clone(),
             hints: hints.clone(),
             sheet: None,
             is_sheet_wanted: true,
+            is_sheet_read: false,
             first_sheet: None,
-            has_table: false,
             present: None,
-            unread_rows: UnreadRows::default(),
+            without_names: Arc::default(),
+            has_customers: false,
             refused: None,
             summary: FileSummary::default(),
-        };
-        while file.present.is_none() {
-            let Some(next) = file.tables.next().transpose()? else {
-                return Err(file.refused.unwrap_or(SpreadsheetError::NoNames.into()));
-            };
-            file.follow(next);
-        }
-        let first = file.present.as_ref().map(|it| it.table.sample.clone());
-        let again = std::iter::once_with(|| open(&Progress::default())).flatten().flatten().map_while(Result::ok);
-        let samples = again.filter_map(|it| if let Streamed::Table(sample, _) = it { Some(*sample) } else { None });
-        map.check(first.into_iter().chain(samples))?;
-        Ok(file)
+        })
+    }
+
+    /// Reads no further than to the first table with names.
+    ///
+    /// # Errors
+    /// There is none.
+    pub fn ensure_names(mut self) -> Result<(), CustomersError> {
+        while !self.has_customers && self.next().transpose()?.is_some() {}
+        self.finish().no_names.map_or(Ok(()), Err)
     }
 
     /// Call it after the last row.
     pub fn finish(mut self) -> FileSummary {
         self.end_sheet();
-        self.summary
+        let no_names = (!self.has_customers).then(|| self.refused.unwrap_or(SpreadsheetError::NoNames.into()));
+        FileSummary { no_names, ..self.summary }
     }
 
     fn follow(&mut self, next: Streamed) -> Option<FileRow> {
         match next {
             Streamed::Sheet(name, is_wanted) => {
                 self.end_sheet();
-                (self.sheet, self.is_sheet_wanted, self.has_table) = (Some(name.into()), is_wanted, false);
+                self.sheet = Some(name.into());
+                self.is_sheet_wanted = is_wanted;
+                None
             }
-            Streamed::Table(sample, short_rows) => self.begin_table(*sample, short_rows),
-            Streamed::Row(row) => return self.row(row),
+            Streamed::Table(sample, short_rows) => {
+                self.is_sheet_read = true;
+                let table = self.begin_table(*sample, short_rows);
+                Some(self.file_row(table, GridRow::default(), RowKind::Header))
+            }
+            Streamed::Row(row) => {
+                self.is_sheet_read = true;
+                Some(self.row(row))
+            }
         }
-        None
     }
 
-    fn begin_table(&mut self, sample: Grid, short_rows: usize) {
+    fn begin_table(&mut self, sample: Grid, short_rows: usize) -> Arc<Table> {
         let columns = self.map.present_columns(&sample);
         let table = Table::new(sample, &columns, &self.hints);
+        for column in columns.iter().filter(|column| further::is_ignored(column)) {
+            self.leave_out(FilePart::Column { column: letters(column.at), header: column.header.clone() }, true);
+        }
         if !table.has_names() {
-            let names = columns.into_iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
-            self.refused = self.refused.take().or(names.map(CustomersError::NotNames));
-            // INVARIANT: below customers, no row is left out. A row that was taken for a header would hide the rest.
+            let names = columns.iter().find(|column| column.field.is_some_and(|it| it.field.is_name()));
+            self.refused = self.refused.take().or(names.cloned().map(CustomersError::NotNames));
+            // INVARIANT: below customers, every row is one. A row that was taken for a header would hide the rest.
             self.present.iter_mut().for_each(|present| present.is_outdated = true);
-            return;
+            self.without_names = Arc::new(table.without_parties(columns, &self.hints));
+            return Arc::clone(&self.without_names);
         }
-        self.end_table();
-        let others = columns.iter().filter(|it| it.field.is_none()).map(|it| it.header.as_str()).collect::<Vec<_>>();
-        let others =
-            (!others.is_empty()).then(|| format!("columns that are not read (see --map): {}", others.join(", ")));
-        for note in others.into_iter().chain(table.sample.taken_out.notes("screened, too", "screened, too")) {
-            let note = self.sheet.as_ref().map_or(note.clone(), |sheet| format!("sheet {sheet}: {note}"));
-            let notes = &mut self.summary.notes;
-            notes.extend((notes.len() < NOTES_MAX && !notes.contains(&note)).then_some(note));
+        let unknown = Vec::from_iter(columns.into_iter().filter(|it| it.field.is_none()).map(|it| it.header));
+        if !unknown.is_empty() {
+            self.note(format!("columns that are searched as texts (see --map): {}", unknown.join(", ")));
         }
-        (self.first_sheet, self.has_table) = (self.first_sheet.take().or(self.sheet.clone()), true);
-        let (unread, above) = (UnreadColumns::new(&table, &columns), GridRow::default());
-        self.present = Some(Present { table: Arc::new(table), short_rows, unread, above, is_outdated: false });
+        self.summary.unknown_headers.extend(unknown);
+        table.sample.taken_out.notes("screened, too", "screened, too").into_iter().for_each(|note| self.note(note));
+        self.first_sheet = self.first_sheet.take().or(self.sheet.clone());
+        self.has_customers = true;
+        let table = Arc::new(table);
+        let above = GridRow::default();
+        self.present = Some(Present { table: Arc::clone(&table), short_rows, above, is_outdated: false });
+        table
     }
 
-    fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> Option<FileRow> {
-        let Some(Present { table, short_rows, unread, above, is_outdated }) = &mut self.present else {
-            self.unread_rows.add(&row);
-            return None;
+    fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> FileRow {
+        let Some(Present { table, short_rows, above, is_outdated }) = &mut self.present else {
+            if row.cells.len() > 1 && !is_above_header {
+                self.note("rows that are below no column of names are searched only as texts (see --map)".to_owned());
+            }
+            return self.file_row(Arc::clone(&self.without_names), row, RowKind::Other);
         };
+        if shape == Shape::Lost {
+            *above = GridRow::default();
+            let table = Arc::clone(table);
+            return FileRow { shape, ..self.file_row(table, row, RowKind::Customer) };
+        }
         // The title of the next table stands alone, outside the column of names.
         let is_title = matches!(row.cells.as_slice(), [title] if !looks::is_full_name(title));
         if is_above_header && is_title && table.names().all(|it| it.at > 0) {
-            return None;
+            return self.file_row(Arc::default(), row, RowKind::Other);
         }
         *is_outdated |= headers::may_be_header(&row.cells, &above.cells);
-        if shape != Shape::Broken && !*is_outdated {
-            unread.add(table, &row);
-        }
-        // The file may have been sorted since, so the row above is only a guess.
-        let mut has_ditto = false;
-        for at in table.names().map(|column| column.at) {
-            if let Some(cell) = row.cells.get_mut(at).filter(|cell| looks::is_ditto(cell)) {
-                *cell = above.cells.get(at).cloned().unwrap_or_default();
-                // Under another party, `as above` often means the customer.
-                has_ditto |= table.parties.first().is_some_and(|first| first.names.iter().any(|it| it.at == at));
-            }
-        }
+        let is_doubtful = fill_dittos(table, &mut row, above) || *is_outdated;
         above.clone_from(&row);
-        let sheet = self.sheet.clone().map(|sheet| (sheet, self.sheet != self.first_sheet));
-        let is_doubtful = has_ditto || *is_outdated;
-        Some(FileRow { table: Arc::clone(table), sheet, row, shape, short_rows: *short_rows, is_doubtful })
+        let short_rows = *short_rows;
+        let table = Arc::clone(table);
+        FileRow { shape, short_rows, is_doubtful, ..self.file_row(table, row, RowKind::Customer) }
     }
 
-    fn end_table(&mut self) {
-        let rows = std::mem::take(&mut self.unread_rows).finish().map(|rows| (rows, false));
-        let columns = self.present.take().into_iter().flat_map(|present| present.unread.finish());
-        rows.into_iter().chain(columns).for_each(|(part, chosen)| self.leave_out(part, chosen));
+    fn file_row(&self, table: Arc<Table>, row: GridRow, kind: RowKind) -> FileRow {
+        let sheet = self.sheet.clone().map(|sheet| (sheet, self.sheet != self.first_sheet));
+        FileRow { table, sheet, row, kind, shape: Shape::Whole, short_rows: 0, is_doubtful: false }
     }
 
     fn end_sheet(&mut self) {
-        if self.sheet.is_some() && !self.has_table {
-            self.unread_rows = UnreadRows::default();
+        if self.sheet.is_some() && !self.is_sheet_read {
             self.leave_out(FilePart::Sheet, !self.is_sheet_wanted);
-        } else {
-            self.end_table();
         }
+        self.present = None;
+        self.without_names = Arc::default();
+        self.is_sheet_read = false;
+    }
+
+    fn note(&mut self, note: String) {
+        let note = self.sheet.as_ref().map_or(note.clone(), |sheet| format!("sheet {sheet}: {note}"));
+        let notes = &mut self.summary.notes;
+        notes.extend((notes.len() < NOTES_MAX && !notes.contains(&note)).then_some(note));
     }
 
     fn leave_out(&mut self, part: FilePart, chosen: bool) {
         self.summary.left_out.insert(LeftOut { sheet: self.sheet.as_deref().map(str::to_owned), part, chosen });
     }
+}
+
+/// Replaces ditto marks under names. Returns whether the customer's own name had one: the file may have been sorted
+/// since, so the row above is only a guess. Under another party, `as above` often means the customer.
+fn fill_dittos(table: &Table, row: &mut GridRow, above: &GridRow) -> bool {
+    let mut has_ditto = false;
+    for at in table.names().map(|column| column.at) {
+        if let Some(cell) = row.cells.get_mut(at).filter(|cell| looks::is_ditto(cell)) {
+            *cell = above.cells.get(at).cloned().unwrap_or_default();
+            has_ditto |= table.parties.first().is_some_and(|first| first.names.iter().any(|it| it.at == at));
+        }
+    }
+    has_ditto
 }
 
 impl Iterator for CustomerFile {

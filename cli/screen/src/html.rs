@@ -13,6 +13,7 @@ use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};
 use crate::lists::ListInfo;
+use crate::party::Party;
 use crate::receipt::WrittenReceipt;
 use crate::words::spaced;
 
@@ -77,7 +78,13 @@ impl Findings {
             self.duties.extend(hit.entry.duties());
         }
         let customer = || format!("{}: {}", answer.id, answer.name);
-        self.not_checked.extend(answer.not_checked_in_words().map(|cause| (customer(), cause)));
+        if let Some(cause) = answer.not_checked_in_words() {
+            let alert = answer.not_checked_alert.map(|alert| format!(". Alert {alert}")).unwrap_or_default();
+            match &answer.not_checked_dismissal {
+                None => self.not_checked.push((customer(), format!("{cause}{alert}"))),
+                Some(why) => self.dismissed.push((customer(), format!("Not checked{alert}: {}", why.in_words()))),
+            }
+        }
         self.namesakes.extend(answer.namesakes_in_words().map(|words| (customer(), words)));
         for (entry, why) in answer.dismissed.iter().filter_map(|hit| Some((hit.entry, hit.dismissal.as_ref()?))) {
             let said = format!("Alert {} on {}:{}: {}", why.alert, entry.list, entry.record, why.in_words());
@@ -95,7 +102,8 @@ impl FormPage<'_> {
 
 impl HitSection<'_> {
     fn comparisons(&self) -> Vec<Comparison> {
-        let Some(party) = self.answer.parties.get(self.hit.party.position) else { return Vec::new() };
+        let cell = self.answer.cell_of(self.hit).map(|cell| Party::text(cell.text.clone()));
+        let Some(party) = self.answer.parties.get(self.hit.party.position).or(cell.as_ref()) else { return Vec::new() };
         let (customer, listed, primary) = (&party.customer, self.hit.subject, &self.hit.entry.primary_name);
         let matched = self.hit.matched_name.as_ref().unwrap_or(primary);
         let other_names = listed.names.iter().map(|it| it.full.clone()).filter(|it| it != matched).collect();

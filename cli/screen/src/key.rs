@@ -10,7 +10,7 @@ use serde::Serialize;
 use sha2::Sha256;
 
 use crate::alert::Alert;
-use crate::answer::{Answer, ListHit};
+use crate::answer::{Answer, Unchecked};
 use crate::party::Party;
 
 const PREFIX: &str = "comity-screening-key-";
@@ -44,7 +44,7 @@ impl ReceiptKey {
         self.hash("key", &())
     }
 
-    /// The id and everything that was compared. The number of the row is left out, because files get sorted.
+    /// The id and the parties, without their further names. The number of the row is left out, because files get sorted.
     pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
         let mut parties = answer.parties.iter().map(|Party { role, customer }| {
             let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
@@ -64,20 +64,30 @@ impl ReceiptKey {
     /// The code of each hit.
     ///
     /// INVARIANT: it changes with the customer, the party, the entry's text and the verdict, so a dismissal covers only
-    /// what a person has seen. Measures are left out: they do not say who the subject is.
-    pub(crate) fn alerts<'a>(&'a self, customer: Hex32, hits: &'a [ListHit<'_>]) -> impl Iterator<Item = Alert> {
-        hits.iter().map(move |hit| {
+    /// what a person has seen. Measures are left out: they do not say who the subject is. A further cell changes the
+    /// codes of its own hits, and no others.
+    pub(crate) fn alerts<'a>(&'a self, customer: Hex32, answer: &'a Answer<'_>) -> impl Iterator<Item = Alert> {
+        answer.hits.iter().map(move |hit| {
             let (entry, party) = (hit.entry, &hit.party);
             // The notes of an official record are in `other_text`.
             let mut subject = hit.subject.clone();
             subject.notes.retain(|_| entry.list.as_str() == SourceRecord::AGREED);
             let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
-            let is_only = hits.iter().filter(|other| std::ptr::eq(other.entry, entry)).count() == 1;
-            Alert::of(match party.position == 0 && is_only {
-                true => self.hash("alert", &(customer, listed, hit.verdict)),
-                false => self.hash("party alert", &(customer, listed, hit.verdict, party.position, &party.name)),
+            let of_parties = answer.hits.iter().filter(|other| other.party.column.is_none());
+            let is_only = of_parties.filter(|other| std::ptr::eq(other.entry, entry)).count() == 1;
+            Alert::of(match answer.cell_of(hit) {
+                Some(cell) => self.hash("cell alert", &(customer, listed, &cell.text, &party.name)),
+                None if party.position == 0 && is_only => self.hash("alert", &(customer, listed, hit.verdict)),
+                None => self.hash("party alert", &(customer, listed, hit.verdict, party.position, &party.name)),
             })
         })
+    }
+
+    /// The code of a customer that was not checked. If its cells may be in other columns, any may have the name.
+    pub(crate) fn not_checked_alert(&self, customer: Hex32, answer: &Answer<'_>) -> Option<Alert> {
+        let cause = answer.not_checked?;
+        let cells = answer.cells.iter().filter(|_| !matches!(cause, Unchecked::Name(_)));
+        Some(Alert::of(self.hash("not checked", &(customer, cause, Vec::from_iter(cells.map(|cell| &cell.text))))))
     }
 
     pub(crate) fn hash(&self, purpose: &str, data: &impl Serialize) -> Hex32 {

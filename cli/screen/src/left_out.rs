@@ -6,7 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// A part of a file that may hold names, and was not screened.
+/// A part of a file that was not read.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct LeftOut {
     /// `None` in CSV.
@@ -22,7 +22,7 @@ pub struct LeftOut {
 #[serde(tag = "part", rename_all = "snake_case")]
 pub enum FilePart {
     Sheet,
-    /// They are below no header with a column of names.
+    /// Only in receipts of 0.5.0 and earlier, which also have columns that no map ignores.
     Rows {
         first: u64,
         last: u64,
@@ -52,9 +52,8 @@ impl fmt::Display for LeftOut {
         let cause = match (&self.part, self.chosen) {
             (FilePart::Column { .. }, true) => "as --map says",
             (_, true) => "as --sheet says",
-            (FilePart::Column { .. }, false) => "which may hold names: say with --map what it has, or `ignore`",
             (FilePart::Sheet, false) => "where no column of names was found: use --map, or --sheet for the others",
-            (FilePart::Rows { .. }, false) => "where no column of names was found: add a header, or delete a title",
+            (FilePart::Column { .. } | FilePart::Rows { .. }, false) => "which that version did not read",
         };
         write!(f, "{}, {cause}", self.place())
     }

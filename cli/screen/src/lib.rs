@@ -5,6 +5,8 @@
 
 mod alert;
 mod answer;
+mod cell;
+mod cell_search;
 mod customer_field;
 mod customers;
 mod decisions;
@@ -23,6 +25,7 @@ pub mod yente;
 
 pub use self::alert::{Alert, InvalidAlert};
 pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
+pub use self::cell::{ColumnName, FurtherCell, RowKind};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
 pub use self::decisions::{Decision, DecisionKind, Decisions, DecisionsError};

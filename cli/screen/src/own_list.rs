@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Slug, Subject, SubjectKind};
 use comity_core::{Timestamp, counted};
-use comity_import::spreadsheet::{ColumnMap, SpreadsheetError};
+use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, SpreadsheetError};
 use comity_import::{Hints, ImportError, Progress};
 use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, Screener, joint_parties};
 
@@ -33,14 +33,19 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
     let without_lists = Screener::new(Vec::new());
     for row in rows.by_ref() {
-        let CustomerRow { id, sheet, row, parties, unread, doubt } = row?.customer();
+        let row = row?.customer();
+        let is_missed = row.may_name_somebody();
+        let CustomerRow { id, sheet, row, parties, unread, doubt, .. } = row;
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
         let mut note = |problem| problems.entry(problem).or_insert_with(|| (0_u64, row, sheet.clone())).0 += 1;
         unread.iter().for_each(|field| note(format!("{}: a value is not usable", field.as_str())));
+        if is_missed {
+            note("not read, because names need a header such as `name`".to_owned());
+            left_out += 1;
+        }
         for mut listed in parties.into_iter().map(|party| party.customer) {
             if listed.is_text {
                 note("names in a text are not read".to_owned());
-                left_out += 1;
                 continue;
             }
             listed.remove_false_dates(now);
@@ -64,10 +69,11 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
             }
         }
     }
+    let summary = rows.finish();
     if subjects.is_empty() {
-        return Err(SpreadsheetError::NoRows.into());
+        return Err(summary.no_names.unwrap_or(SpreadsheetError::NoRows.into()));
     }
-    let (summary, entries) = (rows.finish(), entries(subjects)?);
+    let entries = entries(subjects)?;
     let content = Content::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
     let mut info = ListInfo::new(ListInfo::OWN, None, entries.len(), content, now);
     info.left_out = left_out + summary.left_out.len() as u64;
@@ -76,7 +82,10 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     });
     let unread =
         summary.left_out.iter().map(|it| format!("not read: {}. Names need a header such as `name`", it.place()));
-    info.notes = problems.chain(unread).collect();
+    // A list's other columns say why somebody is on it. They are no dead end for `--strict`, but may hold names.
+    let unknown = Vec::from_iter(summary.unknown_headers.into_iter().filter(|it| Field::of_header(it).is_none()));
+    let unknown = (!unknown.is_empty()).then(|| format!("columns that are not read: {}", unknown.join(", ")));
+    info.notes = problems.chain(unread).chain(unknown).collect();
     Ok(List { info, entries })
 }
 

@@ -82,6 +82,12 @@ impl Party {
     pub fn text(text: String) -> Self {
         Self { role: Role::Text, customer: Customer { name: text, is_text: true, ..Customer::default() } }
     }
+
+    /// All that it is screened by as a name.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        let Customer { name, aliases, further_names, .. } = &self.customer;
+        [name].into_iter().chain(aliases).chain(further_names).map(String::as_str)
+    }
 }
 
 /// What a column contains, and of whom. A map writes it as `name`, `director` or `owner2.birth_date`.

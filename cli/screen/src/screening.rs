@@ -1,6 +1,7 @@
 //! Screens customers against all lists at once.
 
 use std::convert::Infallible;
+use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::subject::Subject;
@@ -8,10 +9,12 @@ use comity_names::{Hit, Namesake, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
+use crate::cell::RowKind;
+use crate::cell_search::{CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerRow, FileRow};
 use crate::lists::{Entry, List, ListInfo};
-use crate::party::Party;
+use crate::party::{Party, Role};
 
 /// Below this score, names have too little in common to be found by the index.
 pub const LOWEST_MIN_SCORE: u8 = 50;
@@ -21,6 +24,7 @@ pub struct Screening {
     lists: Vec<ListInfo>,
     pub(crate) entries: Vec<Entry>,
     screener: Screener,
+    cells: CellSearch,
     pub(crate) min_score: u8,
     pub(crate) now: Timestamp,
 }
@@ -36,7 +40,7 @@ impl Screening {
                 entries.push(entry);
             }
         }
-        Self { lists, entries, screener: Screener::new(subjects), min_score, now }
+        Self { lists, entries, screener: Screener::new(subjects), cells: CellSearch::default(), min_score, now }
     }
 
     /// In the order in which they were given.
@@ -59,16 +63,22 @@ impl Screening {
     }
 
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
-        let CustomerRow { id, sheet, row, mut parties, mut unread, doubt } = row;
+        let CustomerRow { id, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
         let (mut hits, mut not_checked, mut not_checked_party) = (Vec::new(), doubt, None);
         let mut namesakes = Vec::new();
+        let mut findings = PartyFindings::default();
         for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
             }
             let finding = self.screener.screen(customer, min_score);
-            let party =
-                |name: Option<&str>| PartyName { role: *role, name: name.unwrap_or(&customer.name).into(), position };
+            findings.add(*role, &finding);
+            let party = |name: Option<&str>| PartyName {
+                role: *role,
+                name: name.unwrap_or(&customer.name).into(),
+                column: None,
+                position,
+            };
             if let Some(cause) = finding.not_checked.filter(|_| not_checked.is_none()) {
                 (not_checked, not_checked_party) = (Some(Unchecked::Name(cause)), (position > 0).then(|| party(None)));
             }
@@ -77,6 +87,12 @@ impl Screening {
                 Some(ListNamesake { list, record, primary_name, born })
             }));
             hits.extend(finding.hits.into_iter().filter_map(|hit| self.list_hit(party(hit.holder()), hit)));
+        }
+        for (at, hit) in self.cells.hits(&self.screener, (&parties, &cells), findings, min_score) {
+            let Some(cell) = cells.get(at) else { continue };
+            let name = hit.holder().unwrap_or(&cell.text).to_owned();
+            let column = Some(Arc::clone(&cell.column));
+            hits.extend(self.list_hit(PartyName { role: Role::Text, name, column, position: parties.len() + at }, hit));
         }
         hits.sort_by(|a, b| b.verdict.cmp(&a.verdict).then(b.score.total_cmp(&a.score)));
         let verdict = hits.first().map_or(Verdict::None, |hit| hit.verdict);
@@ -95,12 +111,16 @@ impl Screening {
             verdict,
             not_checked,
             not_checked_party,
+            not_checked_alert: None,
+            not_checked_dismissal: None,
             unread,
             hits,
             dismissed,
             namesakes,
             has_id,
             parties,
+            cells,
+            kind,
         }
     }
 
@@ -122,9 +142,10 @@ impl Screening {
         })
     }
 
-    /// Screens rows of a file on all processors, and keeps their order.
+    /// Screens rows of a file on all processors, and keeps their order. A row that is no customer needs a hit.
     pub fn answers(&self, rows: &[FileRow]) -> Vec<Answer<'_>> {
-        let Ok(answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
+        let Ok(mut answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(row.customer())));
+        answers.retain(|answer| answer.kind == RowKind::Customer || !answer.hits.is_empty());
         answers
     }
 }

@@ -92,7 +92,7 @@ impl ListHit<'_> {
 
     /// Which party it is about, and what speaks for and against it.
     pub fn reasons_in_words(&self) -> String {
-        let party = (self.party.position > 0).then(|| self.party.in_words());
+        let party = self.party.is_further().then(|| self.party.in_words());
         let is_said = |reason: &&Reason| party.is_some() && matches!(reason, Reason::PartOfName { .. });
         party
             .iter()
@@ -121,8 +121,14 @@ impl Answer<'_> {
 }
 
 impl PartyName {
+    /// Whether it is another than the one that gives the row its name.
+    pub(crate) fn is_further(&self) -> bool {
+        self.position > 0 || self.column.is_some()
+    }
+
     fn in_words(&self) -> String {
-        format!("{} “{}”", self.role.as_str().replace('_', " "), self.name)
+        let place = self.column.as_ref().map_or_else(|| self.role.as_str().replace('_', " "), ToString::to_string);
+        format!("{place} “{}”", self.name)
     }
 }
 

@@ -4,11 +4,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use comity_core::Timestamp;
-use comity_core::subject::SubjectKind;
-use comity_import::{Grid, Hints};
+use comity_core::subject::{NameQuality, SubjectKind};
+use comity_core::{Timestamp, csv};
+use comity_import::spreadsheet::ColumnMap;
+use comity_import::{Grid, Hints, Progress};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
-use comity_screen::{CustomerRow, List, ListFile, Party, Screening};
+use comity_screen::{CustomerFile, CustomerRow, List, ListFile, Party, Screening};
 use comity_system::parallel::map_in_parallel;
 use comity_testkit::{Need, need};
 
@@ -113,4 +114,107 @@ fn listed_names_are_found_in_the_texts_of_payments() {
         println!("{group}: {right} of {all} are right");
         assert!(right * 100 >= all * percent, "{group}");
     }
+}
+
+/// Screens a file, and returns the records of each row's hits.
+fn hits_in(screening: &Screening, header: &str, rows: &[Vec<String>]) -> Vec<Vec<String>> {
+    let lines = rows.iter().map(|row| csv::row(row.iter().map(String::as_str), ',') + "\n");
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&file, format!("{header}\n{}", String::from_iter(lines))).unwrap();
+    let rows = CustomerFile::open(file.path(), &[], &ColumnMap::default(), &Hints::default(), &Progress::default());
+    let answers = screening.answers(&Vec::from_iter(rows.unwrap().map(Result::unwrap)));
+    answers.iter().map(|answer| answer.hits.iter().map(|hit| hit.entry.record.clone()).collect()).collect()
+}
+
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn listed_names_and_numbers_are_found_in_further_cells() {
+    let list = List::read(&files(&need(Need::Data("data/lists")), &[US])[0], Timestamp::MAX).unwrap();
+    let mut cases = BTreeMap::<&str, Vec<(String, [String; 2])>>::new();
+    for (n, (entry, subject)) in list.entries.iter().enumerate() {
+        let mut add = |group, cells| cases.entry(group).or_default().push((entry.record.clone(), cells));
+        let alone = |text: String| [text, String::new()];
+        let name = subject.primary_name().to_uppercase();
+        let strong = subject.names.iter().filter(|name| name.quality == NameQuality::Strong);
+        for word in strong.map(|name| &name.full).filter(|it| it.len() > 3 && it.chars().all(char::is_alphabetic)) {
+            if subject.kind == SubjectKind::Organization {
+                add("one word", alone(format!("DONATION FOR {}", word.to_uppercase())));
+            }
+        }
+        for number in subject.identifiers.iter().filter(|it| ["bic", "imo_number"].contains(&it.kind.as_str())) {
+            add("number", alone(format!("PLS PAY REF {} INV 4471", number.value)));
+        }
+        if n % 20 == 0 {
+            add("whole", alone(name.clone()));
+            let (left, right) = name.split_at(name.floor_char_boundary(name.len() / 2));
+            add("two lines", [format!("INV 4471 ON BEHALF OF {left}"), format!("{right} CONTRACT 12")]);
+        }
+        if let Some((family, given)) =
+            name.split_once(", ").filter(|_| n % 10 == 0 && subject.kind == SubjectKind::Person)
+        {
+            add("estate", alone(format!("Erbengemeinschaft {given} {family}")));
+            add("trust", alone(format!("{given} {family} Trust")));
+        }
+    }
+    let screening = Screening::new(vec![list], DEFAULT_MIN_SCORE, Timestamp::MAX);
+    let due = [("one word", 97), ("number", 99), ("whole", 100), ("two lines", 93), ("estate", 95), ("trust", 95)];
+    let mut missed = Vec::new();
+    for (group, percent) in due {
+        let row = |(_, cells): &(String, [String; 2])| [&["Helga Brandt".to_owned()], &cells[..]].concat();
+        let hits = hits_in(&screening, "name,Line 1,Line 2", &Vec::from_iter(cases[group].iter().map(row)));
+        let lost = cases[group].iter().zip(hits).filter(|((record, _), hits)| !hits.contains(record));
+        let lost = Vec::from_iter(lost.map(|((_, cells), _)| cells.concat()));
+        let found = cases[group].len() - lost.len();
+        println!("{group}: {found} of {} are found, and not {lost:?}", cases[group].len());
+        missed.extend((found * 100 < cases[group].len() * percent).then_some(group));
+    }
+    assert_eq!(missed, [""; 0]);
+}
+
+/// The values are model-written.
+#[test]
+#[ignore = "slow; needs outside test data"]
+fn ordinary_columns_add_few_false_positives() {
+    const ROWS: usize = 5_000;
+    const COLUMNS: [(&str, &str); 15] = [
+        ("Customer No", "1######"),
+        (
+            "Address 1",
+            "## High Street|Hauptstraße ##|## rue Victor Hugo|Calle Mayor ##|Via Roma ##|### Park Avenue|\
+            Bahnhofstr. #|## Church Lane|Keizersgracht ###|## avenue Jean Jaurès|Goethestraße ##|# Victoria Road",
+        ),
+        ("Address 2", "||Flat ##|Suite ###|2. OG links|Bâtiment B|c/o Reception|PO Box ####"),
+        ("Postcode", "#####|SW# #AB|#### XC"),
+        ("City", "Hamburg|Lyon|Manchester|Valencia|Milano|Boston|Den Haag|Frankfurt am Main|Toulouse|Wien|San Diego"),
+        ("Phone", "+49 30 #### ####|0#########|(###) ###-####"),
+        ("Mail", "info@firma###.example|kontakt##@mail.example|"),
+        ("IBAN", "DE####################|GB## NWBK #### #### #### ##"),
+        ("Balance", "######.##|-####.##|#,###,###.##"),
+        ("Limit", "#000|##00000"),
+        ("Opened", "201#-0#-1#|1#.0#.200#"),
+        ("Status", "Active|Dormant|Closed|Success|Pending review"),
+        ("Segment", "Retail|Premium|Private Banking|Gold|Small business"),
+        ("Occupation", "Teacher|Civil engineer|Retired|Nurse|Sales manager|Kaufmann|Student"),
+        (
+            "Remarks",
+            "||Invoice #######|RENT MARCH FLAT ##|Called on 1#.0#.2026, no answer|Miete Wohnung ##|\
+            SEA FREIGHT ROTTERDAM CONTAINER ######|Facture #### pièces détachées|KYC review due|Refund of deposit",
+        ),
+    ];
+    let files = files(&need(Need::Data("data/lists")), &[US, UN, AU]);
+    let lists = map_in_parallel(&files, |file| List::read(file, Timestamp::MAX)).unwrap();
+    let screening = Screening::new(lists, DEFAULT_MIN_SCORE, Timestamp::MAX);
+    let cell = |row: usize, (header, values): (&str, &str)| {
+        let mut drawn = comity_core::sha256(format!("{row} {header}").as_bytes()).into_iter().map(usize::from);
+        let value = values.split('|').cycle().nth(drawn.next().unwrap()).unwrap();
+        String::from_iter(
+            value.chars().map(|c| if c == '#' { (drawn.next().unwrap() % 10).to_string() } else { c.into() }),
+        )
+    };
+    let row = |n| ["Helga Brandt".to_owned()].into_iter().chain(COLUMNS.map(|column| cell(n, column))).collect();
+    let header = format!("name,{}", COLUMNS.map(|(header, _)| header).join(","));
+    let hits = hits_in(&screening, &header, &Vec::from_iter((0..ROWS).map(row)));
+    let with_hits = hits.iter().filter(|hits| !hits.is_empty()).count();
+    println!("{with_hits} of {} rows have a hit", hits.len());
+    assert!(hits.len() == ROWS && with_hits * 1_000 <= 5 * ROWS);
 }

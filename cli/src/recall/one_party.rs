@@ -54,6 +54,9 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
     })?;
     left_out.tell(session.output);
     session.output.note("records above your clearance are not listed");
+    if held.records.iter().any(|it| it.holder.can_read()) {
+        session.output.note(&format!("an operator can take them back:  comity recall take-back --all --from {party}"));
+    }
     if held.may_be_incomplete {
         session.output.note(&format!("warning: {MAY_BE_INCOMPLETE}"));
     }

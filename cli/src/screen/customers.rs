@@ -107,7 +107,7 @@ impl FileOptions {
 
 pub(super) enum Customers {
     One(CustomerRow),
-    File { file: Box<CustomerFile>, progress: Progress, bytes: u64 },
+    File { path: PathBuf, file: Box<CustomerFile>, progress: Progress, bytes: u64 },
 }
 
 impl CustomerOptions {
@@ -166,17 +166,39 @@ pub(super) fn open_file(path: &Path, settings: &FileSettings, output: &mut Outpu
     let day_order = dates.as_deref().map(str::parse).transpose().map_err(Failure::error)?;
     let (hints, progress) = (Hints { code_page, day_order, as_of: None }, Progress::default());
     output.working("reading the customers");
-    let opened = CustomerFile::open(path, &sheets, &map, &hints, &progress);
-    let file = opened.map_err(|error| match error {
-        CustomersError::Read(error) => unreadable(error),
-        CustomersError::Table(_) | CustomersError::NotNames(_) => Failure::error(format!("{}: {error}", path.display()))
-            .next("give the column of names the header `name`, or repeat this with a --map FILE that has the line \"YOUR HEADER\" = \"name\""),
-    })?;
+    let file = CustomerFile::open(path, &sheets, &map, &hints, &progress).map_err(|error| refusal(path, error))?;
     let bytes = std::fs::metadata(path).map_or(0, |file| file.len());
-    Ok(Customers::File { file: Box::new(file), progress, bytes })
+    Ok(Customers::File { path: path.to_owned(), file: Box::new(file), progress, bytes })
+}
+
+fn refusal(path: &Path, error: CustomersError) -> Failure {
+    const NEXT: &str = "give the column of names the header `name`, or repeat this with a --map FILE that has the line \
+        \"YOUR HEADER\" = \"name\"";
+    match error {
+        CustomersError::Read(error) => unreadable(error),
+        CustomersError::Table(_) | CustomersError::NotNames(_) => {
+            Failure::error(format!("{}: {error}", path.display())).next(NEXT)
+        }
+    }
+}
+
+/// A file without a column of names can have hits, but it clears nobody.
+fn summary(path: &Path, mut file: FileSummary, has_hits: bool) -> Result<FileSummary, Failure> {
+    match file.no_names.take() {
+        Some(error) if !has_hits => return Err(refusal(path, error)),
+        Some(error) => file.notes.push(format!("warning: {error}, so all cells were searched only as texts")),
+        None => {}
+    }
+    Ok(file)
 }
 
 impl Customers {
+    /// Refuses a file without a column of names at once, and not only after its cells were searched.
+    pub(super) fn ensure_names(self) -> Result<(), Failure> {
+        let Self::File { path, file, .. } = self else { return Ok(()) };
+        file.ensure_names().map_err(|error| refusal(&path, error))
+    }
+
     pub(super) fn progress_bar(&self, output: &Output) -> ProgressBar {
         match self {
             Self::One(_) => ProgressBar::hidden(),
@@ -191,21 +213,23 @@ impl Customers {
         bar: &ProgressBar,
         mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), Failure>,
     ) -> Result<FileSummary, Failure> {
-        let (mut file, progress) = match self {
+        let (path, mut file, progress) = match self {
             Self::One(row) => return take(&mut [screening.answer(row)]).map(|()| FileSummary::default()),
-            Self::File { file, progress, .. } => (file, progress),
+            Self::File { path, file, progress, .. } => (path, file, progress),
         };
+        let mut has_hits = false;
         loop {
             let mut batch = Vec::new();
             let read = file.by_ref().take(BATCH_ROWS).try_for_each(|row| row.map(|row| batch.push(row)));
             let mut answers = screening.answers(&batch);
             let taken = bar.suspend(|| take(&mut answers));
+            has_hits |= answers.iter().any(|answer| !answer.hits.is_empty());
             bar.set_position(progress.bytes());
             if taken.is_err() || batch.len() < BATCH_ROWS {
                 bar.finish_and_clear();
                 let stopped = |error| Failure::error(format!("{error}. The customers from there on were NOT screened"));
                 taken.and(read.map_err(|error| stopped(error).next("correct the file, and repeat this")))?;
-                return Ok(file.finish());
+                return summary(&path, file.finish(), has_hits);
             }
         }
     }

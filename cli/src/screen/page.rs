@@ -76,7 +76,8 @@ impl Page {
         // The readers open a file several times. Only this user can read it, and it is deleted on return.
         let file = NamedTempFile::new().and_then(|mut file| file.write_all(bytes).map(|()| file));
         let file = file.map_err(Failure::unwritable(&std::env::temp_dir()))?;
-        let customers = open_file(file.path(), &settings, unseen).map_err(|failure| {
+        let mut open = || open_file(file.path(), &settings, unseen);
+        let customers = open().and_then(Customers::ensure_names).and_then(|()| open()).map_err(|failure| {
             let problem = failure.message().replace(&file.path().display().to_string(), name);
             Failure::error(format!("{problem}. Please {SPREADSHEET_ADVICE}."))
         })?;

@@ -126,13 +126,21 @@ impl<'a> Report<'a> {
 
     fn add_to_table(&mut self, answer: &Answer<'_>) {
         let name: String = answer.name.chars().take(SHOWN_NAME_MAX_CHARS).collect();
-        let customer = if answer.row.is_some() { format!("{}: {name}", answer.id) } else { name };
-        for ([verdict, rest @ ..], hit) in results(answer) {
+        let customer = if answer.row.is_some() || name.is_empty() && answer.has_id {
+            format!("{}: {name}", answer.id)
+        } else {
+            name
+        };
+        for ([verdict, rest @ ..], hit) in results(answer).filter(|(_, hit)| hit.is_some() || answer.is_unchecked()) {
             let first = [customer.clone(), hit.map_or(verdict, ListHit::standing_in_words)];
             self.rows.push(first.iter().chain(&rest).map(|it| one_line(it)).collect());
         }
         for (alert, entry) in answer.hits.iter().filter_map(|hit| Some((hit.alert?, hit.entry))) {
             self.alerts += &one_line(&format!("Alert {alert}: {} and {}:{}", answer.id, entry.list, entry.record));
+            self.alerts.push('\n');
+        }
+        if let Some(alert) = answer.not_checked_alert.filter(|_| answer.is_unchecked()) {
+            self.alerts += &one_line(&format!("Alert {alert}: {} is not checked", answer.id));
             self.alerts.push('\n');
         }
         self.duties.extend(answer.hits.iter().flat_map(|hit| hit.entry.duties()));
@@ -159,7 +167,7 @@ impl<'a> Report<'a> {
             let duties: BTreeSet<String> = hit.iter().flat_map(|hit| hit.entry.duties()).collect();
             let more =
                 [Vec::from_iter(duties).join(" "), hit.map(|hit| hit.entry.primary_name.clone()).unwrap_or_default()];
-            let review = hit.map(review_cells).unwrap_or_default();
+            let review = hit.map_or_else(|| review_of_unchecked(answer), review_cells);
             let cells = [&answer.id, &answer.name].into_iter().chain(&cells).chain(&more);
             let cells = cells.chain(review.iter().take(self.review_columns));
             let cells: Vec<String> = cells.map(|cell| csv::guarded(&one_line(cell))).collect();
@@ -228,10 +236,17 @@ fn review_cells(hit: &ListHit<'_>) -> [String; 4] {
     [alert, dismissal, confirmation, status].map(Option::unwrap_or_default)
 }
 
+/// The same for a row without a hit.
+fn review_of_unchecked(answer: &Answer<'_>) -> [String; 4] {
+    let alert = answer.not_checked_alert.map(|it| it.to_string());
+    [alert, answer.not_checked_dismissal.as_ref().map(Decision::in_words), None, None].map(Option::unwrap_or_default)
+}
+
 /// The cells from the verdict to the measures: for each hit, and for a customer that was not checked.
 fn results<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
     let hits = answer.hits.iter().map(with_cells);
-    hits.chain(answer.not_checked_in_words().map(|cause| (without_hit("not checked", &cause), None)))
+    let verdict = if answer.is_unchecked() { "not checked" } else { "dismissed" };
+    hits.chain(answer.not_checked_in_words().map(|cause| (without_hit(verdict, &cause), None)))
 }
 
 fn with_cells<'a>(hit: &'a ListHit<'a>) -> ([String; 6], Option<&'a ListHit<'a>>) {

@@ -133,14 +133,15 @@ async fn exit_code_0_needs_a_proven_folder_and_a_checked_customer() {
 }
 
 #[tokio::test]
-async fn strict_exits_with_11_if_there_is_no_hit_and_something_was_left_out_unasked() {
+async fn strict_exits_with_11_if_there_is_no_hit_and_somebody_was_not_checked() {
     let home = published();
     fs::write(home.path().join("map"), "name = 'name'\nAgent = 'ignore'").unwrap();
     let with_agent = "name,Agent\nAda Tern,Oskar Dravenne\n";
     for (customers, options, code, words) in [
         ("name,City\nAda Tern,New York\n", "--strict", 0, "1 with nothing found"),
-        (with_agent, "", 0, "NOT SCREENED: column B (Agent)"),
-        (with_agent, "--strict", 11, "NOT SCREENED: column B (Agent)"),
+        (with_agent, "", 10, "column B (Agent) “Oskar Dravenne”"),
+        ("Kunde,Agent\nAda Tern,Oskar Dravenne\n", "", 10, "all cells were searched only as texts"),
+        ("Kunde,Agent\nAda Tern,Ali Nour\n", "", 1, "no column is known to have the names"),
         (with_agent, "--strict --map ~/map", 0, "Left out: column B (Agent)"),
         ("name,Owner\nAda Tern,\nAda Tern,J#rgen Lind\n", "--strict", 11, "owner “J#rgen Lind”"),
         ("name,Agent,End user\nAda Tern,Ali Nour,Oskar Dravenne\n", "--strict", 10, "end user “Oskar Dravenne”"),

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use comity_core::counted;
 use comity_core::export::Older;
 use comity_screen::{Answer, Difference, InvalidReceipt, LeftOut, List, Receipt, Run, Screening};
 use serde::Serialize;
@@ -69,9 +70,10 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     let (is_older, mut rows) = (receipt.is_older(), Vec::new());
     let file = customers.screen(&screening, &bar, |answers| {
         for answer in answers {
+            let difference = receipt.compare(answer).map_err(|error| invalid(path, error))?;
             hits += answer.hits.len();
             not_checked += u64::from(answer.not_checked.is_some());
-            match receipt.compare(answer).map_err(|error| invalid(path, error))? {
+            match difference {
                 None => {}
                 Some(difference) if !is_older => return Err(differs_at(path, &run, answer, difference)),
                 Some(_) if rows.len() == NAMED_ROWS_MAX => {
@@ -83,7 +85,7 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
         }
         Ok(())
     })?;
-    let Receipt { customers, compared, dismissed, left_out, .. } = receipt;
+    let Receipt { customers, compared, dismissed, left_out, hits_in_unread_cells, .. } = receipt;
     let fewer =
         (compared < customers).then(|| format!("it has {customers} customers, and {compared} were found again"));
     if is_older && (fewer.is_some() || !rows.is_empty()) {
@@ -94,7 +96,11 @@ pub(super) fn run(options: &VerifyOptions, session: &mut Session<'_>) -> Result<
     if let Some(problem) = fewer.or_else(other).filter(|_| !is_older) {
         return Err(different(path, problem).next(SAME_FILE));
     }
-    let left_out = &file.left_out;
+    if hits_in_unread_cells > 0 {
+        let hits = counted(hits_in_unread_cells, "hit");
+        session.output.note(&format!("warning: cells that this receipt does not cover have {hits}: screen again"));
+    }
+    let left_out = &left_out;
     let view = VerifiedView { screening: &run, customers, not_checked, hits, dismissed, left_out, older: older_list };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);

@@ -48,6 +48,9 @@ const OTHER_CONFLICT: f32 = 4.0;
 
 /// So many names of this length sound alike that only their letters count.
 const SHORT_NAME_LETTERS: usize = 4;
+/// In a text, a name of one word that is only similar needs so many letters, and this score.
+const SIMILAR_WORD_LETTERS: usize = 8;
+const SIMILAR_WORD_SCORE: u8 = 92;
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
 
@@ -168,6 +171,21 @@ impl<'a> Comparison<'a> {
                     && is_short(self.asked, pair.asked)
                     && is_short(self.listed, pair.listed)
             })
+    }
+
+    /// Whether they have one word in common, in Latin letters that differ too much to tell a name from an ordinary word
+    /// or a place: `Zamora` and `CAMORRA`.
+    pub(crate) fn is_only_a_similar_word(&self) -> bool {
+        let letters = |places| self.asked.words(places).map(|term| term.word.letters.len()).sum::<usize>();
+        let is_latin = |name: &Name| name.written.iter().all(|word| word.chars().all(|c| c < '\u{370}'));
+        let is_near = |pair: &Pair| {
+            pair.likeness == Likeness::Equal
+                || (letters(pair.asked) >= SIMILAR_WORD_LETTERS && self.score() >= SIMILAR_WORD_SCORE)
+        };
+        self.main_pairs().nth(1).is_none()
+            && !self.main_pairs().any(is_near)
+            && is_latin(self.asked)
+            && is_latin(self.listed)
     }
 
     /// Of the common words, in bits.

@@ -12,6 +12,8 @@ pub struct Customer {
     /// Whether `name` is any text in which names may stand, such as the reference of a payment.
     pub is_text: bool,
     pub aliases: Vec<String>,
+    /// They count like aliases. A receipt leaves them out, because earlier versions did not read them.
+    pub further_names: Vec<String>,
     /// The cells and lines that the name was made of, or that stand beside it. They may name different parties.
     pub parts: Vec<String>,
     /// Without it, subjects of all kinds are compared.

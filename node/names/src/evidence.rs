@@ -31,7 +31,9 @@ const OTHER_KIND: i8 = -10;
 pub(crate) struct Evidence {
     names: BTreeMap<Whose, Vec<NameMatch>>,
     /// Positions among the subject's.
-    pub(crate) identifiers: Vec<usize>,
+    identifiers: Vec<usize>,
+    /// Whether one of them is given as the customer's, and does not only stand in a text.
+    has_own_identifier: bool,
 }
 
 /// Which of the customer's words are like a listed name.
@@ -61,12 +63,20 @@ struct Pair<'a> {
     is_former: bool,
     /// Those of the subject's that the customer has, too.
     identifiers: Vec<&'a Identifier>,
+    has_own_identifier: bool,
     birth: Option<(Agreement, DateRange)>,
 }
 
 impl Evidence {
     pub(crate) fn add(&mut self, whose: Whose, name: NameMatch) {
         self.names.entry(whose).or_default().push(name);
+    }
+
+    pub(crate) fn add_identifier(&mut self, position: usize, is_own: bool) {
+        self.has_own_identifier |= is_own;
+        if !self.identifiers.contains(&position) {
+            self.identifiers.push(position);
+        }
     }
 
     /// One hit at most for each party in the customer's name. Without any, the subject may be a namesake.
@@ -81,7 +91,8 @@ impl Evidence {
         // A company is founded, registered and renamed on different days.
         let birth =
             birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
-        let pair = Pair { customer, subject, is_former: *is_former, identifiers, birth };
+        let has_own_identifier = self.has_own_identifier;
+        let pair = Pair { customer, subject, is_former: *is_former, identifiers, has_own_identifier, birth };
         let is_whole = self.names.entry(Whose::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
         let mut found = Vec::new();
         for (whose, names) in &self.names {
@@ -170,7 +181,7 @@ impl Pair<'_> {
         // INVARIANT: a name alone is never certain. The true holder of a forged document has its name and its day of
         // birth. Twins have one day of birth, and often similar names.
         let is_doubtful = |reason: &Reason| matches!(reason, Reason::SimilarWord { .. } | Reason::ShortenedWord { .. });
-        let is_confirmed = match has_identifier {
+        let is_confirmed = match self.has_own_identifier {
             true => best_strong >= SCORE_AT_ALLOWANCE && !identifiers.iter().any(|it| it.is_forged()),
             false => {
                 best_strong >= CERTAIN_MIN_SCORE

@@ -1,10 +1,11 @@
 //! The names that are compared beside a customer's whole name: its aliases, and the holders of a joint account.
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 
 use crate::customer::Customer;
 use crate::letters::{Letters, tokens};
-use crate::name::{Class, WORDS_MAX};
+use crate::name::{Class, Name, WORDS_MAX};
 
 const CONJUNCTIONS: [&str; 8] = ["&", "+", "and", "or", "und", "et", "и", "c/o"];
 /// A sole trader's name has no more words than this.
@@ -19,16 +20,18 @@ pub(crate) struct Asked<'a> {
     pub(crate) is_holder: bool,
     /// Whether the customer's kind is surely that of this name.
     pub(crate) has_kind: bool,
+    /// Whether it is any text, which may happen to be a name.
+    pub(crate) is_text: bool,
 }
 
 impl<'a> Asked<'a> {
     /// A name of the customer as a whole.
     pub(crate) fn own(text: &'a str, class: Option<Class>) -> Self {
-        Self { text: text.into(), class, is_holder: false, has_kind: true }
+        Self { text: text.into(), class, is_holder: false, has_kind: true, is_text: false }
     }
 
     fn holder(text: impl Into<Cow<'a, str>>, class: Option<Class>) -> Self {
-        Self { text: text.into(), class, is_holder: true, has_kind: false }
+        Self { text: text.into(), class, is_holder: true, has_kind: false, is_text: false }
     }
 }
 
@@ -49,13 +52,33 @@ pub(crate) fn other_names(customer: &Customer) -> Vec<Asked<'_>> {
         }
     }
     let aliases = customer.aliases.iter().filter(|alias| !are_several || !parts.contains(&alias.as_str()));
-    names.extend(aliases.map(|alias| Asked::own(alias, class)));
+    names.extend(aliases.chain(&customer.further_names).map(|alias| Asked::own(alias, class)));
+    if class.is_none_or(|class| class == Class::Person) {
+        let former = customer.aliases.iter().chain(&customer.further_names).flat_map(|it| with_given_names(name, it));
+        names.extend(former.map(|text| Asked { text: text.into(), ..Asked::own("", Some(Class::Person)) }));
+    }
     if class == Some(Class::Organization) && name.split_whitespace().count() <= TRADER_WORDS_MAX {
         names.push(Asked::own(name, Some(Class::Person)));
     }
     let within = [name].into_iter().chain(parts.into_iter().filter(|part| *part != name));
     names.extend(within.flat_map(|text| holders_in(text, class)).take(2 * WORDS_MAX));
     names
+}
+
+/// A former surname with the given names: `Helga Dravenne`, if `Helga Brandt` has the alias `Dravenne`. Without a
+/// comma the present surname can be the first word, the last, or all but the first.
+fn with_given_names(name: &str, alias: &str) -> BTreeSet<String> {
+    let words = Vec::from_iter(name.split_whitespace());
+    let is_one_word = Name::new(tokens(alias), Class::Person).needed.count_ones() == 1;
+    let given = match (name.split_once(','), words.as_slice()) {
+        _ if !is_one_word || !are_different(name, alias) => Vec::new(),
+        (Some((_, given)), _) => vec![given.trim().to_owned()],
+        (None, [first, middle @ .., last]) => {
+            vec![[&[*first], middle].concat().join(" "), [middle, &[*last]].concat().join(" "), (*first).to_owned()]
+        }
+        (None, _) => vec![name.to_owned()],
+    };
+    given.iter().map(|given| format!("{given} {alias}")).collect()
 }
 
 /// Whether each of two names has a word that the other lacks.

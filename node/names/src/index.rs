@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 use crate::arabic;
 use crate::letters::{Letters, Script, Token};
 use crate::name::{Class, Name, Places, Term};
-use crate::recent::Recent;
+use crate::recent::{Recent, SharedRecent};
 use crate::sound::{consonants, skeleton};
 use crate::table::Table;
 use crate::word::Word;
@@ -45,6 +45,9 @@ pub(crate) struct Index {
     by_key: Table,
     /// The positions of names, by the positions of their words.
     by_word: Table,
+    /// The words of recent texts, and what each has found. Texts have many words, and mostly the same.
+    text_words: SharedRecent<(Letters, Script, bool), Arc<Word>, 3_000>,
+    text_searches: SharedRecent<SoughtWord, (Arc<Word>, Vec<Alike>), 3_000>,
 }
 
 struct IndexedWord {
@@ -156,7 +159,29 @@ impl Index {
             let whole = (!indexed.is_joined).then(|| hash(Key::Whole, &word.letters));
             by_key.extend(keys.into_iter().chain(whole).map(|key| (key, position)));
         }
-        Self { class, names, lengths, words, spellings, by_key: Table::new(by_key), by_word: Table::new(by_word) }
+        Self {
+            class,
+            names,
+            lengths,
+            words,
+            spellings,
+            by_key: Table::new(by_key),
+            by_word: Table::new(by_word),
+            text_words: SharedRecent::default(),
+            text_searches: SharedRecent::default(),
+        }
+    }
+
+    /// The words of a text, read as a name of this class.
+    pub(crate) fn text(&self, tokens: Vec<Token>) -> Name {
+        let word = |letters: &[u8], script, is_korean| {
+            let new = || Arc::new(Word::new(letters, script, is_korean, self.class.counts()));
+            match has_number(letters) {
+                true => new(),
+                false => self.text_words.get_or_insert_with((letters.into(), script, is_korean), new),
+            }
+        };
+        Name { is_text: true, ..Name::with(tokens, self.class, word) }
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -170,7 +195,19 @@ impl Index {
 
     /// The position of each name with a word that is like an asked one.
     pub(crate) fn common_words(&self, asked: &Name) -> impl Iterator<Item = (usize, Common)> {
-        self.holders(asked, usize::MAX, |term| self.alike(term, asked, 0))
+        self.holders(asked, usize::MAX, |term| match asked.is_text {
+            true => Cow::Owned(self.alike_in_text(term, asked)),
+            false => self.alike(term, asked, 0),
+        })
+    }
+
+    /// A number, and a word together with one, is only like its own spelling.
+    fn alike_in_text(&self, term: &Term, asked: &Name) -> Vec<Alike> {
+        if has_number(&term.word.letters) && (term.is_joined() || term.word.is_number()) {
+            return self.alike_among(term, &[hash(Key::Spelling, &term.word.letters)]);
+        }
+        let key = (Arc::as_ptr(&term.word).addr(), term.is_joined(), needs_deletions(term, asked));
+        self.text_searches.get_or_insert_with(key, || (Arc::clone(&term.word), self.search(term, asked))).1
     }
 
     /// The names with the words that `alike` finds. A word that more than `holders_max` names have does not choose
@@ -265,6 +302,11 @@ impl Index {
         let may_be_two = !term.is_joined() && term.word.letters.len() >= TWO_WORDS_MIN_LETTERS;
         let joined: &[bool] = if may_be_two { &[false, true] } else { &[false] };
         let keys = keys(&term.word, needs_deletions(term, asked), joined, term.word.script != Script::Arabic);
+        self.alike_among(term, &keys)
+    }
+
+    /// Those of the words with these keys that are like a term.
+    fn alike_among(&self, term: &Term, keys: &[u32]) -> Vec<Alike> {
         let mut found: Vec<u32> = keys.iter().flat_map(|key| self.by_key.get(*key)).collect();
         found.sort_unstable();
         found.dedup();
@@ -282,6 +324,10 @@ impl Index {
         };
         found.into_iter().filter_map(alike).collect()
     }
+}
+
+fn has_number(letters: &[u8]) -> bool {
+    letters.iter().any(u8::is_ascii_digit)
 }
 
 /// Words that are written together need keys with a deleted letter only if the name has nothing else to be found by.

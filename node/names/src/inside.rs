@@ -9,6 +9,7 @@ use rustc_hash::FxHashMap;
 use crate::comparison::{Comparison, Lacks};
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
+use crate::minor_words::{self, marks_a_name};
 use crate::name::{Class, Name, Places, WORDS_MAX, merged};
 use crate::verdict::Reason;
 
@@ -16,6 +17,8 @@ use crate::verdict::Reason;
 const STEP_WORDS: usize = 36;
 /// The longest name that is always within one piece.
 const NAME_WORDS_MAX: u32 = (WORDS_MAX - STEP_WORDS) as u32;
+/// A text of so many words is also compared as one name.
+pub(crate) const SHORT_TEXT_WORDS: usize = 6;
 /// What the other words of the text take from the score.
 const OTHER_WORDS: u8 = 5;
 
@@ -32,12 +35,22 @@ const SPELLING_COST: f32 = 0.75;
 const ONE_WORD_BITS: f32 = 9.0;
 /// The longest word that may be one syllable of a name.
 const SYLLABLE_LETTERS: usize = 5;
+/// A longer word is hardly a part of a person's name.
+const NAME_PART_LETTERS: usize = 14;
 
 // The fewest letters of a name of one word: if it is equal, and if it is only similar.
 const MARKED_WORD_LETTERS: [usize; 2] = [4, 7];
 const PLAIN_WORD_LETTERS: [usize; 2] = [7, 10];
 /// Most ships have an ordinary word as their name.
 const PLAIN_CRAFT_LETTERS: [usize; 2] = [11, 11];
+
+/// What is known of the text that is searched. Whatever is found in any text is found in a name without a kind, too.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Sort {
+    Text,
+    Name,
+    NameOfKind,
+}
 
 /// A listed name in a text.
 pub(crate) struct Inside {
@@ -56,13 +69,20 @@ struct Piece<'a> {
     name: Name,
     /// Whether the whole text has lower-case letters, so that a word in capitals stands out.
     has_lower_case: bool,
+    sort: Sort,
     /// By their first and last places.
     runs: FxHashMap<(usize, usize), Name>,
 }
 
-/// Puts a space between a long number and the letters beside it: `RE4471DRAVENNE`.
-pub(crate) fn apart_from_numbers(text: impl Iterator<Item = char>) -> String {
-    let (text, mut apart) = (Vec::from_iter(text), String::new());
+/// Puts a space between a long number and the letters beside it, as in `RE4471DRAVENNE`, and for the `@` of an e-mail
+/// address.
+pub(crate) fn set_apart(text: &str) -> String {
+    let text = Vec::from_iter(text.split_inclusive(char::is_whitespace).flat_map(|word| {
+        let is_address =
+            word.split_once('@').is_some_and(|(_, domain)| domain.trim_end_matches([' ', '.']).contains('.'));
+        word.chars().map(move |c| if c == '@' && is_address { ' ' } else { c })
+    }));
+    let mut apart = String::new();
     for run in text.chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit()) {
         let space = (run.len() > 3 && run.iter().all(char::is_ascii_digit)).then_some(&' ');
         apart.extend(space.into_iter().chain(run).chain(space));
@@ -71,7 +91,7 @@ pub(crate) fn apart_from_numbers(text: impl Iterator<Item = char>) -> String {
 }
 
 /// The names of one class in a text.
-pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
+pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> {
     let class = names.index.class;
     // A comma must not keep apart what a name without commas has as one word.
     let word = |word: &Token| Token { follows_comma: word.follows_comma && word.letters.len() > 2, ..word.clone() };
@@ -80,7 +100,8 @@ pub(crate) fn find(names: Names<'_>, text: &[Token]) -> Vec<Inside> {
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
-        let mut piece = Piece { words, name: plain(words, class), has_lower_case, runs: FxHashMap::default() };
+        let name = if sort == Sort::Text { names.index.text(plain(words)) } else { Name::new(plain(words), class) };
+        let mut piece = Piece { words, name, has_lower_case, sort, runs: FxHashMap::default() };
         let common: Vec<_> = names.index.common_words(&piece.name).collect();
         for (at, common) in common {
             let length = names.index.length(at);
@@ -100,11 +121,8 @@ fn places(first: usize, last: usize) -> Places {
     (Places::MAX >> (WORDS_MAX - last)) & (Places::MAX << first)
 }
 
-fn plain(words: &[Token], class: Class) -> Name {
-    Name::new(
-        words.iter().map(|word| Token { is_bracketed: false, follows_comma: false, ..word.clone() }).collect(),
-        class,
-    )
+fn plain(words: &[Token]) -> Vec<Token> {
+    words.iter().map(|word| Token { is_bracketed: false, follows_comma: false, ..word.clone() }).collect()
 }
 
 impl Piece<'_> {
@@ -139,10 +157,12 @@ impl Piece<'_> {
         let last = (last + 1..self.words.len()).take_while(is_listed).last().unwrap_or(last);
         let words = self.words.get(first..=last)?;
         let other_words = (self.name.main & !places(first, last)).count_ones();
-        if other_words == 0 {
+        // A name and a short text are compared as a whole.
+        if other_words == 0 && (self.sort != Sort::Text || self.words.len() <= SHORT_TEXT_WORDS) {
             return None;
         }
-        let run = self.runs.entry((first, last)).or_insert_with(|| plain(words, listed.class));
+        let is_object = self.is_object(first, last);
+        let run = self.runs.entry((first, last)).or_insert_with(|| Name::new(plain(words), listed.class));
         let comparison = Comparison::new(run, listed);
         let (cost, lacks) = comparison.cost_of_common_words()?;
         let is_whole = lacks == Lacks::Nothing;
@@ -156,8 +176,11 @@ impl Piece<'_> {
         let has_own_word = || {
             run.words(run.main).any(|it| it.word.letters.len() > SYLLABLE_LETTERS && it.word.rarity >= ONE_WORD_BITS)
         };
+        // With one more word, the whole text may be the name of somebody else.
+        let other = self.words.get((self.name.main & !places(first, last)).trailing_zeros() as usize);
+        let may_be_one_name = other_words == 1 && other.is_some_and(may_be_in_name);
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
-            (class, _) if !is_whole && (class != Class::Person || is_continued || other_words < 2) => false,
+            (class, _) if !is_whole && (class != Class::Person || is_continued || may_be_one_name) => false,
             _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
             (class, ..=1) => {
@@ -169,11 +192,19 @@ impl Piece<'_> {
                     && before.is_none_or(|word| Case::of(word) != Case::Title)
                     && after.is_none_or(|word| Case::of(word) == Case::Lower)
                     && (class == Class::Organization || has_rare_word(run));
-                is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun)
+                // Firms with a legal form, and ships, often have an ordinary word as their name. A coined word can be in
+                // many listed names, as `IRGC` is.
+                let is_coined =
+                    class == Class::Organization && listed.written.len() == 1 && !run.has_only_common_words();
+                let is_equal = self.sort != Sort::NameOfKind && cost == 0.0 && !words.iter().any(is_of_people);
+                let is_meant = is_equal && (is_coined || (is_object && has_rare_word(run)));
+                let is_marked = is_in_capitals || before.into_iter().chain(words).any(marks_a_name);
+                let is_vague = self.sort == Sort::Text && !is_marked && comparison.is_only_a_similar_word();
+                !is_vague && is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun || is_meant)
             }
             (class, _) => {
                 let is_person = class == Class::Person;
-                let is_doubtful = (is_continued || other_words == 1) && (is_person || words.iter().all(is_of_people));
+                let is_doubtful = (is_continued || may_be_one_name) && (is_person || words.iter().all(is_of_people));
                 let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
                 let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;
@@ -187,6 +218,15 @@ impl Piece<'_> {
             run: run.text(run.all()),
             other_words,
         })
+    }
+
+    /// Whether a run stands alone after a preposition, in a text whose capitals say nothing: `FREIGHT FOR TERN IN MAY`.
+    fn is_object(&self, first: usize, last: usize) -> bool {
+        let is_preposition = |word: &Token| minor_words::OF_SENTENCES.has(word);
+        let ends = |next: &Token| next.follows_comma || is_preposition(next) || next.written.contains(char::is_numeric);
+        !self.has_lower_case
+            && self.words.get(..first).and_then(<[_]>::last).is_some_and(is_preposition)
+            && self.words.get(last + 1).is_none_or(ends)
     }
 }
 
@@ -221,6 +261,13 @@ fn has_rare_word(name: &Name) -> bool {
 fn is_of_people(word: &Token) -> bool {
     let is_usual = word.letters.len() > 2 && Class::Person.counts().is_frequent(&word.letters);
     is_usual || matches!(word.script, Script::Han | Script::Hangul)
+}
+
+/// Whether a word can be a part of a person's name, unlike `Trust` and `Erbengemeinschaft`.
+fn may_be_in_name(word: &Token) -> bool {
+    let is_of_firms = word.letters.len() > SYLLABLE_LETTERS && Class::Organization.counts().is_frequent(&word.letters);
+    let is_long = word.script == Script::Latin && word.letters.len() > NAME_PART_LETTERS;
+    is_of_people(word) || !(is_of_firms || is_long || minor_words::OF_ESTATES.has(word))
 }
 
 /// Whether a listed name of one main word is surely meant, and not an ordinary word of the text.

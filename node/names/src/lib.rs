@@ -4,11 +4,12 @@
 //!
 //! A name is divided into words (`letters`, `name`). Two words are alike at some cost (`word`). Two names get a score from the cost of
 //! their differences and the rarity of their common words (`comparison`). The `index` chooses the few names that are worth comparing, and
-//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text. A
-//! `search` and the `pairs` of records that may be one subject use the same index.
+//! the `evidence` adds dates of birth, countries and identifiers. Listed names are also found `inside` a longer text,
+//! and identifiers among its `codes`. A `search` and the `pairs` of records that may be one subject use the same index.
 
 mod arabic;
 mod birth;
+mod codes;
 mod comparison;
 mod customer;
 mod distance;
@@ -37,6 +38,7 @@ mod table;
 mod verdict;
 mod word;
 mod word_counts;
+mod word_set;
 
 pub use self::customer::Customer;
 pub use self::kept_pairs::{IndexedList, KeptPairs};
@@ -49,4 +51,4 @@ pub use self::verdict::{Finding, Hit, Namesake, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 
 /// Raise it with every change of a released matcher that can change a score, also of the files in `counts`.
-pub const MATCHER_VERSION: u32 = 2;
+pub const MATCHER_VERSION: u32 = 3;

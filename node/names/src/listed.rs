@@ -13,7 +13,7 @@ use crate::index::Index;
 use crate::letters::{Letters, Token, tokens};
 use crate::name::{Class, Name, Term};
 use crate::table::Table;
-use crate::{number, remarks};
+use crate::{codes, number, remarks};
 
 /// The position of a subject, and that of one of its names or identifiers.
 pub(crate) type Place = (usize, usize);
@@ -31,7 +31,8 @@ pub struct NameIndex {
     without_kind: BTreeSet<usize>,
     /// In the order of [`Class::ALL`].
     classes: [Texts; 3],
-    /// Each with its subject, and its position there if a screening compares it.
+    /// Each with its subject, and its position there if a screening compares it. One with leading zeros is there with
+    /// and without them.
     numbers: BTreeSet<(Box<str>, u32, Option<u32>)>,
 }
 
@@ -74,6 +75,10 @@ impl NameIndex {
             let is_own = identifier.kind.as_str() != "classification_code";
             let position = (is_own && number::comparable(&identifier.value).is_some()).then_some(position);
             self.numbers.insert((number::plain(&identifier.value).into(), self.subjects, position));
+            let written = number::with_zeros(&identifier.value);
+            if written.starts_with('0') && written.len() >= codes::DIGITS_MIN && position.is_some() {
+                self.numbers.insert((written.into(), self.subjects, position));
+            }
         }
         let may_be_person = subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID);
         let is_of_any_kind = subject.notes.iter().any(|note| note == ANY_KIND);

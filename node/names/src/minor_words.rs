@@ -28,9 +28,30 @@ const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le,
 
 const SHIP_PREFIXES: &str = "mv, mt, ms, ss, fv, my, sv, motor vessel, motor tanker, vessel, tanker, ship, the, no";
 
+/// What stands beside the name of somebody who has died, or has a foundation.
+const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
+    succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
+
+const PREPOSITIONS: &str = "for, of, on, by, to, via, per, from, in, at, with, für, von, mit, pour, de, par";
+
+/// What exports have as a status, a rating or a class. Ships have such names, too.
+const STATUS_WORDS: &str = "success, failure, alert, safe, clear, active, open, closed, pending, progress, complete, \
+    approved, normal, standard, basic, classic, premium, premier, prime, elite, select, superior, loyal, prospect, \
+    partner, bronze, silver, gold, platinum, diamond, red, amber, green, low, medium, high, express, direct, online, \
+    mobile, north, south, east, west, central, global";
+
+pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
+pub(crate) static OF_SENTENCES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PREPOSITIONS]));
+pub(crate) static OF_STATUSES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[STATUS_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, CONNECTIVES]));
 pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIP_PREFIXES]));
+
+/// Whether a word says that the one beside it is the name of a firm or a ship.
+pub(crate) fn marks_a_name(word: &Token) -> bool {
+    static MARKS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, "mv, mt, ex, vessel, tanker, ship"]));
+    MARKS.has(word)
+}
 
 /// How many words remain without titles and articles. Other particles can be names: `Ben`, `Di`.
 pub(crate) fn without_titles(words: &[Token]) -> usize {
@@ -49,6 +70,10 @@ impl Phrases {
             phrases.entry(words.first().cloned().unwrap_or_default()).or_default().push(words);
         }
         Self(phrases)
+    }
+
+    pub(crate) fn has(&self, word: &Token) -> bool {
+        self.longest(std::slice::from_ref(word)) > 0
     }
 
     /// The length of the longest phrase with which these words begin, or 0.

@@ -54,6 +54,8 @@ pub(crate) struct Name {
     /// The word that a short field may have cut, if the name is long enough for that.
     pub(crate) cut: Places,
     pub(crate) is_korean: bool,
+    /// Whether it is any text. The index then remembers its words.
+    pub(crate) is_text: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -75,6 +77,8 @@ impl Term {
     }
 }
 
+/// An organisation's name needs a word of this rarity, or three words.
+const DISTINCTIVE_BITS: f32 = 6.0;
 /// A name with fewer letters was not cut by a field.
 const CUT_MIN_LETTERS: usize = 14;
 
@@ -122,7 +126,7 @@ impl Name {
         let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
         let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
         let written = tokens.into_iter().map(|token| token.written).collect();
-        Self { class, written, terms, main, needed, bracketed, cut, is_korean }
+        Self { class, written, terms, main, needed, bracketed, cut, is_korean, is_text: false }
     }
 
     pub(crate) fn all(&self) -> Places {
@@ -142,6 +146,12 @@ impl Name {
     /// The rarity of the main words at these places, in bits.
     pub(crate) fn rarity(&self, places: Places) -> f32 {
         self.words(places & self.main).map(|term| term.word.rarity).sum()
+    }
+
+    /// `Trading Company`.
+    pub(crate) fn has_only_common_words(&self) -> bool {
+        let mut words = self.words(self.main).map(|term| &term.word);
+        self.main.count_ones() < 3 && words.all(|word| word.is_frequent && word.rarity < DISTINCTIVE_BITS)
     }
 
     pub(crate) fn text(&self, places: Places) -> String {

@@ -6,7 +6,7 @@ use comity_core::subject::{is_country_code, is_filler, is_rounded};
 use crate::letters::as_latin;
 
 /// Shorter identifiers are often equal by chance.
-const MIN_CHARS: usize = 5;
+pub(crate) const MIN_CHARS: usize = 5;
 /// A shorter word of a longer text is no number of its own.
 const WORD_MIN_BYTES: usize = 7;
 
@@ -49,7 +49,7 @@ fn without_zero_decimals(number: &str) -> Option<&str> {
     (is_number && !decimals.is_empty() && decimals.bytes().all(|digit| digit == b'0')).then_some(whole)
 }
 
-fn with_zeros(identifier: &str) -> String {
+pub(crate) fn with_zeros(identifier: &str) -> String {
     let latin = if identifier.is_ascii() { None } else { as_latin(identifier) };
     let kept = latin.as_deref().unwrap_or(identifier).chars().filter(|c| c.is_alphanumeric());
     let all: String = kept.flat_map(char::to_uppercase).collect();
@@ -58,6 +58,6 @@ fn with_zeros(identifier: &str) -> String {
 }
 
 /// Whether capitals and digits have the form of ISO 9362: the bank, its country, its place, and perhaps a branch.
-fn is_bic(code: &str) -> bool {
+pub(crate) fn is_bic(code: &str) -> bool {
     matches!(code.len(), 8 | 11) && code.is_ascii() && code.get(4..6).is_some_and(is_country_code)
 }

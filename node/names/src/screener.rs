@@ -10,11 +10,13 @@ use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{has_wrong_encoding, is_garbled};
 use crate::holders::{self, Asked};
-use crate::letters::{Script, tokens};
+use crate::inside::{SHORT_TEXT_WORDS, Sort};
+use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
-use crate::name::{Class, Name, WORDS_MAX};
+use crate::minor_words::marks_a_name;
+use crate::name::{Class, Name, WORDS_MAX, merged};
 use crate::verdict::{Finding, NotChecked, Reason};
-use crate::{inside, minor_words, number};
+use crate::{codes, inside, minor_words, number};
 
 /// The lowest score of a hit, unless the user chooses another.
 pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
@@ -22,10 +24,6 @@ pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
 const OTHER_SPACES_SCORE: u8 = 97;
 /// The longest text that is searched for names.
 pub const TEXT_MAX_CHARS: usize = 2_000;
-/// A text of so many words may be a name as a whole.
-const NAME_WORDS_MAX: usize = 6;
-/// An organisation's name needs a word of this rarity, or three words.
-const DISTINCTIVE_BITS: f32 = 6.0;
 
 /// An entry is also screened by the names, dates and identifiers of one that was merged into it.
 pub fn add_merged(subject: &mut Subject, merged: &Subject) {
@@ -88,14 +86,15 @@ impl NameIndex {
     /// The first half of [`Screener::screen`].
     pub fn leads(&self, customer: &Customer, min_score: u8) -> Leads {
         let mut found = BTreeMap::<usize, Evidence>::new();
-        let numbers = customer.identifiers.iter().flat_map(|text| number::readings(text));
-        for (subject, position) in numbers.flat_map(|number| self.with_number(&number)) {
-            position.into_iter().for_each(|position| found.entry(subject).or_default().identifiers.push(position));
+        for number in customer.identifiers.iter().flat_map(|text| number::readings(text)) {
+            self.find_number(&number, true, &mut found);
         }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
-        let whole = Asked::own(&customer.name, customer.kind.map(Class::of));
-        for text in [&customer.name].into_iter().chain(&customer.aliases) {
-            self.find_inside(text, whole.class, least, &mut found);
+        let whole = Asked { is_text: customer.is_text, ..Asked::own(&customer.name, customer.kind.map(Class::of)) };
+        for text in [&customer.name].into_iter().chain(&customer.aliases).chain(&customer.further_names) {
+            let text = text.char_indices().nth(TEXT_MAX_CHARS).map_or(text.as_str(), |(end, _)| text.split_at(end).0);
+            codes::in_text(text).iter().for_each(|code| self.find_number(code, false, &mut found));
+            self.find_inside(&Asked { text: text.into(), ..whole }, least, &mut found);
         }
         if customer.is_text {
             let not_checked = self.find_text(&whole, least, &mut found);
@@ -110,32 +109,66 @@ impl NameIndex {
         Leads { found, min_score, not_checked }
     }
 
+    fn find_number(&self, number: &str, is_own: bool, found: &mut BTreeMap<usize, Evidence>) {
+        for (subject, position) in self.with_number(number).filter_map(|(subject, at)| Some((subject, at?))) {
+            found.entry(subject).or_default().add_identifier(position, is_own);
+        }
+    }
+
     /// Unlike a name, a text may have any words, or none.
     fn find_text(&self, whole: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
         if whole.text.chars().count() > TEXT_MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
         let tokens = tokens(&whole.text);
-        if tokens.len() <= NAME_WORDS_MAX {
+        match tokens.as_slice() {
+            _ if !whole.text.contains(char::is_alphabetic) => {}
+            _ if tokens.len() > SHORT_TEXT_WORDS => self.find_equal(&tokens, &Class::ALL, found),
+            // Ships have ordinary words as their names.
+            [word] if minor_words::OF_STATUSES.has(word) => self.find_equal(&tokens, &[Class::Organization], found),
             // One word, such as `Rent`, is like too many names.
-            self.find_name(whole, if tokens.len() == 1 { OTHER_SPACES_SCORE } else { least }, found);
+            [_] => drop(self.find_name(whole, OTHER_SPACES_SCORE, found)),
+            _ => drop(self.find_name(whole, least, found)),
         }
         let is_unknown = has_wrong_encoding(&whole.text) || tokens.iter().any(|token| token.script == Script::Other);
         is_unknown.then_some(NotChecked::UnknownLetters)
     }
 
-    fn find_inside(&self, text: &str, class: Option<Class>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
-        let tokens = tokens(&inside::apart_from_numbers(text.chars().take(TEXT_MAX_CHARS)));
+    fn find_equal(&self, tokens: &[Token], classes: &[Class], found: &mut BTreeMap<usize, Evidence>) {
+        for names in self.classes().filter(|names| classes.contains(&names.index.class)) {
+            for (subject, position) in names.equal_to(tokens).filter_map(|at| names.place(at)) {
+                let reasons = vec![Reason::SameName];
+                let name = NameMatch { position, score: OTHER_SPACES_SCORE, reasons, has_kind: false };
+                found.entry(subject).or_default().add(Whose::Customer, name);
+            }
+        }
+    }
+
+    fn find_inside(&self, asked: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
+        let (text, class) = (&*asked.text, asked.class);
+        let sort = match class {
+            _ if asked.is_text => Sort::Text,
+            None => Sort::Name,
+            Some(_) => Sort::NameOfKind,
+        };
+        let tokens = tokens(&inside::set_apart(text));
+        // Numbers with a letter before or after them are no name.
+        let is_word = |word: &Token| word.letters.iter().filter(|letter| !letter.is_ascii_digit()).count() > 1;
+        if !tokens.iter().any(|word| word.script != Script::Latin || is_word(word)) {
+            return;
+        }
         let is_plain = !text.contains([',', '(', '/', '&', ';', '\n']);
-        // In a few words there is no party of another kind, and a person is found as well by comparing all of them.
+        // In a few words there is no party of another kind, but a firm can be named after a person. A person's own name
+        // is found as well by comparing all of it.
         let may_be_there = |other: Class| match tokens.len() {
             0 | 1 => false,
+            3 if other == Class::Person => class != Some(Class::Person),
             2 | 3 => other != Class::Person && class.is_none_or(|class| class == other),
             4 if is_plain => class.is_none_or(|class| class == other || other == Class::Person),
             _ => true,
         };
         let classes = self.classes().filter(|names| may_be_there(names.index.class));
-        for inside in classes.flat_map(|names| inside::find(names, &tokens)).filter(|it| it.score >= least) {
+        for inside in classes.flat_map(|names| inside::find(names, &tokens, sort)).filter(|it| it.score >= least) {
             let inside::Inside { place: (subject, position), score, reasons, run, other_words } = inside;
             let name = NameMatch { position, score, reasons, has_kind: false };
             found.entry(subject).or_default().add(Whose::Run(run, other_words > 1), name);
@@ -163,15 +196,16 @@ impl NameIndex {
         let is_unknown = is_garbled(text) || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
+        let needs_more_than_a_word = name.is_text && !merged(tokens.clone(), Class::Craft).iter().any(marks_a_name);
         for names in self.classes().filter(|names| class.is_none_or(|class| class == names.index.class)) {
             let index = names.index;
-            let asked = Name::new(tokens.clone(), index.class);
+            let asked = if name.is_text { index.text(tokens.clone()) } else { Name::new(tokens.clone(), index.class) };
             if !has_word(&asked) {
                 continue;
             }
             has_name = true;
             let candidates = index.candidates(&asked);
-            let is_common = index.class == Class::Organization && has_only_common_words(&asked);
+            let is_common = index.class == Class::Organization && asked.has_only_common_words();
             let is_part = index.class == Class::Person && minor_words::without_titles(&tokens) < 2;
             problem = problem
                 .or(is_common.then_some(NotChecked::OnlyCommonWords))
@@ -179,7 +213,8 @@ impl NameIndex {
             for (listed, place) in candidates.into_iter().filter_map(|at| Some((names.name(at), names.place(at)?))) {
                 let comparison = Comparison::new(&asked, &listed);
                 let score = comparison.score();
-                if score >= least && !comparison.is_only_a_sound() {
+                let is_vague = || needs_more_than_a_word && comparison.is_only_a_similar_word();
+                if score >= least && !comparison.is_only_a_sound() && !is_vague() {
                     add(place, score, comparison.reasons());
                 }
             }
@@ -220,11 +255,6 @@ fn has_word(name: &Name) -> bool {
             word.script != Script::Latin || name.class == Class::Craft && letters > 0 && name.written.len() > 1;
         word.letters.len() > 1 && (is_counted || 2 * letters >= word.letters.len())
     })
-}
-
-fn has_only_common_words(name: &Name) -> bool {
-    let mut words = name.words(name.main).map(|term| &term.word);
-    name.main.count_ones() < 3 && words.all(|word| word.is_frequent && word.rarity < DISTINCTIVE_BITS)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use crate::error::ImportError;
 use crate::workbook::{Area, Areas, TOO_MANY_AREAS, Unclear};
 
 /// Areas can overlap, so their cells are counted.
-const CELLS_MAX: usize = 10 * ROWS_MAX * COLUMNS_MAX;
+const CELLS_MAX: usize = 2_560 * ROWS_MAX;
 
 pub(super) fn apply(path: &Path, part: &mut Part, areas: Areas) -> Result<(), ImportError> {
     let size = |area| rows_in(&part.rows, area).len() * columns_in(area).len().max(1);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, Read as _};
 use std::path::Path;
 
-use super::part::{GridRow, HEADER_MAX_ROWS, NO_TABLE, Part, malformed};
+use super::part::{COLUMNS_MAX, GridRow, HEADER_MAX_ROWS, NO_TABLE, Part, malformed};
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
@@ -23,11 +23,19 @@ pub(super) fn open(
     let open = |separator| Input::open(path, &Progress::default()).map(|input| Rows::open(input, separator, code_page));
     let (mut best, mut header) = ((0, 0), None);
     let mut well_quoted = BTreeSet::new();
+    let mut too_wide = None;
     for separator in SEPARATORS {
         let (mut rows, mut number) = (open(separator)?, 0);
         for at in 0..HEADER_MAX_ROWS {
             // With a wrong separator, the rows may be unreadable.
-            let Ok(Some(row)) = next_row(&mut rows, &mut number) else { break };
+            let row = match next_row(&mut rows, &mut number) {
+                Ok(Some(row)) => row,
+                Err(error) if rows.columns() > COLUMNS_MAX => {
+                    too_wide = Some(error);
+                    break;
+                }
+                Ok(None) | Err(_) => break,
+            };
             // A quoted cell can have another separator in it, between words that are the names of columns.
             if rows.is_misquoted() && well_quoted.contains(&rows.line()) {
                 continue;
@@ -38,6 +46,9 @@ pub(super) fn open(
                 (best, header) = (score, Some((separator, at, rows.columns())));
             }
         }
+    }
+    if let (Some(error), (0, _)) = (too_wide, best) {
+        return Err(error);
     }
     let (separator, header_at, columns) = header.ok_or_else(|| malformed(path, 1, NO_TABLE))?;
     Ok((Rows::open(Input::open(path, progress)?, separator, code_page), header_at, columns))

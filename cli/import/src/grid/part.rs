@@ -12,7 +12,7 @@ use crate::workbook::{Row, Unclear};
 /// The header is within this many rows: people put titles above it.
 pub(super) const HEADER_MAX_ROWS: usize = 20;
 pub(super) const ROWS_MAX: usize = 10_000;
-pub(super) const COLUMNS_MAX: usize = 256;
+pub(super) const COLUMNS_MAX: usize = 1_000;
 const TEXT_MAX_BYTES: usize = 128 * 1024 * 1024;
 
 /// A row that is not blank.

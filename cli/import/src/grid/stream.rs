@@ -38,7 +38,8 @@ pub struct StreamedRow {
 /// What comes next in a file.
 #[derive(Debug)]
 pub enum Streamed {
-    /// The name of a sheet with rows, and whether it was asked for. Its rows follow if it was, and has a header.
+    /// The name of a sheet with rows, and whether it was asked for. Its rows follow if it was, unless it has no
+    /// header and is larger than a table can be.
     Sheet(String, bool),
     /// A header with its first rows as a sample, and how many of those are short. All its rows follow.
     Table(Box<Grid>, usize),
@@ -122,7 +123,7 @@ impl<H: Headers> Tables<H> {
         for line in &self.ready {
             let Line::Row(row, shape) = line else { break };
             short_rows += usize::from(*shape == Shape::Short);
-            if *shape != Shape::Broken {
+            if matches!(shape, Shape::Whole | Shape::Short) {
                 sample.push(&self.path, row.clone())?;
             }
         }
@@ -133,8 +134,7 @@ impl<H: Headers> Tables<H> {
     fn read_rows(&mut self, count: usize) -> Result<(), ImportError> {
         while self.ready.len() < count && matches!(self.source, Source::Table(_)) {
             let Source::Table(mut table) = std::mem::replace(&mut self.source, Source::Ended) else { break };
-            let lost =
-                |number| self.ready.push_back(Line::Row(GridRow { number, ..GridRow::default() }, Shape::Broken));
+            let lost = |row| self.ready.push_back(Line::Row(row, Shape::Lost));
             let Some(mut row) = table.next(lost)? else { break };
             if self.is_header(&row) {
                 table.begin_table(&row);
@@ -193,7 +193,7 @@ impl<H: Headers> Iterator for Tables<H> {
     }
 }
 
-/// The rows of the present sheet. `None` if it has no header: then it may be larger than a table can be.
+/// The rows of the present sheet. `None` if it has no header, and is larger than a table can be.
 fn sheet(
     path: &Path,
     rows: &mut dyn Rows,
@@ -202,7 +202,7 @@ fn sheet(
 ) -> Result<Option<Part>, ImportError> {
     let (mut part, mut header_at, mut next) = (Part::default(), None::<usize>, Some(first));
     while let Some(row) = next {
-        match (GridRow::of_workbook(path, &row).and_then(|row| part.push(path, row)), header_at) {
+        match (part.push(path, GridRow::of_workbook(path, &row)?), header_at) {
             (Ok(()), _) => {}
             (Err(error), Some(_)) => return Err(error),
             (Err(_), None) => return Ok(None),
@@ -215,7 +215,7 @@ fn sheet(
         }
         next = rows.next_row()?;
     }
-    let Some(header_at) = header_at else { return Ok(None) };
+    let Some(header_at) = header_at else { return Ok(Some(part)) };
     part.header_at = header_at;
     areas::apply(path, &mut part, rows.take_areas())?;
     Ok(Some(part))

@@ -14,6 +14,8 @@ pub enum Shape {
     Short,
     /// A quote is missing, so that its cells cannot be assigned to columns.
     Broken,
+    /// A quote is not closed. Its only cell is its whole line, if it has one.
+    Lost,
 }
 
 /// CSV that is read row by row.
@@ -33,12 +35,13 @@ impl StreamedTable {
         Self { rows, number: 0, columns: 0, named_columns: 0, separated: usize::MAX }
     }
 
-    /// The next row that is not blank. `lost` gets the number of each row before it that cannot be read.
-    pub(super) fn next(&mut self, mut lost: impl FnMut(u64)) -> Result<Option<GridRow>, ImportError> {
+    /// The next row that is not blank. `lost` gets each row before it that cannot be divided into cells.
+    pub(super) fn next(&mut self, mut lost: impl FnMut(GridRow)) -> Result<Option<GridRow>, ImportError> {
         let row = next_row(&mut self.rows, &mut self.number)?;
         let between_dittos = if row.is_some() { self.rows.lines_between_dittos() } else { 0 };
-        for _ in 0..self.rows.take_unclosed().len() + between_dittos {
-            lost(self.number);
+        let lines = self.rows.take_unclosed_lines().into_iter().map(|(_, line)| line);
+        for line in lines.chain(std::iter::repeat_n(String::new(), between_dittos)) {
+            lost(GridRow::new(self.rows.file(), self.number, std::iter::once((0, line)))?);
             self.number += 1;
         }
         // An unclosed quote has joined the row with those below it, which would be lost.
@@ -66,7 +69,8 @@ impl StreamedTable {
         let is_broken = row.cells.len() > self.columns
             || found > self.separated
             || (found < self.columns && self.rows.is_misquoted())
-            || self.rows.lines_between_dittos() > 0;
+            || self.rows.lines_between_dittos() > 0
+            || self.rows.has_swallowed_rows();
         match self.columns {
             2.. if is_broken => Shape::Broken,
             2.. if found < self.named_columns => Shape::Short,

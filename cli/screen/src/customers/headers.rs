@@ -3,6 +3,7 @@
 use comity_import::Headers;
 use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key};
 
+use super::further::is_of_craft;
 use super::looks::{has_letters, is_full_name, is_other_header, is_other_value};
 use crate::customer_field::CustomerField;
 use crate::party::PartyField;
@@ -51,7 +52,10 @@ impl Headers for CustomerHeaders {
             return false;
         }
         let known = filled().filter(|cell| is_known(cell)).count();
-        let values = filled().filter(|cell| (is_number(cell) || is_other_value(cell)) && !is_known(cell)).count();
+        // In the first header, `Vessel` is no customer's kind.
+        let is_value =
+            |cell: &str| is_number(cell) || (is_other_value(cell) && (present.is_some() || !is_of_craft(cell)));
+        let values = filled().filter(|cell| is_value(cell) && !is_known(cell)).count();
         let (is_plain, all) = (known > 1 && values == 0, filled().count());
         match (present, is_sure) {
             (None, _) => is_sure || known > values,

@@ -50,43 +50,64 @@ pub(super) struct DataColumn {
 /// The parties, with the plain holder first, and their other columns.
 pub(super) fn assign(columns: Vec<ReadColumn>) -> (Vec<PartyColumns>, Vec<DataColumn>) {
     let (names, data): (Vec<_>, Vec<_>) = columns.into_iter().partition(|column| column.of.field.is_name());
-    // `Name 1` and `Name 2` are two lines of one name, unless each has a date of birth.
-    let is_dated = |name: &ReadColumn| {
-        let dates = data.iter().filter(|it| it.of.field == Field::BirthDate && it.group() == name.group());
-        name.of.field == Field::Name && dates.filter_map(ReadColumn::number).any(|it| Some(it) == name.suffix)
-    };
-    let key =
-        |name: &ReadColumn| (name.group(), name.of.number.or(name.suffix.filter(|_| is_dated(name))).unwrap_or(1));
+    let parties = parties_of(names, &data);
+    let by_header = |column: ReadColumn| DataColumn { parties: said_to_have(&column, &parties), column };
+    let said: Vec<DataColumn> = data.into_iter().map(by_header).collect();
+    let assigned = said.iter().map(|it| DataColumn { column: it.column.clone(), parties: owners(it, &said, &parties) });
+    let assigned = assigned.collect();
+    (parties, assigned)
+}
+
+/// Joins the columns of names that have the same role and number.
+fn parties_of(names: Vec<ReadColumn>, data: &[ReadColumn]) -> Vec<PartyColumns> {
+    let party_key = |name: &ReadColumn| (name.group(), party_number(name, data));
     let mut groups: Vec<Vec<ReadColumn>> = Vec::new();
     for name in names {
-        match groups.iter_mut().find(|group| group.iter().any(|other| key(other) == key(&name))) {
+        match groups.iter_mut().find(|group| group.iter().any(|other| party_key(other) == party_key(&name))) {
             Some(group) => group.push(name),
             None => groups.push(vec![name]),
         }
     }
-    groups.sort_by_key(|group| group.iter().all(|name| name.group() != (Role::Holder, "")));
-    let party =
-        |names: Vec<ReadColumn>| PartyColumns { role: names.first().map_or(Role::Holder, |it| it.group().0), names };
-    let parties: Vec<PartyColumns> = groups.into_iter().flat_map(people).map(party).collect();
-    let said: Vec<Vec<usize>> = data.iter().map(|column| said_to_have(column, &parties)).collect();
-    let assigned = data.iter().zip(&said).map(|(column, possible)| {
-        let has_own = |party: &usize| {
-            data.iter().zip(&said).any(|(other, its)| other.of.field == column.of.field && *its == [*party])
-        };
-        let is_born = |party: &usize| parties.get(*party).is_some_and(|party| party.role != Role::Company);
-        let mut possible = possible.clone();
-        narrow(&mut possible, |party| !has_own(party));
-        narrow(&mut possible, |party| column.of.field != Field::BirthDate || is_born(party));
-        // It is the first party's if it stands between that name and all others.
-        let is_left =
-            |party: &usize| parties.get(*party).and_then(|it| it.names.first()).is_some_and(|it| it.at < column.at);
-        if possible.iter().filter(|party| is_left(party)).count() == 1 && possible.first().is_some_and(is_left) {
-            possible.truncate(1);
-        }
-        DataColumn { column: column.clone(), parties: possible }
-    });
-    let assigned = assigned.collect();
-    (parties, assigned)
+    let is_plain_holder = |group: &[ReadColumn]| group.iter().any(|name| name.group() == (Role::Holder, ""));
+    groups.sort_by_key(|group| !is_plain_holder(group));
+    let party = |names: Vec<ReadColumn>| {
+        let role = names.first().map_or(Role::Holder, |name| name.group().0);
+        PartyColumns { role, names }
+    };
+    groups.into_iter().flat_map(people).map(party).collect()
+}
+
+/// `Name 1` and `Name 2` are two lines of the first party's name, unless a date of birth has that number, too.
+fn party_number(name: &ReadColumn, data: &[ReadColumn]) -> u8 {
+    let dates = data.iter().filter(|it| it.of.field == Field::BirthDate && it.group() == name.group());
+    let has_date = dates.filter_map(ReadColumn::number).any(|number| Some(number) == name.suffix);
+    let suffix = name.suffix.filter(|_| name.of.field == Field::Name && has_date);
+    name.of.number.or(suffix).unwrap_or(1)
+}
+
+/// The parties whose a column may be. `said` has each column with the parties that its header allows.
+///
+/// INVARIANT: a date of birth can clear a party only if that alone remains. So each step here needs a sure reason.
+fn owners(column: &DataColumn, said: &[DataColumn], parties: &[PartyColumns]) -> Vec<usize> {
+    let field = column.column.of.field;
+    let mut possible = column.parties.clone();
+    // Beside `Owner DOB`, a plain `DOB` is not the owner's.
+    let has_own_column = |party: &usize| said.iter().any(|it| it.column.of.field == field && it.parties == [*party]);
+    narrow(&mut possible, |party| !has_own_column(party));
+    if field == Field::BirthDate {
+        narrow(&mut possible, |party| parties.get(*party).is_some_and(|party| party.role != Role::Company));
+    }
+    if follows_only_the_first(&column.column, &possible, parties) {
+        possible.truncate(1);
+    }
+    possible
+}
+
+/// Whether a column stands after the name of the first of these parties, and before those of all others.
+fn follows_only_the_first(column: &ReadColumn, possible: &[usize], parties: &[PartyColumns]) -> bool {
+    let first_name = |party: &usize| parties.get(*party).and_then(|party| party.names.first());
+    let is_before = |party: &usize| first_name(party).is_some_and(|name| name.at < column.at);
+    possible.split_first().is_some_and(|(first, others)| is_before(first) && !others.iter().any(is_before))
 }
 
 /// Divides `First name, Last name, First name, Last name` into two people.

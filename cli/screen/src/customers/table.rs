@@ -5,14 +5,16 @@ use comity_import::spreadsheet::{self, Column, known};
 use comity_import::{DayOrder, Grid, GridRow, Hints, is_formula_error};
 use comity_names::Customer;
 
+use super::further::{FurtherColumns, NAME_PART_WORDS};
 use super::looks::{is_full_name, is_other_header, may_be_name};
 use super::parties::{self, DataColumn, PartyColumns, ReadColumn};
-use crate::customer_field::CustomerField as Field;
+use crate::cell::FurtherCell;
+use crate::customer_field::{CustomerField as Field, is_former_surname};
 use crate::party::{Party, PartyField, Role};
 use crate::typed::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Table {
     pub(super) sample: Grid,
     pub(super) parties: Vec<PartyColumns>,
@@ -20,8 +22,10 @@ pub(super) struct Table {
     texts: Vec<ReadColumn>,
     /// For each of `data`.
     day_orders: Vec<Option<DayOrder>>,
-    /// The columns that are not read, and may name people whose dates of birth the table has.
+    /// The columns without a party that may name people whose dates of birth the table has.
     strangers: Vec<usize>,
+    former_surnames: Vec<usize>,
+    pub(super) further: FurtherColumns,
 }
 
 impl Table {
@@ -41,21 +45,33 @@ impl Table {
         let order =
             |it: &DataColumn| (it.column.of.field == Field::BirthDate).then(|| sample.day_order(it.column.at, hints));
         let day_orders = data.iter().map(|it| order(it).flatten()).collect();
-        let mut table = Self { sample, parties, data, texts, day_orders, strangers: Vec::new() };
         let has_people = |column: &&Column<PartyField>| {
-            let mut cells = table.sample.rows.iter().filter_map(|row| row.cells.get(column.at));
+            let mut cells = sample.rows.iter().filter_map(|row| row.cells.get(column.at));
             column.field.is_none() && !is_other_header(&column.header) && cells.any(|cell| is_full_name(cell))
         };
-        table.strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
-        table
+        let strangers = columns.iter().filter(has_people).map(|column| column.at).collect();
+        let former = columns.iter().filter(|column| column.field.is_none() && is_former_surname(&column.header));
+        let former_surnames = former.map(|column| column.at).collect();
+        let further = FurtherColumns::new(&sample, columns);
+        Self { sample, parties, data, texts, day_orders, strangers, former_surnames, further }
+    }
+
+    /// The same table, if its rows are no customers. Only its id and what a map ignores count then.
+    pub(super) fn without_parties(self, mut columns: Vec<Column<PartyField>>, hints: &Hints) -> Self {
+        for column in &mut columns {
+            column.field = column.field.filter(|it| matches!(it.field, Field::Id | Field::Ignore));
+        }
+        Self::new(self.sample, &columns, hints)
     }
 
     pub(super) fn names(&self) -> impl Iterator<Item = &ReadColumn> {
         self.parties.iter().flat_map(|party| &party.names)
     }
 
-    pub(super) fn reads(&self, column: usize) -> bool {
-        self.names().chain(&self.texts).chain(self.data.iter().map(|it| &it.column)).any(|it| it.at == column)
+    /// The cells that are searched beside these parties.
+    pub(super) fn further_cells(&self, row: &GridRow, parties: &[Party]) -> Vec<FurtherCell> {
+        let has_kind = cells(row, self.data.iter().map(|it| &it.column), Field::Kind).next().is_some();
+        self.further.cells(&row.cells, parties, has_kind)
     }
 
     /// Whether enough of the first rows have a name. A few rows can all be wrong by chance. Each is then reported.
@@ -64,7 +80,7 @@ impl Table {
         let count = self.sample.rows.len();
         let has_names = self.names().any(|it| it.of.field != Field::GivenNames)
             && (count <= 2 || self.sample.rows.iter().filter(has_name).count() * 10 >= count);
-        has_names || (self.parties.is_empty() && !self.texts.is_empty() && self.strangers.is_empty())
+        has_names || (self.parties.is_empty() && !self.texts.is_empty())
     }
 
     /// The bank's own number.
@@ -95,6 +111,10 @@ impl Table {
         let read = |(at, party, name): (usize, &PartyColumns, String)| {
             let mut customer = Customer { name, ..self.data_of(row, at, &positions, unread) };
             add_other_names(&mut customer, row, party);
+            if party.role == Role::Holder {
+                let former = self.former_surnames.iter().filter_map(|at| known(row.cells.get(*at)?));
+                customer.further_names.extend(former.filter(|it| !it.contains(char::is_numeric)).map(str::to_owned));
+            }
             if party.role == Role::Company {
                 // Beside a company, `person` is the kind of its contact.
                 customer.kind =
@@ -107,7 +127,7 @@ impl Table {
         parties
     }
 
-    /// Whether the nearest name before a column without a role is in a column that is not read.
+    /// Whether the nearest name before a column without a role is in a column without a party.
     fn follows_stranger(&self, column: &ReadColumn) -> bool {
         let before = |at: &usize| *at < column.at;
         let name = self.names().map(|it| it.at).filter(before).max();
@@ -172,6 +192,9 @@ fn add_other_names(customer: &mut Customer, row: &GridRow, party: &PartyColumns)
     let of = |field| cells(row, &party.names, field);
     let lines: Vec<String> = of(Field::Name).flat_map(str::lines).map(str::to_owned).collect();
     let given: Vec<&str> = of(Field::GivenNames).chain(of(Field::FamilyName)).collect();
+    // A longer text is more than a part of a name.
+    let long = given.iter().filter(|part| part.split_whitespace().count() > NAME_PART_WORDS && **part != customer.name);
+    customer.further_names = long.map(|part| (*part).to_owned()).collect();
     let person = (given.len() > 1).then(|| given.join(" "));
     // A corrected name has its old and its new spelling in one cell.
     let corrected =

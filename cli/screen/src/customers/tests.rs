@@ -1,3 +1,4 @@
+mod every_cell;
 mod more_is_never_less;
 
 use std::collections::BTreeMap;
@@ -9,18 +10,24 @@ use crate::party::Role;
 
 type Read = Result<(Vec<CustomerRow>, Vec<String>), CustomersError>;
 
-/// The rows, and what was left out.
-fn read_with(bytes: &[u8], sheets: &[&str], map: &[(&str, &str)]) -> Read {
+fn open(bytes: &[u8], sheets: &[&str], map: &[(&str, &str)]) -> Result<(Vec<FileRow>, FileSummary), CustomersError> {
     let saved = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&saved, bytes).unwrap();
     let map: BTreeMap<String, PartyField> = map.iter().map(|it| (it.0.to_owned(), it.1.parse().unwrap())).collect();
     let map = if map.is_empty() { ColumnMap::default() } else { map.into() };
     let sheets = Vec::from_iter(sheets.iter().map(ToString::to_string));
     let mut file = CustomerFile::open(saved.path(), &sheets, &map, &Hints::default(), &Progress::default())?;
-    let rows = file.by_ref().map(|row| Ok(row?.customer())).collect::<Result<_, ImportError>>()?;
+    Ok((file.by_ref().collect::<Result<_, _>>()?, file.finish()))
+}
+
+/// The customers, and what was left out.
+fn read_with(bytes: &[u8], sheets: &[&str], map: &[(&str, &str)]) -> Read {
+    let (rows, summary) = open(bytes, sheets, map)?;
+    summary.no_names.map_or(Ok(()), Err)?;
+    let rows = rows.iter().map(FileRow::customer).filter(|row| row.kind == RowKind::Customer).collect();
     let place =
         |it: &LeftOut| format!("{}{}", it.to_string().split(',').next().unwrap(), if it.chosen { "!" } else { "" });
-    Ok((rows, file.finish().left_out.iter().map(place).collect()))
+    Ok((rows, summary.left_out.iter().map(place).collect()))
 }
 
 fn read(text: &str) -> Vec<CustomerRow> {
@@ -187,31 +194,31 @@ fn every_sheet_is_read_or_said_to_be_left_out() {
         let (rows, left_out) = read_with(&workbook(&sheets), chosen, map).unwrap();
         [names(&rows), left_out].concat().join(", ")
     };
-    assert_eq!(found(&[], &[]), "Ivo Halden, Tern Ltd, sheet Notes");
+    assert_eq!(found(&[], &[]), "Ivo Halden, Tern Ltd");
     assert_eq!(found(&["firms"], &[]), "Tern Ltd, sheet Notes!, sheet Persons!");
-    assert_eq!(found(&["Notes", "Firms"], &[]), "Tern Ltd, sheet Notes, sheet Persons!");
-    assert_eq!(found(&[], &[("Wer", "name"), ("Firma", "company")]), "Ali Nour, Tern Ltd, sheet Persons");
+    assert_eq!(found(&["Notes", "Firms"], &[]), "Tern Ltd, sheet Persons!");
+    assert_eq!(found(&[], &[("Wer", "name"), ("Firma", "company")]), "Ali Nour, Tern Ltd");
     let missing = read_with(&workbook(&sheets), &[], &[("Wer", "name"), ("Wo", "country")]).unwrap_err();
     assert_eq!(missing.to_string(), "the map has columns that the file lacks: Wo");
     assert!(read_with(&workbook(&sheets), &["Ships"], &[]).unwrap_err().to_string().contains("Notes, Persons, Firms"));
 }
 
 #[test]
-fn unread_columns_and_rows_are_left_out_if_they_may_hold_names() {
-    let usual = "name,City,Opening date,Mail,Tier,Limit,PEP,Agent\n".to_owned()
-        + &"Ivo Halden,New York,4 March 2020,ivo@example.org,Gold,12 EUR,No,\n".repeat(1_200);
-    let left_out = |text: &str, map: &[(&str, &str)]| read_with(text.as_bytes(), &[], map).unwrap().1;
-    assert_eq!(left_out(&format!("Our Customers\nExported by:,Ada Tern\n{usual}"), &[]), [""; 0]);
-    let late = format!("{usual}Ivo Halden,,,,,,,Ada Tern");
-    assert_eq!(left_out(&late, &[]), ["column H (Agent)"]);
-    assert_eq!(left_out(&late, &[("name", "name")]), ["column H (Agent)"]);
-    assert_eq!(left_out(&late, &[("name", "name"), ("agent", "ignore")]), ["column H (Agent)!"]);
-    assert_eq!(left_out("name,Apellido\nAda Tern,Halden\nAda Tern,Nour", &[]), ["column B (Apellido)"]);
-    let wide = "name,Name on Account,Contact at branch,Branch Name\nAda Tern,Ali Nour,Ali Nour,Bad Homburg";
-    assert_eq!(left_out(wide, &[]), ["column B (Name on Account)", "column C (Contact at branch)"]);
-    assert_eq!(left_out("Kunde\nAli Nour\n\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
-    assert_eq!(left_out("Ali Nour\nid,name\n2,Ada Tern", &[]), ["row 1"]);
-    assert_eq!(left_out("Nr,Kunde\n1,Ali Nour\nid,name\n2,Ada Tern", &[]), ["rows 1 to 2"]);
+fn only_a_column_that_a_map_ignores_is_left_out() {
+    let file = b"Our Customers\nname,City,Agent\nIvo Halden,New York,Ada Tern";
+    let left_out = |map: &[(&str, &str)]| read_with(file, &[], map).unwrap().1;
+    assert_eq!([left_out(&[]), left_out(&[("name", "name")])], [[""; 0]; 2]);
+    assert_eq!(left_out(&[("name", "name"), ("agent", "ignore")]), ["column C (Agent)!"]);
+}
+
+#[test]
+fn a_wide_file_is_read_and_a_wider_one_is_refused_for_its_width() {
+    let file = |columns: usize| format!("name{}\nIvo Halden{}", ",x".repeat(columns - 1), ",1".repeat(columns - 1));
+    assert_eq!(names(&read(&file(1_000))), ["Ivo Halden"]);
+    for bytes in [file(1_001).into_bytes(), workbook(&[("All", &file(1_001))])] {
+        let refused = read_with(&bytes, &[], &[]).unwrap_err().to_string();
+        assert!(refused.contains("more than 1000 columns"), "{refused}");
+    }
 }
 
 #[test]
@@ -221,7 +228,7 @@ fn a_column_without_names_is_refused_and_a_map_chooses_another() {
         assert_eq!(read_with(file.as_bytes(), &[], &[]).unwrap_err().to_string(), "column A (name) holds no names");
         assert_eq!(names(&read_with(file.as_bytes(), &[], &[("kunde", "name")]).unwrap().0)[2], "Ivo Halden");
     }
-    let unknown = read_with(b"id,Kunde,Verwendungszweck\n1,Ivo Halden,Miete\n", &[], &[]);
+    let unknown = read_with(b"id,Kunde\n1,Ivo Halden\n", &[], &[]);
     assert!(matches!(unknown, Err(CustomersError::Table(SpreadsheetError::NoNames))));
 }
 

@@ -24,8 +24,9 @@ pub fn unknown_alerts(folder: &Path, alerts: &[Alert]) -> BTreeSet<Alert> {
     let mut unknown = BTreeSet::from_iter(alerts.iter().copied());
     for mut file in receipts(folder).iter().rev().filter_map(|path| File::open(path).ok()).map(BufReader::new) {
         while let Ok(Some(line)) = next_line(&mut file) {
-            for hit in canonical::from_slice::<CustomerLine>(&line).into_iter().flat_map(|line| line.hits) {
-                unknown.remove(&hit.alert);
+            let Ok(line) = canonical::from_slice::<CustomerLine>(&line) else { continue };
+            for alert in line.alerts().into_iter().chain(line.not_checked_alert) {
+                unknown.remove(&alert);
             }
             if unknown.is_empty() {
                 return unknown;

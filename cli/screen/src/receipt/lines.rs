@@ -53,6 +53,11 @@ pub(super) struct CustomerLine {
     pub(super) customer: Hex32,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) not_checked: bool,
+    /// Only for a customer with an id.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) not_checked_alert: Option<Alert>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) not_checked_dismissed: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) hits: Vec<HitLine>,
 }
@@ -76,7 +81,7 @@ impl CustomerLine {
     /// Its hits have the order of the answer's, and none is dismissed.
     pub(super) fn of(key: &ReceiptKey, answer: &Answer<'_>) -> Self {
         let customer = key.customer(answer);
-        let hits = answer.hits.iter().zip(key.alerts(customer, &answer.hits)).map(|(hit, alert)| HitLine {
+        let hits = answer.hits.iter().zip(key.alerts(customer, answer)).map(|(hit, alert)| HitLine {
             alert,
             certain: hit.verdict == Verdict::Certain,
             score: (hit.score * 100.0).round() as u8,
@@ -84,7 +89,13 @@ impl CustomerLine {
             measures: Some(key.hash("measures", &(alert, &hit.entry.measures))),
             undone: None,
         });
-        Self { customer, not_checked: answer.not_checked.is_some(), hits: hits.collect() }
+        Self {
+            customer,
+            not_checked: answer.not_checked.is_some(),
+            not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| answer.has_id),
+            not_checked_dismissed: false,
+            hits: hits.collect(),
+        }
     }
 
     /// What a repeated screening must find again.

@@ -12,6 +12,7 @@ use comity_names::MATCHER_VERSION;
 
 use super::lines::{CustomerLine, FORMAT, LeftOutLine, Run, Seal};
 use crate::answer::Answer;
+use crate::cell::RowKind;
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 
@@ -19,6 +20,8 @@ use crate::left_out::LeftOut;
 const LINE_MAX_BYTES: u64 = 32 << 20;
 /// How far an older matcher's receipt is searched for a customer. That matcher may have read other rows.
 const AHEAD_LINES: usize = 1_000;
+/// The first version of the matcher that searches further cells.
+const FIRST_WITH_CELLS: u32 = 3;
 
 /// A receipt that is as the holder of its key wrote it.
 pub struct Receipt {
@@ -29,6 +32,8 @@ pub struct Receipt {
     pub compared: u64,
     /// How many of their hits were dismissed at the time.
     pub dismissed: u64,
+    /// How many hits are found now in cells that its matcher did not read. They are not compared.
+    pub hits_in_unread_cells: u64,
     key: ReceiptKey,
     file: BufReader<File>,
     /// The next customers, and how many follow them.
@@ -89,7 +94,18 @@ impl Receipt {
         let LeftOutLine { left_out } = canonical::from_slice(&last_sealed).unwrap_or_default();
         let customers = sealed_lines.saturating_sub(1 + u64::from(!left_out.is_empty()));
         let ahead = VecDeque::new();
-        Ok(Self { run, customers, left_out, compared: 0, dismissed: 0, key, file, ahead, unread: customers })
+        Ok(Self {
+            run,
+            customers,
+            left_out,
+            compared: 0,
+            dismissed: 0,
+            hits_in_unread_cells: 0,
+            key,
+            file,
+            ahead,
+            unread: customers,
+        })
     }
 
     /// Whether an older matcher made it. Then only its customers and the codes of their hits are compared.
@@ -105,7 +121,13 @@ impl Receipt {
     }
 
     /// Compares the next customer.
-    pub fn compare(&mut self, answer: &Answer<'_>) -> Result<Option<Difference>, InvalidReceipt> {
+    pub fn compare(&mut self, answer: &mut Answer<'_>) -> Result<Option<Difference>, InvalidReceipt> {
+        if self.run.matcher < FIRST_WITH_CELLS {
+            self.hits_in_unread_cells += answer.hits.extract_if(.., |hit| hit.party.column.is_some()).count() as u64;
+            if answer.kind != RowKind::Customer {
+                return Ok(None);
+            }
+        }
         while self.ahead.len() < if self.is_older() { AHEAD_LINES } else { 1 } {
             let Some(line) = self.next_customer()? else { break };
             self.ahead.push_back(line);
@@ -153,9 +175,9 @@ mod tests {
         writer.add(&mut answer).unwrap();
         let path = writer.finish(&BTreeSet::new()).unwrap().path;
         let text = std::fs::read_to_string(&path).unwrap();
-        let compare = |bytes: &[u8]| {
+        let mut compare = |bytes: &[u8]| {
             std::fs::write(&path, bytes).unwrap();
-            Receipt::open(&path, key())?.compare(&answer)
+            Receipt::open(&path, key())?.compare(&mut answer)
         };
         assert_eq!(compare(text.replace('\n', "\r\n").as_bytes()).unwrap(), None);
         for at in 0..text.len() - 1 {
@@ -164,7 +186,7 @@ mod tests {
             assert!(compare(&bytes).is_err() && compare(&bytes[..at]).is_err(), "{at}");
         }
 
-        let sealed_again = |from: &str, to: &str| {
+        let mut sealed_again = |from: &str, to: &str| {
             let (lines, mut seal) = (text.split("{\"seal").next().unwrap().replace(from, to), Seal::default());
             lines.lines().for_each(|line| seal.add(line.as_bytes()));
             compare((lines + &seal.finish(&key()).1).as_bytes())

@@ -93,6 +93,10 @@ impl ReceiptWriter {
                 recorded.undone = self.decisions.undone_dismissals(recorded.alert);
             }
         }
+        answer.not_checked_alert = line.not_checked_alert;
+        let dismissal = line.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
+        answer.not_checked_dismissal = dismissal.cloned();
+        line.not_checked_dismissed = dismissal.is_some();
         self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &line));
         answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
         answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);

@@ -23,6 +23,9 @@ const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
 /// `text` is comity's own.
 const OTHERS: [&str; 3] = ["name", "birthDate", "text"];
 
+/// The most former surnames that are tried with each name.
+const SURNAMES_MAX: usize = 10;
+
 /// The body of a request.
 #[derive(Deserialize)]
 pub(super) struct Request {
@@ -79,14 +82,20 @@ impl Example {
         };
         let too_many = || Refusal::NameCount(key.to_owned());
         let kinds = [(self.names().ok_or_else(too_many)?, Weight::Name), (self.texts(ALIASES), Weight::Hint)];
-        let named = |name| Party { customer: Customer { name, ..customer.clone() }, ..Party::default() };
+        // A short alias may be a former surname, which is tried with the given names.
+        let surnames =
+            Vec::from_iter(self.texts(ALIASES).into_iter().filter(|alias| is_surname(alias)).take(SURNAMES_MAX));
+        let named = |name, weight| {
+            let further_names = if weight == Weight::Name { surnames.clone() } else { Vec::new() };
+            (Party { customer: Customer { name, further_names, ..customer.clone() }, ..Party::default() }, weight)
+        };
         let names = kinds.into_iter().flat_map(|(names, weight)| names.into_iter().map(move |name| (name, weight)));
         let mut parties: Vec<(Party, Weight)> =
-            names.take(VALUES_MAX + 1).map(|(it, weight)| (named(it), weight)).collect();
+            names.take(VALUES_MAX + 1).map(|(name, weight)| named(name, weight)).collect();
         let texts = self.texts(["text"]);
         if parties.is_empty() && (texts.is_empty() || !customer.identifiers.is_empty()) {
             let is_wallet = self.texts(WALLETS).iter().any(|text| identifier(text).is_some());
-            parties.push((named(String::new()), if is_wallet { Weight::Number } else { Weight::Name }));
+            parties.push(named(String::new(), if is_wallet { Weight::Number } else { Weight::Name }));
         }
         parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Text)));
         if parties.len() > VALUES_MAX {
@@ -149,6 +158,11 @@ impl Example {
         };
         values.filter_map(text).collect()
     }
+}
+
+/// One word, perhaps with particles such as `van der`.
+fn is_surname(alias: &str) -> bool {
+    alias.split_whitespace().filter(|word| word.chars().count() > 3).count() <= 1
 }
 
 fn is_number(property: &str) -> bool {

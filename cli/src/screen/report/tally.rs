@@ -42,14 +42,15 @@ pub(super) struct Counts {
 impl Tally {
     pub(super) fn add(&mut self, answer: &Answer<'_>) {
         self.counts.customers += 1;
-        *match (answer.verdict, answer.not_checked) {
+        let has_dismissal = !answer.dismissed.is_empty() || answer.not_checked_dismissal.is_some();
+        *match (answer.verdict, answer.is_unchecked()) {
             (Verdict::Certain, _) => &mut self.counts.certain,
             (Verdict::Possible, _) => &mut self.counts.possible,
-            (Verdict::None, Some(_)) => &mut self.counts.not_checked,
-            (Verdict::None, None) if answer.dismissed.is_empty() => &mut self.counts.nothing_found,
-            (Verdict::None, None) => &mut self.counts.dismissed,
+            (Verdict::None, true) => &mut self.counts.not_checked,
+            (Verdict::None, false) if has_dismissal => &mut self.counts.dismissed,
+            (Verdict::None, false) => &mut self.counts.nothing_found,
         } += 1;
-        self.has_unchecked |= answer.not_checked.is_some();
+        self.has_unchecked |= answer.is_unchecked();
         self.to_review += u64::from(answer.hits.iter().any(|hit| hit.status != Some(AlertStatus::StillOpen)));
         self.confirmed += answer.hits.iter().filter(|hit| hit.confirmation.is_some()).count() as u64;
         for dismissal in

@@ -45,6 +45,15 @@ async fn a_row_that_can_match_nobody_is_named_and_an_empty_list_is_refused() {
 }
 
 #[tokio::test]
+async fn a_column_of_reasons_is_not_screened_against_and_is_no_dead_end() {
+    let home = published();
+    let own = "Name,Reason,Narrative,Associates\nTolan Verikadze,Front Man,Ada Tern Fraud,Ali Nour\n";
+    fs::write(home.path().join("own.csv"), own).unwrap();
+    let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("--strict {LIST}")).await;
+    assert!(exit == Exit::Ok && said.err().contains("columns that are not read: Associates\n"), "{}", said.err());
+}
+
+#[tokio::test]
 async fn a_row_without_a_kind_may_be_a_ship_a_company_or_several_people_and_no_web_page_reads_it() {
     let home = published();
     write(&home, &["1;Ocean Zorvex;;", "2;Quelmar Shipping Ltd;2001-03-15;", "3;Ilka und Tolan Verikadze;1970;"]);

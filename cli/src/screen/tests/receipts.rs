@@ -120,14 +120,18 @@ async fn a_receipt_says_what_was_left_out_and_a_dismissal_covers_one_party() {
     const ROW: &str = "id,name,Director,Agent\nK1,Oskar Dravenne & Oscar Dravenne,Oskar Dravenne,Ada Tern\n";
     let home = published();
     comity(&home, "key ~/key").await;
-    let results = with_receipt(&home, ROW, "").await.1;
-    let left_out = json!([{"part": "column", "column": "D", "header": "Agent", "chosen": false}]);
+    fs::write(home.path().join("map"), "id = 'id'\nname = 'name'\nDirector = 'director'\nAgent = 'ignore'").unwrap();
+    let results = with_receipt(&home, ROW, "--map ~/map").await.1;
+    let left_out = json!([{"part": "column", "column": "D", "header": "Agent", "chosen": true}]);
     let receipt = fs::read_to_string(results["receipt"].as_str().unwrap()).unwrap();
     assert_eq!(serde_json::from_str::<Value>(receipt.lines().nth(2).unwrap()).unwrap()["left_out"], left_out);
     assert_eq!(results["left_out"], left_out);
     let (exit, said) = verify(&home, &results, ROW, "--key ~/key").await;
     assert!(exit == Exit::Ok && said.contains("column D (Agent)"), "{said}");
-    assert_eq!(verify(&home, &results, &ROW.replace("Ada Tern", ""), "--key ~/key").await.0, Exit::Different);
+    assert_eq!(
+        verify(&home, &results, &ROW.replace(",Ada Tern", "").replace(",Agent", ""), "--key ~/key").await.0,
+        Exit::Different
+    );
 
     let hits = results["customers"][0]["hits"].as_array().unwrap();
     let parties: Value = hits.iter().map(|hit| json!([hit["party"]["role"], hit["party"]["name"]])).collect();
@@ -142,16 +146,37 @@ async fn a_receipt_says_what_was_left_out_and_a_dismissal_covers_one_party() {
     }
 }
 
+#[tokio::test]
+async fn a_customer_who_cannot_be_checked_is_dismissed_until_the_row_changes() {
+    const ROWS: &str = "id,name,kind,Balance\nK1,Suharto,person,12\nK2,Ada Tern,person,0\n";
+    let home = published();
+    comity(&home, "key ~/key").await;
+    let (exit, results) = with_receipt(&home, ROWS, "--strict").await;
+    assert_eq!(exit, Exit::Incomplete);
+    let alert = results["customers"][0]["not_checked_alert"].as_str().unwrap();
+    for format in ["table", "csv", "html"] {
+        assert!(screen(&home, ROWS, &format!("{RECEIPTS} -o {format}")).await.1.out().contains(alert), "{format}");
+    }
+    let said = comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason mononym")).await.1;
+    assert_eq!(said.err(), "");
+    let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), "--strict").await;
+    assert_eq!((exit, &results["counts"]["dismissed"]), (Exit::Ok, &json!(1)));
+    assert_eq!(results["customers"][0]["not_checked"], "one_word");
+    assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), "--strict").await.0, Exit::Incomplete);
+}
+
 /// Version 0.4.0 wrote these receipts. It cleared the last customer by the other holder's date of birth.
 #[tokio::test]
 async fn an_older_matchers_receipt_is_verified_if_its_customers_and_hits_are_the_same() {
     const KEPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/screen/tests/matcher-1");
+    const LISTED: &str = "Oskar Dravenne";
     let home = tempfile::tempdir().unwrap();
     fs::write(home.path().join("key"), comity_screen::ReceiptKey::file_text([7; 32])).unwrap();
     let (all, list) = (include_str!("matcher-1/customers.csv"), format!("ftm:{KEPT}/list.json"));
     let first_two = all.split("c,Ada").next().unwrap();
     for (receipt, customers, list, expected, words) in [
         ("right", first_two, &list, Exit::Ok, "version 1"),
+        ("right", &format!("Title,{LISTED}\n{first_two}"), &list, Exit::Ok, "does not cover have 1 hit"),
         ("with-miss", all, &list, Exit::Error, "differs: row 4, id c: other hits\n"),
         (
             "right",

@@ -45,6 +45,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         let named = |name: &str| query("Person", json!({"name": name}));
         let parts =
             json!({"firstName": ["Ada", "Oskar"], "lastName": "Dravenne", "birthDate": ["1961-03-04T00:00:00"]});
+        let with_former = json!({"firstName": "Oskar", "lastName": "Tern", "previousName": "Dravenne"});
         let with_mother = json!({"firstName": "Oscar", "lastName": "Dravene", "motherName": "Ada Maria Tern"});
         for (route, body, expected) in [
             ("default", query("Person", parts), json!(["certain", true, true])),
@@ -56,6 +57,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             ("default?threshold=1&cutoff=0.5", named("Oscar Dravene"), json!(["possible", false, true])),
             ("sanctions", named("Ivo Halden"), json!(["possible", true, false])),
             ("default", query("Person", with_mother), json!(["possible", true, true])),
+            ("default", query("Person", with_former), json!(["possible", true, true])),
             ("default", query("Thing", json!({"text": "Rent to Oskar Dravenne"})), json!(["possible", true, true])),
             ("default", query("LegalEntity", json!({"name": "Dravenne"})), json!([null, null, null])),
             ("default", query("Person", json!({"name": ["Ada Tern", "สมชาย ใจดี"]})), json!([null, null, null])),

@@ -131,8 +131,14 @@ fn a_date_or_kind_excludes_only_its_own_party() {
 fn a_whole_listed_name_is_found_inside_a_longer_text() {
     let screener = Screener::new(vec![
         (oskar("1961-03-04"), false),
-        (listed(SubjectKind::Organization, &["Zarvand Solvents FZE", "General Trading Company", "Khimvolna"]), false),
-        (listed(SubjectKind::Vessel, &["Horizon", "Alvenna"]), false),
+        (
+            listed(
+                SubjectKind::Organization,
+                &["Zarvand Solvents FZE", "General Trading Company", "Khimvolna", "Qorvex"],
+            ),
+            false,
+        ),
+        (listed(SubjectKind::Vessel, &["Horizon", "Alvenna", "Success"]), false),
         (listed(SubjectKind::Person, &["ABBAS, Yusuf", "VERIKADZE, Tolan Emirovich"]), false),
         (listed(SubjectKind::Person, &["GUSEV, Denis Vladimirovich", "KANG, Hong-Mun"]), false),
     ]);
@@ -157,6 +163,14 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("SILVER TERN EX HORIZON", "HORIZON"),
         ("SVWZ+RE4471OSKAR DRAVENNE", "OSKAR DRAVENNE"),
         (&long, "Oskar Dravenne"),
+        ("DONATION FOR QORVEX", "QORVEX"),
+        ("qorvex dues 2026", "qorvex"),
+        ("DONATION FOR QORVIX", ""),
+        ("SEA FREIGHT FOR ALVENNA IN MAY", "ALVENNA"),
+        ("RENT FOR HORIZON HOUSE", ""),
+        ("Erbengemeinschaft Yusuf Abbas", "Yusuf Abbas"),
+        ("Tolan Verikadze Trust", "Tolan Verikadze"),
+        ("Write to oskar.dravenne@example.org today", "oskar dravenne"),
         ("Horizon project of a general trading company", ""),
         ("Rent for Ibrahim Yusuf Abbas in May", ""),
         ("Rent from Oskar Brandt to Helga Dravenne", ""),
@@ -169,6 +183,38 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
     }
     let born_then = screener.screen(&customer("Estate of the late Oskar Dravenne of Homs", "1961-03-04", ""), 90);
     assert_eq!(born_then.verdict(), Verdict::Possible);
+}
+
+#[test]
+fn a_number_in_a_text_is_a_possible_hit_and_a_status_is_no_ship() {
+    let text = |text: &str| Customer { name: text.to_owned(), is_text: true, ..Customer::default() };
+    for (written, verdict) in [
+        ("Oskar Dravenne, passport N 48-21/77", Verdict::Possible),
+        ("ID 00731905", Verdict::Possible),
+        ("customer 0000731905", Verdict::None),
+        ("731905", Verdict::None),
+        ("code 770401001", Verdict::None),
+    ] {
+        assert_eq!(screen(oskar("1961"), &text(written)).verdict(), verdict, "{written}");
+    }
+    let hits = |kind, written| screen(listed(kind, &["Success"]), &text(written)).hits.len();
+    assert_eq!([hits(SubjectKind::Vessel, "SUCCESS"), hits(SubjectKind::Vessel, "MV SUCCESS")], [0, 1]);
+    assert_eq!(hits(SubjectKind::Organization, "SUCCESS"), 1);
+}
+
+#[test]
+fn a_former_surname_is_tried_with_the_given_names() {
+    for (name, alias, hits) in [
+        ("Oskar Brandt", "Dravenne", 1),
+        ("BRANDT Oskar", "Dravenne", 1),
+        ("Brandt, Oskar", "von Dravenne", 1),
+        ("Oskar Brandt Halden", "Dravenne", 1),
+        ("Helga Brandt", "Dravenne", 0),
+        ("Oskar Brandt", "Helga Dravenne", 0),
+    ] {
+        let customer = Customer { aliases: vec![alias.to_owned()], ..customer(name, "1961", "") };
+        assert_eq!(screen(oskar("1961"), &customer).hits.len(), hits, "{name}, {alias}");
+    }
 }
 
 #[test]

@@ -12,7 +12,11 @@ use crate::{List, Screening};
 const LISTED: &str = r#"
 {"id":"p","schema":"Person","properties":{"name":["Oskar Dravenne"],"topics":["sanction"],"birthDate":["1955"]}}
 {"id":"q","schema":"Person","properties":{"name":["Mira Orlante"],"topics":["sanction"],"nationality":["sy"]}}
-{"id":"c","schema":"Company","properties":{"name":["Zarvand Solvents FZE"],"topics":["sanction"]}}"#;
+{"id":"c","schema":"Company","properties":{"name":["Zarvand Solvents FZE"],"topics":["sanction"]}}
+{"id":"o","schema":"Organization","properties":{"name":["Qorvex"],"topics":["sanction"]}}
+{"id":"b","schema":"Company","properties":{"name":["Kalmar Bank"],"topics":["sanction"],"swiftBic":["KLMRSYDA"]}}
+{"id":"v","schema":"Vessel","properties":{"name":["Silver Tern"],"topics":["sanction"],"imoNumber":["9074729"]}}
+{"id":"s","schema":"Vessel","properties":{"name":["Success"],"topics":["sanction"]}}"#;
 const NAMES: [&str; 7] =
     ["Oskar Dravenne", "Oscar Dravene", "Myra Orlanti", "Zarvand Solvent", "Helga Brandt", "Tern Air", "J#rgen Lind"];
 /// The headers of each party: its name in one or two columns, then its date of birth.
@@ -30,7 +34,7 @@ const PARTIES: [&str; 11] = [
     "Agent|",
 ];
 
-static SCREENING: LazyLock<Screening> = LazyLock::new(|| {
+pub(super) static SCREENING: LazyLock<Screening> = LazyLock::new(|| {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, LISTED.trim()).unwrap();
     let list = List::read(&format!("ftm:{}", file.path().display()).parse().unwrap(), Timestamp::MAX).unwrap();

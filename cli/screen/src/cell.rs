@@ -1,0 +1,67 @@
+//! The cells that are no party of their row, and the rows that are no customer. Both are searched like texts.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::fmt;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FurtherCell {
+    pub(crate) text: String,
+    pub(crate) column: Arc<ColumnName>,
+    pub(crate) reading: Reading,
+}
+
+/// Where a hit was found.
+#[derive(Debug, PartialEq, Eq, Serialize)]
+pub struct ColumnName {
+    /// `C`, or `C+D` for columns that were joined.
+    pub column: String,
+    /// Empty if it has none.
+    pub header: String,
+}
+
+/// What is known of a cell's text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(crate) enum Reading {
+    Text,
+    /// It is a party already, but only its header says that this is a company.
+    Company,
+    /// Its header says that it names a ship or an aircraft.
+    Craft,
+    /// Numbered columns, one after the other.
+    Lines,
+    /// Two columns beside each other, which may have a given name and a surname.
+    Neighbours,
+}
+
+impl ColumnName {
+    pub(crate) fn joined<'a>(columns: impl Iterator<Item = &'a Self>) -> Self {
+        let (letters, headers): (Vec<_>, Vec<_>) = columns.map(|it| (it.column.as_str(), it.header.as_str())).unzip();
+        let headers = Vec::from_iter(headers.into_iter().filter(|header| !header.is_empty()));
+        Self { column: letters.join("+"), header: headers.join(" + ") }
+    }
+}
+
+impl fmt::Display for ColumnName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.header.as_str() {
+            "" => write!(f, "column {}", self.column),
+            header => write!(f, "column {} ({header})", self.column),
+        }
+    }
+}
+
+/// What a row of a file is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum RowKind {
+    /// It has an answer in any case. The others have one only if something is found in them.
+    #[default]
+    Customer,
+    /// The first row of a table.
+    Header,
+    /// A title, or a row of a table without a column of names.
+    Other,
+}

@@ -1,0 +1,131 @@
+//! Searches the further cells of a row, and keeps the hits that say something new.
+
+use std::collections::{BTreeSet, HashSet};
+use std::sync::{PoisonError, RwLock};
+
+use comity_core::subject::SubjectKind;
+use comity_names::{Customer, Hit, Reason, Screener, TEXT_MAX_CHARS};
+
+use crate::cell::{FurtherCell, Reading};
+use crate::party::{Party, Role};
+
+/// How many texts without a hit are remembered, and how long each may be.
+const CLEAR_TEXTS_MAX: usize = 100_000;
+const CLEAR_TEXT_MAX_BYTES: usize = 200;
+/// The pieces of a long cell overlap by more than the length of a name.
+const OVERLAP_CHARS: usize = 600;
+/// Two cells are seldom one name, so they must be more alike.
+const NEIGHBOURS_MIN_SCORE: u8 = 92;
+
+/// What the parties of a row have found.
+#[derive(Default)]
+pub(crate) struct PartyFindings {
+    /// The subjects of hits and namesakes.
+    subjects: BTreeSet<usize>,
+    /// The subjects that a single cell or text is like, even if that has added no hit.
+    in_texts: BTreeSet<usize>,
+    /// The subjects and reasons of equal identifiers.
+    numbers: Vec<(usize, Reason)>,
+}
+
+/// Remembers the texts that have found nothing, because most columns have few different values.
+#[derive(Default)]
+pub(crate) struct CellSearch {
+    clear: RwLock<HashSet<(Reading, u8, String)>>,
+}
+
+impl PartyFindings {
+    pub(crate) fn add(&mut self, role: Role, finding: &comity_names::Finding) {
+        self.subjects.extend(finding.namesakes.iter().map(|namesake| namesake.subject));
+        for hit in &finding.hits {
+            self.subjects.insert(hit.subject);
+            self.in_texts.extend((role == Role::Text).then_some(hit.subject));
+            self.numbers.extend(numbers(hit).map(|reason| (hit.subject, reason.clone())));
+        }
+    }
+
+    /// INVARIANT: a cell that repeats a party's name adds no hit, so that party's date of birth still excludes it.
+    fn is_new(&self, hit: &Hit, cell: &FurtherCell, parties: &[Party]) -> bool {
+        let mut names = parties.iter().filter(|party| party.role != Role::Text).flat_map(Party::names);
+        let has_new_name = hit.name.is_some() && !names.any(|name| hit.repeats(&cell.text, name));
+        let is_known = |number: &Reason| self.numbers.iter().any(|it| it.0 == hit.subject && it.1 == *number);
+        let says_more = has_new_name || !numbers(hit).all(is_known);
+        match cell.reading {
+            Reading::Company => !self.subjects.contains(&hit.subject),
+            Reading::Text | Reading::Craft => says_more,
+            Reading::Lines | Reading::Neighbours => says_more && !self.in_texts.contains(&hit.subject),
+        }
+    }
+}
+
+impl CellSearch {
+    /// Each hit with the position of its cell. The same text gives the same hit only once in a row.
+    pub(crate) fn hits(
+        &self,
+        screener: &Screener,
+        (parties, cells): (&[Party], &[FurtherCell]),
+        mut known: PartyFindings,
+        min_score: u8,
+    ) -> Vec<(usize, Hit)> {
+        let mut found: Vec<(usize, Hit)> = Vec::new();
+        for (position, cell) in cells.iter().enumerate() {
+            let hits = self.search(screener, cell, min_score);
+            let subjects = Vec::from_iter(hits.iter().map(|hit| hit.subject));
+            for hit in hits.into_iter().filter(|hit| known.is_new(hit, cell, parties)) {
+                let is_same = |(at, other): &(usize, Hit)| {
+                    (other.subject, other.holder()) == (hit.subject, hit.holder())
+                        && cells.get(*at).is_some_and(|other| other.text == cell.text)
+                };
+                if !found.iter().any(is_same) {
+                    found.push((position, hit));
+                }
+            }
+            known.in_texts.extend(subjects);
+        }
+        found
+    }
+
+    fn search(&self, screener: &Screener, cell: &FurtherCell, min_score: u8) -> Vec<Hit> {
+        let key = (cell.reading, min_score, cell.text.clone());
+        if self.clear.read().unwrap_or_else(PoisonError::into_inner).contains(&key) {
+            return Vec::new();
+        }
+        let as_name = |kind| Customer { name: cell.text.clone(), kind: Some(kind), ..Customer::default() };
+        let hits = match cell.reading {
+            Reading::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
+            Reading::Neighbours => {
+                let person = Customer { is_text: true, ..as_name(SubjectKind::Person) };
+                screener.screen(&person, min_score.max(NEIGHBOURS_MIN_SCORE)).hits
+            }
+            Reading::Text | Reading::Company | Reading::Lines => {
+                let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
+                texts.flat_map(|text| screener.screen(&text, min_score).hits).collect()
+            }
+        };
+        if hits.is_empty() && cell.text.len() <= CLEAR_TEXT_MAX_BYTES {
+            let mut clear = self.clear.write().unwrap_or_else(PoisonError::into_inner);
+            if clear.len() >= CLEAR_TEXTS_MAX {
+                clear.clear();
+            }
+            clear.insert(key);
+        }
+        hits
+    }
+}
+
+fn numbers(hit: &Hit) -> impl Iterator<Item = &Reason> {
+    hit.reasons.iter().filter(|it| matches!(it, Reason::SameIdentifier { .. } | Reason::ForgedIdentifier { .. }))
+}
+
+/// A text in pieces that are short enough to be searched.
+fn pieces(text: &str) -> Vec<&str> {
+    let offset = |text: &str, chars: usize| text.char_indices().nth(chars).map(|(at, _)| at);
+    let mut pieces = Vec::new();
+    let mut rest = text;
+    while let Some((end, next)) = offset(rest, TEXT_MAX_CHARS).zip(offset(rest, TEXT_MAX_CHARS - OVERLAP_CHARS)) {
+        pieces.push(rest.split_at(end).0);
+        rest = rest.split_at(next).1;
+    }
+    pieces.push(rest);
+    pieces
+}

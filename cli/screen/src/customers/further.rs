@@ -1,0 +1,168 @@
+//! Chooses the cells of a row that are searched as texts.
+//!
+//! INVARIANT: no header makes a cell harmless. A cell is left out only if a map says so, if it is screened as a name or
+//! a text already, or if it is a country under a header that says so.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use comity_core::subject::{CountryCode, SubjectKind};
+use comity_import::spreadsheet::{self, Column, ColumnField as _, header_key};
+use comity_import::{Grid, letters};
+use comity_names::TEXT_MAX_CHARS;
+
+use crate::cell::{ColumnName, FurtherCell, Reading};
+use crate::customer_field::CustomerField as Field;
+use crate::party::{Party, PartyField, Role};
+
+/// A given name or a surname has no more words.
+pub(super) const NAME_PART_WORDS: usize = 2;
+
+/// All columns of a table, by their positions.
+#[derive(Debug, Default)]
+pub(super) struct FurtherColumns {
+    columns: BTreeMap<usize, FurtherColumn>,
+    /// The lines of one text, such as `Details 1` and `Details 2`.
+    numbered: Vec<(Vec<usize>, Arc<ColumnName>)>,
+}
+
+#[derive(Debug)]
+struct FurtherColumn {
+    name: Arc<ColumnName>,
+    field: Option<PartyField>,
+    is_of_craft: bool,
+    /// Its name together with that of the next column, if no header says what either has.
+    with_next: Option<Arc<ColumnName>>,
+}
+
+impl FurtherColumns {
+    pub(super) fn new(sample: &Grid, columns: &[Column<PartyField>]) -> Self {
+        let name = |column: &Column<PartyField>| {
+            let has_header = sample.header.get(column.at).is_some_and(|header| !header.is_empty());
+            let header = if has_header { column.header.clone() } else { String::new() };
+            ColumnName { column: letters(column.at), header }
+        };
+        let further = columns.iter().enumerate().map(|(n, column)| {
+            let next =
+                columns.get(n + 1).filter(|next| next.at == column.at + 1 && next.field.or(column.field).is_none());
+            let with_next = next.map(|next| Arc::new(ColumnName::joined([name(column), name(next)].iter())));
+            let is_of_craft = is_of_craft(&column.header);
+            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft, with_next })
+        });
+        let numbered = numbered(columns).into_iter().map(|lines| {
+            let names = Vec::from_iter(lines.iter().copied().map(name));
+            (lines.iter().map(|line| line.at).collect(), Arc::new(ColumnName::joined(names.iter())))
+        });
+        Self { columns: further.collect(), numbered: numbered.collect() }
+    }
+
+    /// The headers themselves, in case their row was taken for a header by mistake. One word is no more than a header.
+    pub(super) fn headers(&self) -> Vec<FurtherCell> {
+        let unknown = self.columns.values().filter(|it| it.field.is_none() && it.name.header.contains(' '));
+        let cell = |it: &FurtherColumn| {
+            let column = Arc::new(ColumnName { column: it.name.column.clone(), header: String::new() });
+            FurtherCell { text: it.name.header.clone(), column, reading: Reading::Text }
+        };
+        unknown.map(cell).collect()
+    }
+
+    /// Single cells come before joined ones. `has_kind` says whether the row has a kind of its own.
+    pub(super) fn cells(&self, row: &[String], parties: &[Party], has_kind: bool) -> Vec<FurtherCell> {
+        let mut cells = Vec::new();
+        for (at, text) in row.iter().enumerate().filter(|(_, text)| !text.is_empty()) {
+            let column = self.columns.get(&at);
+            let unnamed = || Arc::new(ColumnName { column: letters(at), header: String::new() });
+            let cell = |reading| {
+                let column = column.map_or_else(unnamed, |it| Arc::clone(&it.name));
+                FurtherCell { text: text.clone(), column, reading }
+            };
+            let field = column.and_then(|it| it.field);
+            let is_company = field.is_some_and(|it| match it.field {
+                Field::Name => it.role == Some(Role::Company),
+                Field::Aliases => parties.iter().any(|party| party.role == Role::Company),
+                _ => false,
+            });
+            if !field.is_some_and(|it| is_covered(it.field, text, parties)) {
+                let is_craft = column.is_some_and(|it| it.is_of_craft);
+                cells.extend(is_craft.then(|| cell(Reading::Craft)).into_iter().chain([cell(Reading::Text)]));
+            } else if is_company && !has_kind {
+                cells.push(cell(Reading::Company));
+            }
+        }
+        cells.extend(self.lines(row).chain(self.neighbours(row)));
+        cells
+    }
+
+    /// A line can end between two words, or within one.
+    fn lines(&self, row: &[String]) -> impl Iterator<Item = FurtherCell> {
+        self.numbered.iter().flat_map(move |(places, column)| {
+            let lines = Vec::from_iter(places.iter().filter_map(|at| row.get(*at)).filter(|line| !line.is_empty()));
+            let lines = Vec::from_iter(lines.into_iter().map(String::as_str));
+            let is_text = lines.len() > 1 && lines.iter().any(|line| line.contains(char::is_alphabetic));
+            let joints = if is_text { [" ", ""].as_slice() } else { &[] };
+            let cell = move |joint: &&str| FurtherCell {
+                text: lines.join(joint),
+                column: Arc::clone(column),
+                reading: Reading::Lines,
+            };
+            joints.iter().map(cell)
+        })
+    }
+
+    fn neighbours(&self, row: &[String]) -> impl Iterator<Item = FurtherCell> {
+        let part = |at: usize| row.get(at).filter(|text| may_be_name_part(text));
+        self.columns.iter().filter_map(move |(at, column)| {
+            let name = column.with_next.as_ref()?;
+            let text = format!("{} {}", part(*at)?, part(at + 1)?);
+            Some(FurtherCell { text, column: Arc::clone(name), reading: Reading::Neighbours })
+        })
+    }
+}
+
+/// Whether the header says that a column names ships or aircraft.
+pub(super) fn is_of_craft(header: &str) -> bool {
+    let key = header_key(header);
+    let word = key.trim_start_matches("nameof").trim_end_matches("name");
+    matches!(spreadsheet::subject_kind(word), Ok(SubjectKind::Vessel | SubjectKind::Aircraft))
+}
+
+/// Whether a cell with this field needs no search as a text.
+fn is_covered(field: Field, text: &str, parties: &[Party]) -> bool {
+    let is_in_a_name = |value: &str| {
+        let mut names = parties.iter().flat_map(Party::names);
+        names.any(|name| name == value || (field.is_name() && name.contains(value)))
+    };
+    match field {
+        Field::Ignore => true,
+        _ if text.chars().nth(TEXT_MAX_CHARS).is_some() => false,
+        Field::Text => true,
+        Field::Name | Field::GivenNames | Field::FamilyName => is_in_a_name(text),
+        Field::Aliases => text.split([';', '\n']).map(str::trim).all(is_in_a_name),
+        Field::Country => CountryCode::of_text(text).is_some(),
+        Field::Id | Field::Kind | Field::BirthDate | Field::Identifier => false,
+    }
+}
+
+fn may_be_name_part(text: &str) -> bool {
+    let is_of_names = |c: char| c.is_alphabetic() || matches!(c, ' ' | '-' | '\'' | '’');
+    text.chars().all(is_of_names) && (1..=NAME_PART_WORDS).contains(&text.split_whitespace().count())
+}
+
+/// The groups of columns whose headers differ only in their numbers, each in the order of these.
+fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
+    let mut groups = BTreeMap::<String, Vec<(u32, &Column<PartyField>)>>::new();
+    for column in columns.iter().filter(|column| column.field.is_none_or(|it| it.field == Field::Text)) {
+        let (digits, letters): (String, String) = header_key(&column.header).chars().partition(char::is_ascii_digit);
+        groups.entry(letters).or_default().push((digits.parse().unwrap_or(0), column));
+    }
+    let sorted = groups.into_values().filter(|group| group.len() > 1).map(|mut group| {
+        group.sort_by_key(|(number, _)| *number);
+        group.into_iter().map(|(_, column)| column).collect()
+    });
+    sorted.collect()
+}
+
+/// Whether a map says that a column is not read.
+pub(super) fn is_ignored(column: &Column<PartyField>) -> bool {
+    column.field == Some(PartyField::IGNORE)
+}

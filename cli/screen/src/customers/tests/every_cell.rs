@@ -1,0 +1,136 @@
+//! Whatever is found in a text is found in any cell, and a further cell says nothing twice.
+
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use super::more_is_never_less::SCREENING;
+use super::*;
+use crate::{Answer, ReceiptKey};
+
+const HEADERS: [&str; 24] = [
+    "id",
+    "Name",
+    "Name 2",
+    "Company",
+    "Owner",
+    "Alias",
+    "Former Name",
+    "Type",
+    "DOB",
+    "Country",
+    "Passport",
+    "Owner DOB",
+    "Payment Details 1",
+    "Reference",
+    "Account Title",
+    "Delivery Address Name",
+    "Notify Address",
+    "Beneficiary BIC",
+    "City",
+    "Amount",
+    "Vessel",
+    "E-mail",
+    "Kunde",
+    "",
+];
+const LISTED: [&str; 7] =
+    ["Oskar Dravenne", "DRAVENE, Oscar", "Zarvand Solvents", "QORVEX", "MV Silver Tern", "KLMRSYDA", "9074729"];
+const TEXTS: [&str; 5] = ["{}", "DONATION FOR {}", "{} Trust", "Invoice 4471 on behalf of {} for May", "/ACC/{}/12"];
+
+fn answers(bytes: &[u8], map: &[(&str, &str)]) -> Vec<Answer<'static>> {
+    SCREENING.answers(&open(bytes, &[], map).unwrap().0)
+}
+
+/// The entry and the column of each hit.
+fn hits(text: &str) -> Vec<String> {
+    let hits = answers(text.as_bytes(), &[]).into_iter().flat_map(|answer| answer.hits);
+    hits.map(|hit| format!("{} {}", hit.entry.record, hit.party.column.as_ref().map_or("-", |it| &it.column))).collect()
+}
+
+fn records(answers: Vec<Answer<'_>>) -> BTreeSet<String> {
+    answers.into_iter().flat_map(|answer| answer.hits).map(|hit| hit.entry.record.clone()).collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 600, ..ProptestConfig::default() })]
+
+    #[test]
+    fn whatever_is_found_in_a_text_is_found_in_any_cell_under_any_header(
+        headers in prop::sample::subsequence(HEADERS.to_vec(), 2..8).prop_shuffle(),
+        (listed, text) in (select(&LISTED[..]), select(&TEXTS[..])),
+        (row, column) in (0..5usize, any::<Index>()),
+        is_workbook in any::<bool>(),
+    ) {
+        let text = text.replace("{}", listed);
+        let due = records(vec![SCREENING.answer(CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() })]);
+        let usual = |header: &&str| if ["Name", "Company", "Owner", "Kunde"].contains(header) { "Helga Brandt" } else { "12" };
+        let mut rows = vec![Vec::from_iter(headers.iter().map(usual)); 5];
+        // The first row is a title.
+        rows[0].fill("");
+        let column = column.index(headers.len() + 1);
+        rows[row].resize(headers.len().max(column + 1), "");
+        rows[row][column] = &text;
+        rows.insert(1, headers.clone());
+        let bytes = if is_workbook {
+            let rows = Vec::from_iter(rows.iter().map(|row| Vec::from_iter(row.iter().map(ToString::to_string))));
+            comity_publish::text_workbook(vec![("All", vec![("Export", 20); headers.len() + 1], &rows)]).unwrap()
+        } else {
+            rows.iter().map(|row| comity_core::csv::row(row.iter().copied(), ',') + "\n").collect::<String>().into_bytes()
+        };
+        prop_assert!(due.is_subset(&records(answers(&bytes, &[]))), "{rows:?}");
+    }
+}
+
+#[test]
+fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
+    for (file, expected) in [
+        ("id,name,Reference\n1,Helga Brandt,Oskar Dravenne", &["p C"][..]),
+        ("id,name\n9074729,Helga Brandt", &["v A"]),
+        ("name,Billing,Delivery\nHelga Brandt,Oskar Dravenne,Oskar Dravenne", &["p B"]),
+        ("name,Account Title,Mail\nOskar Dravenne,\"DRAVENNE, Mr Oskar savings\",oskar.dravenne@example.org", &["p -"]),
+        ("name,DOB,Account Name\nOskar Dravenne,1994,Oskar Dravenne", &[]),
+        ("name,DOB,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C"]),
+        ("name,IMO,Remark\nTern,9074729,IMO 9074729", &["v -"]),
+        ("name,Details 2,Details 1\nHelga Brandt,SOLVENTS FZE 12,PAID FOR ZARVAND", &["c C+B"]),
+        ("Payment Details 1,Payment Details 2\nPAY THRU KLMR,SYDA", &["b A+B"]),
+        ("name,Line 1,Line 2\nHelga Brandt,Oskar Dravenne,Homs", &["p B"]),
+        ("name,Nombre,Apellido\nTern Ltd,Oskar,Dravenne", &["p B+C"]),
+        ("First Name,Last Name,Maiden Name,DOB\nOskar,Brandt,Dravenne,1955", &["p -"]),
+        ("First Name,Last Name,Former Name,DOB\nOskar,Brandt,Dravenne,1994", &[]),
+        ("Consignee,Vessel,Status\nTern Ltd,Success,Success", &["s B"]),
+        ("Customer Oskar Dravenne\nid,name\n1,Helga Brandt", &["p A"]),
+        ("id,name,Oskar Dravenne\n1,Helga Brandt,", &["p C"]),
+    ] {
+        assert_eq!(hits(file), expected, "{file}");
+    }
+    let long = format!("name,Remark\nHelga Brandt,{0}Oskar Dravenne {0}", "rent ".repeat(1_500));
+    assert_eq!(hits(&long), ["p B"]);
+    let ignored = answers(b"name,Agent\nHelga Brandt,Oskar Dravenne", &[("name", "name"), ("agent", "ignore")]);
+    assert_eq!(records(ignored), [].into());
+}
+
+#[test]
+fn two_stray_quotes_swallow_nobody() {
+    let file = "id,name,remark\n1,Mira Orlante,\"5 inch\n2,Oskar Dravenne,\n3,Helga Brandt,pipe 12\"\n4,Ada Tern,";
+    let found = answers(file.as_bytes(), &[]).into_iter().map(|it| (it.id, it.not_checked.is_some(), it.hits.len()));
+    let expected = [("2", true, 1), ("2", false, 1), ("3", false, 0), ("4", false, 0)];
+    assert_eq!(Vec::from_iter(found), expected.map(|(id, is_unchecked, hits)| (id.to_owned(), is_unchecked, hits)));
+    let address = "id,name,address\n1,Ada Tern,\"12 High Street\nLondon, Greater London, UK\"\n2,Ivo Halden,";
+    assert_eq!(names(&read(address)), ["Ada Tern", "Ivo Halden"]);
+}
+
+#[test]
+fn a_further_cell_changes_only_the_codes_of_its_own_hits() {
+    let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
+    let codes = |further: &str| {
+        let file = format!("id,name,Maiden Name,Remark,Balance\n1,Oskar Dravenne,{further}");
+        let answer = answers(file.as_bytes(), &[]).remove(0);
+        let customer = key.customer(&answer);
+        (customer, Vec::from_iter(key.alerts(customer, &answer)))
+    };
+    let (row, plain) = codes(",,");
+    let (same_row, with_cell) = codes("Brandt,Rent for Oscar Dravene,12");
+    assert_eq!((same_row, with_cell.len(), with_cell[0]), (row, 2, plain[0]));
+    assert_eq!(codes("Brandt,Rent for Oscar Dravene,13").1, with_cell);
+    assert_ne!(codes("Brandt,Fees for Oscar Dravene,12").1[1], with_cell[1]);
+}

@@ -1,0 +1,35 @@
+//! The words of a text without their order, to tell whether two hits are about the same words.
+
+use std::collections::BTreeSet;
+
+use crate::inside::set_apart;
+use crate::letters::{Letters, tokens};
+use crate::minor_words;
+use crate::verdict::{Hit, Reason};
+
+/// Without titles, particles and legal forms.
+#[derive(Debug, Default)]
+struct WordSet(BTreeSet<Letters>);
+
+impl WordSet {
+    fn of(text: &str) -> Self {
+        let tokens = tokens(&set_apart(text));
+        let minor = [&minor_words::OF_PEOPLE, &minor_words::OF_ORGANIZATIONS];
+        let main = tokens.into_iter().filter(|word| !minor.iter().any(|phrases| phrases.has(word)));
+        Self(main.map(|word| word.letters).collect())
+    }
+}
+
+impl Hit {
+    /// Whether the text in which this was found has all of a name, and no other word of it is like the listed name.
+    pub fn repeats(&self, text: &str, name: &str) -> bool {
+        let mut matched = WordSet::of(self.holder().unwrap_or(text)).0;
+        for reason in &self.reasons {
+            if let Reason::ExtraWords { customer } = reason {
+                matched = &matched - &WordSet::of(customer).0;
+            }
+        }
+        let name = WordSet::of(name).0;
+        !matched.is_empty() && matched.is_subset(&name) && name.is_subset(&WordSet::of(text).0)
+    }
+}
