@@ -4,8 +4,10 @@ use std::path::Path;
 
 use clap::Args;
 use comity_client::known_lists::{StartingPoint, VerifiedPositions};
+use comity_core::Timestamp;
 use comity_core::export::{Known, KnownAs, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
+use comity_names::list_age;
 use comity_publish::INDEX;
 
 use crate::exit::Exit;
@@ -95,6 +97,16 @@ pub(crate) fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
             "this rests on the founders alone, of whom {} can forge a list: ask a member for a starting point",
             signers.needed
         ));
+    }
+}
+
+/// A publisher or a mirror can hold back a newer list.
+pub(crate) fn warn_if_old(output: &mut Output, file: &Path, list: &VerifiedList) {
+    let now = comity_system::now();
+    let day = |time: Timestamp| time.to_jiff().strftime("%F").to_string().parse().ok();
+    if let Some(day) = list.fresh_as_of(now).and_then(day).filter(|day| list_age::is_old(*day, now)) {
+        let age = format!("{} is of {day}, more than {} days old", file.display(), list_age::FRESH_DAYS);
+        output.note(&format!("warning: {age}: fetch it again, from a second member if it stays so"));
     }
 }
 

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Slug, Subject};
 use comity_names::{NotChecked, Reason, Verdict};
@@ -116,6 +117,9 @@ pub struct ListHit<'a> {
     /// Only in a screening that is compared with an earlier one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<AlertStatus>,
+    /// When an alert that is still open was new.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub open_since: Option<Timestamp>,
     #[serde(skip)]
     pub(crate) subject: &'a Subject,
 }

@@ -8,11 +8,11 @@ use askama::Template;
 use comity_core::Timestamp;
 use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{CountryCode, Identifier, SubjectKind, state_name};
+use comity_core::subject::{CountryCode, Identifier, Programme, SubjectKind, state_name};
 use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};
-use crate::lists::ListInfo;
+use crate::lists::{Entry, ListInfo};
 use crate::party::Party;
 use crate::receipt::WrittenReceipt;
 use crate::words::spaced;
@@ -86,8 +86,11 @@ impl Findings {
             }
         }
         self.namesakes.extend(answer.namesakes_in_words().map(|words| (customer(), words)));
-        for (entry, why) in answer.dismissed.iter().filter_map(|hit| Some((hit.entry, hit.dismissal.as_ref()?))) {
-            let said = format!("Alert {} on {}:{}: {}", why.alert, entry.list, entry.record, why.in_words());
+        for (hit, why) in answer.dismissed.iter().filter_map(|hit| Some((hit, hit.dismissal.as_ref()?))) {
+            let Entry { list, record, primary_name, .. } = hit.entry;
+            let listed = hit.matched_name.as_ref().unwrap_or(primary_name);
+            let party = hit.party.in_words();
+            let said = format!("Alert {}, {party} and {list}:{record} “{listed}”: {}", why.alert, why.in_words());
             self.dismissed.push((customer(), said));
         }
         Ok(())
@@ -114,6 +117,7 @@ impl HitSection<'_> {
         let countries = listed.nationalities.iter().chain(listed.addresses.iter().flat_map(|it| &it.country));
         let countries = BTreeSet::from_iter(countries.map(country)).into_iter().collect();
         let number = |it: &Identifier| format!("{} {}", spaced(&it.kind), it.value);
+        let programme = |it: &Programme| format!("{} {}", it.authority, it.code);
         let mut all = vec![
             ("Name", [vec![customer.name.clone()], vec![matched.clone()]]),
             ("Other names", [customer.aliases.clone(), other_names]),
@@ -122,6 +126,7 @@ impl HitSection<'_> {
             ("Place of birth", [Vec::new(), listed.birth_places.clone()]),
             ("Country", [customer.countries.iter().map(country).collect(), countries]),
             ("Numbers", [customer.identifiers.clone(), listed.identifiers.iter().map(number).collect()]),
+            ("Programme", [Vec::new(), listed.programmes.iter().map(programme).collect()]),
             ("Position", [Vec::new(), listed.positions.clone()]),
         ];
         all.retain(|(_, sides)| sides.iter().any(|values| !values.is_empty()));

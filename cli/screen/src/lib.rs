@@ -15,6 +15,7 @@ mod key;
 mod left_out;
 mod list_version;
 mod lists;
+mod max_age;
 mod own_list;
 mod party;
 mod receipt;
@@ -33,10 +34,11 @@ pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
 pub use self::list_version::{Content, FileTimes, ListVersion};
 pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListInfo, Proof, StateMeasure};
+pub use self::max_age::{InvalidMaxAge, MaxAge};
 pub use self::party::{InvalidField, Party, PartyField, Role};
 pub use self::receipt::{
     Baseline, Changes, Difference, FileSettings, InvalidReceipt, Receipt, ReceiptWriter, Run, WrittenReceipt,
-    has_receipts, unknown_alerts,
+    has_dwindled, has_receipts, unknown_alerts,
 };
 pub use self::screening::{LOWEST_MIN_SCORE, Screening};
 pub use self::typed::birth_dates;

@@ -138,6 +138,7 @@ impl Screening {
             dismissal: None,
             confirmation: None,
             status: None,
+            open_since: None,
             subject,
         })
     }

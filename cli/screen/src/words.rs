@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::export::KnownAs;
 use comity_core::subject::{Name, Slug};
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
@@ -16,6 +17,14 @@ impl ListInfo {
             Some(date) => format!("{} of {date}", self.list),
             None => format!("{} without a date", self.list),
         }
+    }
+
+    /// What weakens the proof of the agreed list, for a report that is filed.
+    pub fn reservations(&self) -> Vec<String> {
+        let Some(proof) = &self.proof else { return Vec::new() };
+        let older = proof.older.as_ref().map(|older| format!("It is older, and was taken with --allow-older: {older}"));
+        let founders = "Its proof rests on the founders alone, without a starting point or an earlier verified list";
+        older.into_iter().chain((proof.known_as == KnownAs::Founders).then(|| founders.to_owned())).collect()
     }
 
     /// Why somebody who is listed today may be missing from it.
@@ -126,7 +135,7 @@ impl PartyName {
         self.position > 0 || self.column.is_some()
     }
 
-    fn in_words(&self) -> String {
+    pub(crate) fn in_words(&self) -> String {
         let place = self.column.as_ref().map_or_else(|| self.role.as_str().replace('_', " "), ToString::to_string);
         format!("{place} “{}”", self.name)
     }

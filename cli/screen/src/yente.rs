@@ -1,5 +1,6 @@
 //! Answers requests in the form of yente 5 (<https://github.com/opensanctions/yente>), whose clients many banks have.
 
+mod datasets;
 mod entities;
 mod example;
 mod request;
@@ -47,26 +48,28 @@ impl Service {
         &self.screening
     }
 
-    /// The answer of the health routes.
-    pub fn status(&self, warnings: &[String]) -> Value {
-        json!({"status": "ok", "matcher": MATCHER_VERSION, "lists": self.screening.lists(), "warnings": warnings})
+    /// The answer of the health routes. `outdated` are the lists that stay in use although their files have changed.
+    pub fn status(&self, warnings: &[String], outdated: &[String]) -> Value {
+        let lists = self.screening.lists();
+        json!({"status": "ok", "matcher": MATCHER_VERSION, "lists": lists, "outdated": outdated, "warnings": warnings})
     }
 
     /// `GET /catalog`.
-    pub fn catalog(&self) -> Value {
+    pub fn catalog(&self, outdated: &[String]) -> Value {
+        let is_current = |name: &str| outdated.iter().all(|list| list != name && !ALL_LISTS.contains(&name));
         let lists = self.screening.lists();
         let dataset = |name: &str, count: usize, date: Option<String>, children: Vec<&str>| {
             json!({
                 "name": name, "title": name, "entity_count": count, "children": children, "load": true,
-                "version": date, "index_version": date, "index_current": true,
+                "version": date, "index_version": date, "index_current": is_current(name),
             })
         };
         let names = || Vec::from_iter(lists.iter().map(|info| info.list.as_str()));
         let all = ALL_LISTS.map(|name| dataset(name, self.screening.entries.len(), None, names()));
         let each = lists.iter().map(|it| dataset(&it.list, it.entries, it.date.map(|it| it.to_string()), Vec::new()));
         let datasets: Vec<Value> = all.into_iter().chain(each).collect();
-        let current = [&ALL_LISTS[..], &names()].concat();
-        json!({"datasets": datasets, "current": current, "outdated": [], "index_stale": false})
+        let current = Vec::from_iter(ALL_LISTS.into_iter().chain(names()).filter(|name| is_current(name)));
+        json!({"datasets": datasets, "current": current, "outdated": outdated, "index_stale": !outdated.is_empty()})
     }
 
     /// `GET /algorithms`.
@@ -92,6 +95,7 @@ impl Service {
         let threshold = parameters.score("threshold")?.unwrap_or(self.screening.min_score);
         let cutoff = parameters.score("cutoff")?.map_or(threshold, |cutoff| cutoff.min(threshold));
         let limit = parameters.limit()?;
+        parameters.check_changed_since()?;
         let is_wanted = |hit: &ListHit<'_>| {
             lists.contains(&hit.entry.list.as_str())
                 && !parameters.has("exclude_schema", ftm::schema_of(hit.subject.kind))

@@ -43,6 +43,7 @@ pub(crate) fn run(
     if file.is_dir() {
         let folder = proven_folder(file, &genesis, &known)?;
         accept_folder(session, file, &folder, require_pages)?;
+        known_voters::warn_if_old(session.output, file, folder.proven.list());
         let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
         return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
@@ -55,6 +56,7 @@ pub(crate) fn run(
         );
     }
     known_voters::warn(session.output, file, &verified);
+    known_voters::warn_if_old(session.output, file, &verified);
     known_voters::remember(session, &genesis, &verified);
     let view = VerifiedView::new(&verified, &genesis, None);
     session.output.show(&view, |style| page(style, &verified, &view, shown))

@@ -85,11 +85,12 @@ impl Page {
     }
 
     fn report(&self, customers: Customers, screened: String) -> Result<String, Failure> {
-        let (Served { service, warnings }, at) = (self.served.borrow().clone(), comity_system::now());
+        let (Served { service, warnings, .. }, at) = (self.served.borrow().clone(), comity_system::now());
         let receipt =
             self.receipts.as_ref().map(|it| it.begin(service.screening(), None, (at, FileSettings::default())));
-        let ((mut output, written), heading) =
-            (Output::captured(), Heading { at, screened, warnings, is_strict: false });
+        let too_old = service.screening().lists().iter().filter_map(|list| list.overage(&[], at)).collect();
+        let heading = Heading { at, screened, warnings, too_old, is_strict: false };
+        let (mut output, written) = Output::captured();
         output.set(Format::Html, false);
         // A report says itself how its screening has ended.
         match (run::screen(customers, service.screening(), receipt.transpose()?, heading, &mut output), written.out()) {

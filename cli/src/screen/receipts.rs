@@ -20,8 +20,9 @@ impl Receipts {
         Ok(Self { folder: folder.to_owned(), key: key::read(key)? })
     }
 
-    pub(super) fn baseline(&self, path: &Path) -> Result<Baseline, Failure> {
-        Receipt::open(path, self.key.clone()).and_then(Baseline::read).map_err(|error| {
+    pub(super) fn baseline(&self, path: &Path, accepts_losses: bool) -> Result<Baseline, Failure> {
+        let receipt = Receipt::open(path, self.key.clone());
+        receipt.and_then(|receipt| Baseline::read(receipt, accepts_losses)).map_err(|error| {
             let exit = match error {
                 InvalidReceipt::Io(_) | InvalidReceipt::NewerMatcher { .. } => Exit::Error,
                 InvalidReceipt::Format | InvalidReceipt::OtherKey | InvalidReceipt::Edited => Exit::VerificationFailed,

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use comity_core::Timestamp;
 use comity_core::designation::LostSource;
 use comity_publish::{INDEX, Proven};
-use comity_screen::{Content, FileTimes, List, ListFile};
+use comity_screen::{Content, FileTimes, List, ListFile, ListFormat, has_dwindled};
 
 use super::lists::{self, Folder};
 use crate::failure::Failure;
@@ -26,6 +26,8 @@ pub(super) enum Source {
 pub(super) struct WatchedList {
     source: Source,
     pub(super) list: List,
+    /// What it had before its present contents.
+    former: Vec<Content>,
     warning: Option<String>,
     /// What the last attempt to read saw, and what the last look saw.
     tried: Seen,
@@ -45,7 +47,7 @@ impl WatchedList {
         let now = comity_system::now();
         let seen = source.look(now);
         let (list, warning) = source.read(None, now, session).await?;
-        Ok(Self { source, list, warning, tried: seen.clone(), looked: seen, failure: None })
+        Ok(Self { source, list, former: Vec::new(), warning, tried: seen.clone(), looked: seen, failure: None })
     }
 
     /// Returns whether the list was read again. Files that have changed since the last call may still be written, and are left alone.
@@ -59,8 +61,13 @@ impl WatchedList {
             return false;
         }
         self.tried = seen;
-        match self.source.read(Some(&self.list), now, session).await {
-            Ok((list, warning)) => (self.list, self.warning, self.failure) = (list, warning, None),
+        match self.source.read(Some((&self.list, &self.former)), now, session).await {
+            Ok((list, warning)) => {
+                let before = std::mem::replace(&mut self.list, list).info.content;
+                self.former.extend((before != self.list.info.content).then_some(before));
+                self.warning = warning;
+                self.failure = None;
+            }
             Err(failure) => {
                 let next = failure.next_command().map(|next| format!(". Next: {next}")).unwrap_or_default();
                 let warning = format!("{} stays in use: {failure}{next}", self.list.info.in_words());
@@ -68,6 +75,11 @@ impl WatchedList {
             }
         }
         self.failure.is_none()
+    }
+
+    /// Whether its files have changed, and were not accepted.
+    pub(super) fn is_outdated(&self) -> bool {
+        self.failure.is_some()
     }
 
     pub(super) fn warnings(&self) -> impl Iterator<Item = String> {
@@ -88,12 +100,12 @@ impl Source {
         Seen { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
     }
 
-    /// Also returns a warning about the files.
+    /// `served` is the list in use, with its former contents. Also returns a warning about the files.
     ///
-    /// INVARIANT: a served list is never replaced by an earlier position, or by a file of an earlier date.
+    /// INVARIANT: a served list is never replaced by an earlier position, or by a file that may be an earlier one.
     async fn read(
         &self,
-        served: Option<&List>,
+        served: Option<(&List, &[Content])>,
         now: Timestamp,
         session: &mut Session<'_>,
     ) -> Result<(List, Option<String>), Failure> {
@@ -105,7 +117,7 @@ impl Source {
             Self::Folder(folder, older) => {
                 let (known, dir) = (folder.known(session)?, folder.dir.clone());
                 let entries = off_thread(move || ProvenEntries::of(&folder.dir, &folder.genesis, &known)).await??;
-                if served.is_some_and(|served| !continues(entries.proven(), &served.info.content)) {
+                if served.is_some_and(|(served, _)| !continues(entries.proven(), &served.info.content)) {
                     return Err(refused(&dir, "is older, or has another history"));
                 }
                 accept_as_current(session, &dir, &entries, older)?;
@@ -113,23 +125,37 @@ impl Source {
             }
             Self::File(file) => {
                 let path = file.path.clone();
+                let is_official = file.format != ListFormat::Spreadsheet;
                 let list = off_thread(move || lists::read(&file, now)).await??;
-                if let Some(LostSource { name, rows, before }) = served.and_then(|served| list.lost_source(served)) {
-                    return Err(refused(
-                        &path,
-                        &format!("has only {rows} of the {before} rows of its source `{name}`"),
-                    ));
-                }
-                let new = &list.info;
-                match served.map(|served| &served.info) {
-                    Some(old) if old.list != new.list => Err(refused(&path, "has another list now")),
-                    Some(old) if new.date < old.date => Err(refused(&path, "is older, or has no date")),
-                    Some(old) if new.entries * 2 < old.entries => Err(refused(&path, "has lost half of its records")),
-                    _ => Ok((list, None)),
+                match served.and_then(|(served, former)| setback(&list, served, former, is_official)) {
+                    Some(problem) => Err(refused(&path, &problem)),
+                    None => Ok((list, None)),
                 }
             }
         }
     }
+}
+
+/// Why a file may not replace the list in use. A firm may shorten its own list, and undo a change.
+fn setback(list: &List, served: &List, former: &[Content], is_official: bool) -> Option<String> {
+    if let Some(LostSource { name, rows, before }) = list.lost_source(served) {
+        return Some(format!("has only {rows} of the {before} rows of its source `{name}`"));
+    }
+    let (new, old) = (&list.info, &served.info);
+    let problem = if old.list != new.list {
+        "has another list now"
+    } else if new.date < old.date {
+        "is older, or has no date"
+    } else if is_official && former.contains(&new.content) {
+        "has contents that were served before the present ones"
+    } else if is_official && has_dwindled(old.entries as u64, new.entries as u64) {
+        "has lost more than a twentieth of its records"
+    } else if new.entries * 2 < old.entries {
+        "has lost half of its records"
+    } else {
+        return None;
+    };
+    Some(problem.to_owned())
 }
 
 fn continues(proven: &Proven, served: &Content) -> bool {

@@ -34,6 +34,8 @@ pub(super) struct Heading {
     pub(super) screened: String,
     /// About the lists.
     pub(super) warnings: Vec<String>,
+    /// The lists that are older than they may be, in words.
+    pub(super) too_old: Vec<String>,
     pub(super) is_strict: bool,
 }
 
@@ -182,7 +184,12 @@ impl<'a> Report<'a> {
         ended: Result<Option<WrittenReceipt>, Failure>,
     ) -> Result<(), Failure> {
         let (receipt, outcome) = match ended {
-            Ok(receipt) => (receipt, self.tally.outcome(file, self.screening.lists(), self.heading.is_strict)),
+            Ok(receipt) => {
+                let since = receipt.as_ref().and_then(|it| it.changes.as_ref());
+                let Heading { too_old, is_strict, .. } = &self.heading;
+                let outcome = self.tally.outcome(file, self.screening.lists(), too_old, since, *is_strict);
+                (receipt, outcome)
+            }
             Err(failure) => (None, Err(failure)),
         };
         let (since, path) = (

@@ -19,6 +19,8 @@ use tokio::sync::watch;
 pub(super) struct Served {
     pub(super) service: Arc<Service>,
     pub(super) warnings: Vec<String>,
+    /// The lists whose changed files were not accepted.
+    pub(super) outdated: Vec<String>,
 }
 
 type Current = State<watch::Receiver<Served>>;
@@ -60,12 +62,13 @@ pub(super) fn is_among(asked: &Authority, hosts: &[String]) -> bool {
 }
 
 async fn catalog(State(served): Current) -> Response {
-    answer(StatusCode::OK, &served.borrow().service.catalog())
+    let served = served.borrow();
+    answer(StatusCode::OK, &served.service.catalog(&served.outdated))
 }
 
 async fn status(State(served): Current) -> Response {
     let served = served.borrow();
-    answer(StatusCode::OK, &served.service.status(&served.warnings))
+    answer(StatusCode::OK, &served.service.status(&served.warnings, &served.outdated))
 }
 
 async fn matches(
@@ -102,7 +105,9 @@ fn refused(refusal: &Refusal) -> Response {
             return answer(StatusCode::BAD_REQUEST, &body);
         }
         Refusal::TooLarge => StatusCode::PAYLOAD_TOO_LARGE,
-        Refusal::Malformed(_) | Refusal::Score(_) | Refusal::Limit => StatusCode::UNPROCESSABLE_ENTITY,
+        Refusal::Malformed(_) | Refusal::Score(_) | Refusal::Limit | Refusal::ChangedSince => {
+            StatusCode::UNPROCESSABLE_ENTITY
+        }
         Refusal::NoDataset { .. } | Refusal::NoEntity => StatusCode::NOT_FOUND,
         Refusal::QueryCount(_) | Refusal::NoList | Refusal::Schema(_) | Refusal::NameCount(_) => {
             StatusCode::BAD_REQUEST

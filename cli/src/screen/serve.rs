@@ -46,7 +46,8 @@ pub(super) async fn run(
     for source in folder.into_iter().chain(options.files()?.iter().cloned().map(Source::File)) {
         lists.push(WatchedList::open(source, session).await?);
     }
-    let served = watch::Sender::new(Served { service: index(&lists, min_score).await?, warnings: Vec::new() });
+    let service = index(&lists, min_score).await?;
+    let served = watch::Sender::new(Served { service, warnings: Vec::new(), outdated: Vec::new() });
     warn(&lists, &served, session);
     if let Some(receipts) = &receipts {
         // An unfinished receipt leaves no file, and shows that one can be written.
@@ -103,6 +104,9 @@ async fn index(lists: &[WatchedList], min_score: u8) -> Result<Arc<Service>, Fai
 fn warn(lists: &[WatchedList], served: &watch::Sender<Served>, session: &mut Session<'_>) {
     let warnings: Vec<String> = lists.iter().flat_map(WatchedList::warnings).collect();
     let mut known = warnings.clone();
-    served.send_modify(|served| std::mem::swap(&mut served.warnings, &mut known));
+    served.send_modify(|served| {
+        std::mem::swap(&mut served.warnings, &mut known);
+        served.outdated = lists.iter().filter(|it| it.is_outdated()).map(|it| it.list.info.list.clone()).collect();
+    });
     warnings.iter().filter(|it| !known.contains(it)).for_each(|it| session.output.note(&format!("warning: {it}")));
 }

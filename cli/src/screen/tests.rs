@@ -1,4 +1,5 @@
 mod daily;
+mod dead_data;
 mod older_lists;
 mod own_list;
 mod page;
@@ -18,6 +19,8 @@ use crate::demonstration::no_demonstration;
 use crate::{Captured, Exit, Output};
 
 const FOLDER: &str = "--folder ~/list --genesis ~/genesis.json --state ~/state";
+/// The history of the tests was cosigned long ago.
+const STRICT: &str = "--strict --max-age agreed=60000";
 
 /// A published folder with a listed, a merged, a delisted and an annulled entry.
 fn published() -> TempDir {
@@ -138,13 +141,13 @@ async fn strict_exits_with_11_if_there_is_no_hit_and_somebody_was_not_checked() 
     fs::write(home.path().join("map"), "name = 'name'\nAgent = 'ignore'").unwrap();
     let with_agent = "name,Agent\nAda Tern,Oskar Dravenne\n";
     for (customers, options, code, words) in [
-        ("name,City\nAda Tern,New York\n", "--strict", 0, "1 with nothing found"),
+        ("name,City\nAda Tern,New York\n", STRICT, 0, "1 with nothing found"),
         (with_agent, "", 10, "column B (Agent) “Oskar Dravenne”"),
         ("Kunde,Agent\nAda Tern,Oskar Dravenne\n", "", 10, "all cells were searched only as texts"),
         ("Kunde,Agent\nAda Tern,Ali Nour\n", "", 1, "no column is known to have the names"),
-        (with_agent, "--strict --map ~/map", 0, "Left out: column B (Agent)"),
-        ("name,Owner\nAda Tern,\nAda Tern,J#rgen Lind\n", "--strict", 11, "owner “J#rgen Lind”"),
-        ("name,Agent,End user\nAda Tern,Ali Nour,Oskar Dravenne\n", "--strict", 10, "end user “Oskar Dravenne”"),
+        (with_agent, &format!("{STRICT} --map ~/map"), 0, "Left out: column B (Agent)"),
+        ("name,Owner\nAda Tern,\nAda Tern,J#rgen Lind\n", STRICT, 11, "owner “J#rgen Lind”"),
+        ("name,Agent,End user\nAda Tern,Ali Nour,Oskar Dravenne\n", STRICT, 10, "end user “Oskar Dravenne”"),
     ] {
         let (exit, said) = screen(&home, customers, &format!("{options} -o csv")).await;
         assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.err());
@@ -160,7 +163,7 @@ async fn a_text_is_searched_for_names_and_an_excluded_namesake_is_named() {
         ("name,text\nAda Tern,4711\nAda Tern,\n", 0, "2 with nothing found"),
         ("name,dob\nOskar Dravenne,1994\n", 0, "only the date of birth excludes agreed:"),
     ] {
-        let (exit, said) = screen(&home, customers, "--strict -o csv").await;
+        let (exit, said) = screen(&home, customers, &format!("{STRICT} -o csv")).await;
         assert!(exit.code() == code && (said.out() + &said.err()).contains(words), "{words}: {}", said.out());
     }
     assert_eq!(comity(&home, &format!("{FOLDER} --text Rent/May/Oskar/Dravenne")).await.0, Exit::Hit);

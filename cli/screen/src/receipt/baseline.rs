@@ -9,13 +9,11 @@ use comity_core::canonical::Hex32;
 use serde::Serialize;
 
 use super::lines::{CustomerLine, HitLine, Run};
+use super::losses::Extent;
 use super::reader::{InvalidReceipt, Receipt};
 use crate::alert::Alert;
 use crate::answer::{AlertStatus, Answer};
 use crate::decisions::{DecisionKind, Decisions};
-
-/// Losing more customers or records than this is worth a warning.
-const LOSS_MAX_PERCENT: u64 = 5;
 
 /// An earlier screening, and what the present one has found again so far.
 pub struct Baseline {
@@ -26,11 +24,14 @@ pub struct Baseline {
     missing: BTreeMap<Alert, Hex32>,
     /// The customers with a hit that were not checked again with the same data.
     absent: BTreeSet<Hex32>,
+    /// What the earlier screening had, or should have had.
+    due: Extent,
+    accepts_losses: bool,
     /// How many customers could be checked.
-    checked_before: u64,
     checked: u64,
     new: u64,
     still_open: u64,
+    oldest_open: Option<Timestamp>,
 }
 
 /// How the alerts have changed. Dismissed ones are not counted.
@@ -40,7 +41,13 @@ pub struct Changes {
     pub at: Timestamp,
     pub new: u64,
     pub still_open: u64,
+    /// When the oldest of these was new.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub oldest_open: Option<Timestamp>,
     pub gone: Vec<Gone>,
+    /// What is missing or older than before, unless that is accepted.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<String>,
     pub warnings: Vec<String>,
 }
 
@@ -54,7 +61,7 @@ pub struct Gone {
 }
 
 impl Baseline {
-    pub fn read(mut receipt: Receipt) -> Result<Self, InvalidReceipt> {
+    pub fn read(mut receipt: Receipt, accepts_losses: bool) -> Result<Self, InvalidReceipt> {
         let (mut hits, mut missing, mut checked_before) = (BTreeMap::new(), BTreeMap::new(), 0);
         while let Some(line) = receipt.next_customer()? {
             checked_before += u64::from(!line.not_checked);
@@ -62,19 +69,31 @@ impl Baseline {
             line.hits.into_iter().for_each(|hit| hits.entry(hit.alert).or_insert((hit, 0)).1 += 1);
         }
         let absent = missing.values().copied().collect();
-        Ok(Self { run: receipt.run, hits, missing, absent, checked_before, checked: 0, new: 0, still_open: 0 })
+        let due = receipt.due.unwrap_or_else(|| Extent::of(checked_before, &receipt.run.lists));
+        Ok(Self {
+            run: receipt.run,
+            hits,
+            missing,
+            absent,
+            due,
+            accepts_losses,
+            checked: 0,
+            new: 0,
+            still_open: 0,
+            oldest_open: None,
+        })
     }
 
     /// Gives each hit that is not dismissed its status. `line` is what the new receipt says of this answer.
     ///
     /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without an id it is always
     /// new, because it may be another customer of that name.
-    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &CustomerLine) {
+    pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine) {
         if !line.not_checked {
             self.checked += 1;
             self.absent.remove(&line.customer);
         }
-        for (hit, now) in answer.hits.iter_mut().zip(&line.hits) {
+        for (hit, now) in answer.hits.iter_mut().zip(&mut line.hits) {
             self.missing.remove(&now.alert);
             if now.dismissed {
                 continue;
@@ -89,36 +108,34 @@ impl Baseline {
             };
             hit.status = Some(status);
             *count += 1;
+            if status == AlertStatus::StillOpen {
+                let since = self.hits.get(&now.alert).and_then(|(then, _)| then.open_since).unwrap_or(self.run.at);
+                now.open_since = Some(since);
+                hit.open_since = Some(since);
+                self.oldest_open = self.oldest_open.into_iter().chain([since]).min();
+            }
         }
     }
 
-    pub(super) fn finish(self, now: &Run, decisions: &Decisions) -> Changes {
+    /// Also returns what the next screening must have, if this one has lost something.
+    pub(super) fn finish(self, now: &Run, decisions: &Decisions) -> (Changes, Option<Extent>) {
         let gone = self.missing.iter().map(|(&alert, customer)| Gone {
             alert,
             same_customer: !self.absent.contains(customer),
             confirmed: decisions.get(DecisionKind::Confirmation, alert).is_some(),
         });
-        let (gone, warnings) = (gone.collect(), self.warnings(now));
-        Changes { at: self.run.at, new: self.new, still_open: self.still_open, gone, warnings }
+        let (mut losses, due) = self.due.losses(&Extent::of(self.checked, &now.lists));
+        let advice = if self.accepts_losses { "accepted" } else { "check that nothing is missing" };
+        let warnings = losses.iter().map(|loss| format!("{loss}: {advice}")).chain(self.warnings(now)).collect();
+        losses.retain(|_| !self.accepts_losses);
+        let due = (!losses.is_empty()).then_some(due);
+        let Self { new, still_open, oldest_open, .. } = self;
+        (Changes { at: self.run.at, new, still_open, oldest_open, gone: gone.collect(), losses, warnings }, due)
     }
 
-    /// Why the comparison may mislead.
+    /// Why else the comparison may mislead.
     fn warnings(&self, now: &Run) -> Vec<String> {
-        let dwindled = |what: &str, before: u64, after: u64| {
-            (before.saturating_sub(after) * 100 > before * LOSS_MAX_PERCENT)
-                .then(|| format!("{what} have dwindled from {before} to {after}: check that nothing is missing"))
-        };
-        let mut warnings = Vec::from_iter(dwindled("the checked customers", self.checked_before, self.checked));
-        for list in BTreeSet::from_iter(self.run.lists.iter().map(|it| &it.list)) {
-            let files = [&self.run, now].map(|run| run.lists.iter().filter(|it| it.list == *list));
-            let [before, after] = files.clone().map(|files| files.map(|it| it.entries as u64).sum());
-            warnings.extend(dwindled(&format!("the records of {list}"), before, after));
-            if let [Some(before), Some(after)] = files.map(|files| files.filter_map(|it| it.date).max())
-                && after < before
-            {
-                warnings.push(format!("{list} is of {after}, and was of {before} before: fetch it again"));
-            }
-        }
+        let mut warnings = Vec::new();
         if now.min_score > self.run.min_score {
             warnings.push(format!("--min-score was {} before, so fewer hits are found now", self.run.min_score));
         }

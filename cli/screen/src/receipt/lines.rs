@@ -10,6 +10,7 @@ use comity_names::Verdict;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::losses::Extent;
 use crate::alert::Alert;
 use crate::answer::Answer;
 use crate::key::ReceiptKey;
@@ -75,6 +76,9 @@ pub(super) struct HitLine {
     /// How often a dismissal was taken back.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) undone: Option<u32>,
+    /// When it was new, if that was in an earlier screening.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) open_since: Option<Timestamp>,
 }
 
 impl CustomerLine {
@@ -88,6 +92,7 @@ impl CustomerLine {
             dismissed: false,
             measures: Some(key.hash("measures", &(alert, &hit.entry.measures))),
             undone: None,
+            open_since: None,
         });
         Self {
             customer,
@@ -109,11 +114,15 @@ impl CustomerLine {
     }
 }
 
-/// The line after the customers, if a part of their file was not screened.
-#[derive(Default, Serialize, Deserialize)]
+/// The line after the customers, unless it would be empty.
+#[derive(Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct LeftOutLine {
+pub(super) struct EndLine {
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) left_out: BTreeSet<LeftOut>,
+    /// After a loss: what the next screening must have.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) due: Option<Extent>,
 }
 
 /// The hash of the lines so far. Their ends count as line feeds, so that a copy through Windows stays valid.

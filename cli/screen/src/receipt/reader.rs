@@ -10,7 +10,8 @@ use std::path::Path;
 use comity_core::canonical;
 use comity_names::MATCHER_VERSION;
 
-use super::lines::{CustomerLine, FORMAT, LeftOutLine, Run, Seal};
+use super::lines::{CustomerLine, EndLine, FORMAT, Run, Seal};
+use super::losses::Extent;
 use crate::answer::Answer;
 use crate::cell::RowKind;
 use crate::key::ReceiptKey;
@@ -28,6 +29,7 @@ pub struct Receipt {
     pub run: Run,
     pub customers: u64,
     pub left_out: BTreeSet<LeftOut>,
+    pub(super) due: Option<Extent>,
     /// How many of the customers were found again so far.
     pub compared: u64,
     /// How many of their hits were dismissed at the time.
@@ -91,13 +93,15 @@ impl Receipt {
             return Err(InvalidReceipt::NewerMatcher { matcher: run.matcher, program: run.program });
         }
         file.seek(io::SeekFrom::Start(second_line))?;
-        let LeftOutLine { left_out } = canonical::from_slice(&last_sealed).unwrap_or_default();
-        let customers = sealed_lines.saturating_sub(1 + u64::from(!left_out.is_empty()));
+        let end = canonical::from_slice::<EndLine>(&last_sealed).ok();
+        let customers = sealed_lines.saturating_sub(1 + u64::from(end.is_some()));
+        let EndLine { left_out, due } = end.unwrap_or_default();
         let ahead = VecDeque::new();
         Ok(Self {
             run,
             customers,
             left_out,
+            due,
             compared: 0,
             dismissed: 0,
             hits_in_unread_cells: 0,

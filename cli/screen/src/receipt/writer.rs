@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::baseline::{Baseline, Changes};
 use super::folder::NAME_START;
-use super::lines::{CustomerLine, FORMAT, FileSettings, LeftOutLine, Run, Seal};
+use super::lines::{CustomerLine, EndLine, FORMAT, FileSettings, Run, Seal};
 use crate::answer::Answer;
 use crate::decisions::{DecisionKind, Decisions};
 use crate::key::ReceiptKey;
@@ -97,7 +97,7 @@ impl ReceiptWriter {
         let dismissal = line.not_checked_alert.and_then(|alert| self.decisions.get(DecisionKind::Dismissal, alert));
         answer.not_checked_dismissal = dismissal.cloned();
         line.not_checked_dismissed = dismissal.is_some();
-        self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &line));
+        self.baseline.iter_mut().for_each(|baseline| baseline.mark(answer, &mut line));
         answer.dismissed = answer.hits.extract_if(.., |hit| hit.dismissal.is_some()).collect();
         answer.verdict = answer.hits.first().map_or(Verdict::None, |hit| hit.verdict);
         self.write(&line)
@@ -105,8 +105,11 @@ impl ReceiptWriter {
 
     /// Seals the receipt, and gives it its name.
     pub fn finish(mut self, left_out: &BTreeSet<LeftOut>) -> io::Result<WrittenReceipt> {
-        if !left_out.is_empty() {
-            self.write(&LeftOutLine { left_out: left_out.clone() })?;
+        let compared = self.baseline.take().map(|baseline| baseline.finish(&self.run, &self.decisions));
+        let (changes, due) = compared.unzip();
+        let end = EndLine { left_out: left_out.clone(), due: due.flatten() };
+        if end != EndLine::default() {
+            self.write(&end)?;
         }
         let (seal, line) = self.seal.finish(&self.key);
         writeln!(self.file, "{line}")?;
@@ -114,7 +117,6 @@ impl ReceiptWriter {
         let path = self.folder.join(format!("{NAME_START}{time}-{:.12}.jsonl", seal.to_string()));
         self.file.into_inner().map_err(io::IntoInnerError::into_error)?.keep(&path)?;
         self.seal.add(line.as_bytes());
-        let changes = self.baseline.map(|baseline| baseline.finish(&self.run, &self.decisions));
         Ok(WrittenReceipt { path, sha256: self.seal.sha256(), changes })
     }
 

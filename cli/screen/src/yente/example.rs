@@ -20,6 +20,8 @@ const ALIASES: [&str; 4] = ["alias", "previousName", "weakAlias", "abbreviation"
 const COUNTRIES: [&str; 7] =
     ["country", "nationality", "citizenship", "birthCountry", "jurisdiction", "mainCountry", "flag"];
 const WALLETS: [&str; 2] = ["publicKey", "cryptoWallets"];
+/// Each says whom a query means, also without a name.
+const SURE_NUMBERS: [&str; 4] = ["publicKey", "cryptoWallets", "imoNumber", "swiftBic"];
 /// `text` is comity's own.
 const OTHERS: [&str; 3] = ["name", "birthDate", "text"];
 
@@ -59,7 +61,7 @@ pub(super) enum Weight {
     Text,
     /// It can only add hits.
     Hint,
-    /// A wallet's number, which needs no name.
+    /// The number of a wallet, a ship or a bank, which needs no name.
     Number,
 }
 
@@ -94,8 +96,8 @@ impl Example {
             names.take(VALUES_MAX + 1).map(|(name, weight)| named(name, weight)).collect();
         let texts = self.texts(["text"]);
         if parties.is_empty() && (texts.is_empty() || !customer.identifiers.is_empty()) {
-            let is_wallet = self.texts(WALLETS).iter().any(|text| identifier(text).is_some());
-            parties.push(named(String::new(), if is_wallet { Weight::Number } else { Weight::Name }));
+            let has_number = self.texts(SURE_NUMBERS).iter().any(|text| identifier(text).is_some());
+            parties.push(named(String::new(), if has_number { Weight::Number } else { Weight::Name }));
         }
         parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Text)));
         if parties.len() > VALUES_MAX {
@@ -111,12 +113,16 @@ impl Example {
         Ok(parties.into_iter().map(|(party, weight)| (row(party), weight)).collect())
     }
 
-    /// The properties that are not compared.
+    /// The properties that are not compared, or not wholly.
     pub(super) fn ignored(&self) -> impl Iterator<Item = &str> {
         let read = [&NAME_PARTS[..], &ALIASES, &COUNTRIES, &OTHERS];
         let is_read = move |name: &str| is_number(name) || read.iter().any(|names| names.contains(&name));
         let is_mother = |name: &str| name == "motherName" && !self.texts([name]).iter().all(|it| self.is_own_part(it));
-        self.properties.keys().map(String::as_str).filter(move |name| !is_read(name) || is_mother(name))
+        let is_nested = |value: &Value| value.is_object() || value.is_array() || value.is_boolean();
+        let has_nested = move |value: &Value| values(value).iter().any(is_nested);
+        let ignored =
+            self.properties.iter().filter(move |(name, it)| !is_read(name) || is_mother(name) || has_nested(it));
+        ignored.map(|(name, _)| name.as_str())
     }
 
     /// Whether a mother's name may be the customer's second surname.
@@ -148,16 +154,19 @@ impl Example {
         Some([whole, combined].concat())
     }
 
-    /// A property has one value or a list of them.
     fn texts<'a>(&self, properties: impl IntoIterator<Item = &'a str>) -> Vec<String> {
-        let values = properties.into_iter().filter_map(|property| self.properties.get(property));
-        let values = values.flat_map(|value| value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice));
+        let values = properties.into_iter().filter_map(|property| self.properties.get(property)).flat_map(values);
         let text = |value: &Value| match value {
             Value::String(text) => spreadsheet::known(&Grid::as_read(text)).map(str::to_owned),
             value => value.as_number().map(ToString::to_string),
         };
         values.filter_map(text).collect()
     }
+}
+
+/// A property has one value or a list of them.
+fn values(property: &Value) -> &[Value] {
+    property.as_array().map_or(std::slice::from_ref(property), Vec::as_slice)
 }
 
 /// One word, perhaps with particles such as `van der`.

@@ -4,8 +4,10 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::edtf::PartialDate;
 use serde_json::{Map, Value};
 
+use super::datasets::list_of;
 use crate::answer::Unchecked;
 use crate::lists::ListInfo;
 use crate::screening::LOWEST_MIN_SCORE;
@@ -32,6 +34,8 @@ pub enum Refusal {
     Score(&'static str),
     #[error("limit: expected a number from 1 to {LIMIT_MAX}")]
     Limit,
+    #[error("changed_since: expected a date such as 2026-03-14, or a time such as 2026-03-14T09:30:00")]
+    ChangedSince,
     #[error("no such dataset: {asked}. There are {}, {}", ALL_LISTS.join(", "), known.join(", "))]
     NoDataset { asked: String, known: Vec<String> },
     #[error("the filters leave no list to screen against: all lists have only the topic sanction")]
@@ -85,17 +89,33 @@ impl Parameters {
         limit.ok().filter(|limit| (1..=LIMIT_MAX).contains(limit)).ok_or(Refusal::Limit)
     }
 
+    /// Its value is not used, so every entry counts as changed.
+    pub(super) fn check_changed_since(&self) -> Result<(), Refusal> {
+        let is_of_times = |c: char| c.is_ascii_digit() || ":.+- Z".contains(c);
+        let is_valid = |text: &str| {
+            let (day, time) = text.split_once(['T', ' ']).unwrap_or((text, "00"));
+            let has_hour = time.get(..2).and_then(|hour| hour.parse().ok()).is_some_and(|hour: u8| hour < 24);
+            day.len() == 10 && day.parse::<PartialDate>().is_ok() && has_hour && time.chars().all(is_of_times)
+        };
+        if self.all("changed_since").all(is_valid) { Ok(()) } else { Err(Refusal::ChangedSince) }
+    }
+
     /// The lists to search. Of several, `yente-client` puts the first into the path and the others into `include_dataset`.
     pub(super) fn lists<'a>(&self, dataset: &str, all: &'a [ListInfo]) -> Result<Vec<&'a str>, Refusal> {
         let mut lists: Vec<&str> = all.iter().map(|info| info.list.as_str()).collect();
         let is_all = |name: &str| ALL_LISTS.contains(&name);
-        let named: Vec<&str> = self.all("include_dataset").chain(Some(dataset).filter(|it| !is_all(it))).collect();
+        // An imported file can have one of yente's names as its own.
+        let known = lists.clone();
+        let own_name = |name| if known.contains(&name) { name } else { list_of(name) };
+        let named = self.all("include_dataset").chain(Some(dataset).filter(|it| !is_all(it)));
+        let named: Vec<&str> = named.map(own_name).collect();
+        let excluded: Vec<&str> = self.all("exclude_dataset").map(own_name).collect();
         if let Some(unknown) = named.iter().find(|name| !is_all(name) && !lists.contains(name)) {
             let known = lists.into_iter().map(str::to_owned).collect();
             return Err(Refusal::NoDataset { asked: (*unknown).to_owned(), known });
         }
         let is_named = |list| named.is_empty() || named.iter().any(|name| is_all(name) || *name == list);
-        lists.retain(|list| is_named(*list) && !self.has("exclude_dataset", list));
+        lists.retain(|list| is_named(*list) && !excluded.contains(list));
         let has_topic = self.all("topics").next().is_none() || self.has("topics", "sanction");
         if has_topic && !lists.is_empty() { Ok(lists) } else { Err(Refusal::NoList) }
     }

@@ -79,6 +79,7 @@ pub(super) async fn once(
     match options.from {
         Some(_) => {
             known_voters::warn(session.output, &source, proven.list());
+            known_voters::warn_if_old(session.output, &source, proven.list());
             known_voters::remember(session, genesis, proven.list());
         }
         None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::counted;
 use comity_names::Verdict;
-use comity_screen::{Alert, AlertStatus, Answer, CustomerField, FileSummary, ListInfo};
+use comity_screen::{Alert, AlertStatus, Answer, Changes, CustomerField, FileSummary, ListInfo};
 use serde::Serialize;
 
 use crate::exit::Exit;
@@ -103,22 +103,42 @@ impl Tally {
     }
 
     /// The result in words. A hit is returned as a failure, for its exit code.
-    pub(super) fn outcome(&self, file: &FileSummary, lists: &[ListInfo], is_strict: bool) -> Result<String, Failure> {
-        let Counts { customers, certain, possible, not_checked, .. } = self.counts;
+    pub(super) fn outcome(
+        &self,
+        file: &FileSummary,
+        lists: &[ListInfo],
+        too_old: &[String],
+        since: Option<&Changes>,
+        is_strict: bool,
+    ) -> Result<String, Failure> {
+        let Counts { customers, not_checked, .. } = self.counts;
         let is_whole = !self.has_unchecked
             && lists.iter().all(|list| list.left_out == 0)
             && file.left_out.iter().all(|part| part.chosen);
-        let no_hit = if certain + possible == 0 { "no hit" } else { "no new hit" };
-        let incomplete = format!("{no_hit}, but not all was checked");
+        let no_hit = since.and_then(still_open).unwrap_or_else(|| "no hit".to_owned());
+        let losses = since.map(|it| it.losses.as_slice()).unwrap_or_default();
+        let gaps = (!is_whole).then(|| "not all was checked".to_owned());
+        let faults = Vec::from_iter(too_old.iter().chain(losses).cloned().chain(gaps));
+        let incomplete = format!("{no_hit}, but {}", faults.join("; "));
+        let next = [
+            (!too_old.is_empty(), "fetch that list again, or give --max-age LIST=DAYS if it is the newest"),
+            (!losses.is_empty(), "bring back what is missing, or add --accept-losses once if it is right"),
+            (!is_whole, "correct what is named above, and repeat this"),
+        ];
+        let next = Vec::from_iter(next.into_iter().filter(|(applies, _)| *applies).map(|(_, next)| next));
         match self.to_review {
             0 if customers == 0 => Err(Failure::error("the file has no rows below its header")),
             0 if not_checked == customers => Err(Failure::error("no customer could be checked")),
-            0 if is_whole => Ok(no_hit.to_owned()),
-            0 if is_strict => {
-                Err(Failure::new(Exit::Incomplete, incomplete).next("correct what is named above, and repeat this"))
-            }
+            0 if faults.is_empty() => Ok(no_hit),
+            0 if is_strict => Err(Failure::new(Exit::Incomplete, incomplete).next(next.join("; "))),
             0 => Ok(incomplete),
             hits => Err(Failure::new(Exit::Hit, format!("{} to review", counted(hits, "customer")))),
         }
     }
+}
+
+/// A headline must not hide alerts that nobody has decided.
+fn still_open(since: &Changes) -> Option<String> {
+    let oldest = since.oldest_open?.to_jiff().strftime("%F").to_string();
+    Some(format!("no new hit ({} still open, the oldest since {oldest})", counted(since.still_open, "alert")))
 }

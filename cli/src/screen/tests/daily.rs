@@ -7,7 +7,7 @@ pub(super) const TWO: &str = "id,name,dob\nK1,Oskar Dravenne,1961-03-04\nK2,Ada 
 
 /// Screens since the last results, and replaces them. Returns the exit code, and the new, open and gone alerts.
 async fn next_day(home: &TempDir, last: &mut Value, customers: &str) -> Value {
-    let (exit, results) = with_receipt(home, customers, &format!("--strict --since {}", receipt(last))).await;
+    let (exit, results) = with_receipt(home, customers, &format!("{STRICT} --since {}", receipt(last))).await;
     *last = results;
     json!([
         exit.code(),
@@ -76,6 +76,7 @@ async fn an_undone_dismissal_and_a_hit_without_an_id_are_new() {
     for expected in [[10, 1, 1, 0], [0, 0, 2, 0]] {
         assert_eq!(next_day(&home, last, &format!("{TWO}K1,Oskar Dravenne,1961-03-04\n")).await, json!(expected));
     }
+    assert!(last["customers"][0]["hits"][0]["open_since"].as_str() < last["since"]["at"].as_str());
     for gone in [1, 0] {
         assert_eq!(next_day(&home, last, "name\nOskar Dravenne\n").await, json!([10, 1, 0, gone]));
     }
@@ -92,7 +93,7 @@ async fn lost_customers_and_lists_are_warned_of_and_an_edited_receipt_is_refused
     let results = with_receipt(&home, TWO, &format!("--list un-xml:{UN}")).await.1;
     let since = format!("{RECEIPTS} --since {} -o csv", receipt(&results));
     let said = screen(&home, "id,name\nK2,Ada Tern\n", &since).await.1.err();
-    for words in ["customers have dwindled from 2 to 1", "records of un-sc have dwindled", "Gone: H", "is missing or"] {
+    for words in ["customers have dwindled from 2 to 1", "the list un-sc is missing", "Gone: H", "is missing or"] {
         assert!(said.contains(words), "{words}: {said}");
     }
     assert!(screen(&home, TWO, &since).await.1.out().contains("still open"));

@@ -39,7 +39,7 @@ async fn a_row_that_can_match_nobody_is_named_and_an_empty_list_is_refused() {
         (&[], Exit::Error, "own.csv"),
     ] {
         write(&home, rows);
-        let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("--strict {LIST}")).await;
+        let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("{STRICT} {LIST}")).await;
         assert!(exit == expected && said.err().contains(words), "{}", said.err());
     }
 }
@@ -49,7 +49,7 @@ async fn a_column_of_reasons_is_not_screened_against_and_is_no_dead_end() {
     let home = published();
     let own = "Name,Reason,Narrative,Associates\nTolan Verikadze,Front Man,Ada Tern Fraud,Ali Nour\n";
     fs::write(home.path().join("own.csv"), own).unwrap();
-    let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("--strict {LIST}")).await;
+    let (exit, said) = screen(&home, "name\nAda Tern\n", &format!("{STRICT} {LIST}")).await;
     assert!(exit == Exit::Ok && said.err().contains("columns that are not read: Associates\n"), "{}", said.err());
 }
 

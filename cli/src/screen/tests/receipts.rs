@@ -151,7 +151,7 @@ async fn a_customer_who_cannot_be_checked_is_dismissed_until_the_row_changes() {
     const ROWS: &str = "id,name,kind,Balance\nK1,Suharto,person,12\nK2,Ada Tern,person,0\n";
     let home = published();
     comity(&home, "key ~/key").await;
-    let (exit, results) = with_receipt(&home, ROWS, "--strict").await;
+    let (exit, results) = with_receipt(&home, ROWS, STRICT).await;
     assert_eq!(exit, Exit::Incomplete);
     let alert = results["customers"][0]["not_checked_alert"].as_str().unwrap();
     for format in ["table", "csv", "html"] {
@@ -159,10 +159,10 @@ async fn a_customer_who_cannot_be_checked_is_dismissed_until_the_row_changes() {
     }
     let said = comity(&home, &format!("dismiss {alert} --receipts ~/receipts --by Ada --reason mononym")).await.1;
     assert_eq!(said.err(), "");
-    let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), "--strict").await;
+    let (exit, results) = with_receipt(&home, &ROWS.replace("12", "13"), STRICT).await;
     assert_eq!((exit, &results["counts"]["dismissed"]), (Exit::Ok, &json!(1)));
     assert_eq!(results["customers"][0]["not_checked"], "one_word");
-    assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), "--strict").await.0, Exit::Incomplete);
+    assert_eq!(with_receipt(&home, &ROWS.replace("Suharto", "Sukarno"), STRICT).await.0, Exit::Incomplete);
 }
 
 /// Version 0.4.0 wrote these receipts. It cleared the last customer by the other holder's date of birth.

@@ -59,6 +59,9 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             ("default", query("Person", with_mother), json!(["possible", true, true])),
             ("default", query("Person", with_former), json!(["possible", true, true])),
             ("default", query("Thing", json!({"text": "Rent to Oskar Dravenne"})), json!(["possible", true, true])),
+            ("default?changed_since=2026-03-14T09", named("Ivo Halden"), json!(["possible", true, false])),
+            ("default", query("Vessel", json!({"imoNumber": "9074729"})), json!([null, null, null])),
+            ("default", query("Company", json!({"swiftBic": "KLMRSYDA"})), json!([null, null, null])),
             ("default", query("LegalEntity", json!({"name": "Dravenne"})), json!([null, null, null])),
             ("default", query("Person", json!({"name": ["Ada Tern", "สมชาย ใจดี"]})), json!([null, null, null])),
             ("default", named("Mira Orlante"), json!([null, null, null])),
@@ -72,6 +75,7 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
         for (route, body, expected, words) in [
             ("default", query("Person", json!({"name": "O??ar Tern", "alias": "Abu Tern"})), 400, "NOT CHECKED: q"),
             ("default", named("Ada"), 400, "NOT CHECKED: q"),
+            ("default?changed_since=yesterday", named("Ada Tern"), 422, "changed_since"),
             ("default", query("Address", json!({})), 400, "schema"),
             ("default", query("Person", json!({"firstName": vec!["A"; 8], "lastName": vec!["B"; 8]})), 400, "50 names"),
             ("default", json!({"queries": many}).to_string(), 400, "101 queries"),
@@ -85,12 +89,12 @@ async fn a_request_is_answered_as_the_command_would_or_refused() {
             let (status, answer) = ask(address, &format!("POST /match/{route}"), &body).await;
             assert!(status == expected && answer["detail"].as_str().unwrap().contains(words), "{words}: {answer}");
         }
-        let properties = json!({"name": "Oskar Dravenne", "birthDate": "1994", "gender": "male"});
+        let properties = json!({"name": "Oskar Dravenne", "birthDate": ["1994", {"year": 1961}], "gender": "male"});
         let good = json!({"schema": "Person", "properties": properties});
         let batch = json!({"queries": {"bad": {"schema": "Person", "properties": {}}, "good": good}}).to_string();
         let (status, answer) = ask(address, "POST /match/default", &batch).await;
         let good = &answer["responses"]["good"];
-        assert_eq!((status, &good["unread"]), (400, &json!(["gender"])));
+        assert_eq!((status, &good["unread"]), (400, &json!(["birthDate", "gender"])));
         assert_eq!(good["namesakes"][0]["born"], "1961-03-04");
     })
     .await;
@@ -154,6 +158,11 @@ async fn a_file_that_has_lost_a_source_is_not_served_and_a_wallet_needs_no_name(
         wait_until("a warning", async || health().await.contains("0 of the 6 rows of its source `Entity List")).await;
         let answer = ask(address, "POST /match/default", &query("CryptoWallet", json!({"publicKey": WALLET}))).await.1;
         assert_eq!(answer["responses"]["q"]["results"][0]["caption"], "Tern Entity List (EL) 0", "{answer}");
+        let wallet = query("CryptoWallet", json!({"publicKey": WALLET}));
+        for (path, total) in [("us_trade_csl", 1), ("default?exclude_dataset=us_trade_csl", 0)] {
+            let answer = ask(address, &format!("POST /match/{path}"), &wallet).await.1;
+            assert_eq!(answer["responses"]["q"]["total"]["value"], total, "{answer}");
+        }
     })
     .await;
 }
