@@ -33,7 +33,7 @@ pub(crate) enum Reading {
     Craft,
     /// Numbered columns, one after the other.
     Lines,
-    /// Two columns beside each other, which may have a given name and a surname.
+    /// Columns near each other, which may have the parts of a person's name.
     Neighbours,
 }
 

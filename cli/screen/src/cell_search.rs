@@ -3,8 +3,8 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::{PoisonError, RwLock};
 
-use comity_core::subject::SubjectKind;
-use comity_names::{Customer, Hit, Reason, Screener, TEXT_MAX_CHARS};
+use comity_core::subject::{CountryCode, SubjectKind};
+use comity_names::{Customer, Finding, Hit, Reason, Screener, TEXT_MAX_CHARS};
 
 use crate::cell::{FurtherCell, Reading};
 use crate::party::{Party, Role};
@@ -22,8 +22,10 @@ const NEIGHBOURS_MIN_SCORE: u8 = 92;
 pub(crate) struct PartyFindings {
     /// The subjects of hits and namesakes.
     subjects: BTreeSet<usize>,
-    /// The subjects that a single cell or text is like, even if that has added no hit.
-    in_texts: BTreeSet<usize>,
+    /// The subjects of namesakes, each with its year of birth.
+    namesakes: Vec<(usize, String)>,
+    /// Each subject that a cell or text is like, even if that has added no hit, with that text without its spaces.
+    in_texts: Vec<(usize, String)>,
     /// The subjects and reasons of equal identifiers.
     numbers: Vec<(usize, Reason)>,
 }
@@ -35,25 +37,34 @@ pub(crate) struct CellSearch {
 }
 
 impl PartyFindings {
-    pub(crate) fn add(&mut self, role: Role, finding: &comity_names::Finding) {
+    pub(crate) fn add(&mut self, customer: &Customer, finding: &Finding) {
         self.subjects.extend(finding.namesakes.iter().map(|namesake| namesake.subject));
+        self.namesakes.extend(finding.namesakes.iter().map(|it| (it.subject, it.born.from.year().to_string())));
         for hit in &finding.hits {
             self.subjects.insert(hit.subject);
-            self.in_texts.extend((role == Role::Text).then_some(hit.subject));
+            self.in_texts.extend(customer.is_text.then(|| (hit.subject, without_spaces(&customer.name))));
             self.numbers.extend(numbers(hit).map(|reason| (hit.subject, reason.clone())));
         }
     }
 
-    /// INVARIANT: a cell that repeats a party's name adds no hit, so that party's date of birth still excludes it.
-    fn is_new(&self, hit: &Hit, cell: &FurtherCell, parties: &[Party]) -> bool {
+    /// INVARIANT: a cell that repeats a party's name adds no hit, so that party's date of birth still excludes it. Only
+    /// if the row has the listed year of birth, too, the cell may mean a relative with that name.
+    fn is_new(&self, hit: &Hit, cell: &FurtherCell, (parties, cells): (&[Party], &[FurtherCell])) -> bool {
+        let has_year =
+            |year: &str| cells.iter().any(|it| it.text.split(|c: char| !c.is_numeric()).any(|it| it == year));
+        let may_be_relative = self.namesakes.iter().any(|(subject, year)| *subject == hit.subject && has_year(year));
         let mut names = parties.iter().filter(|party| party.role != Role::Text).flat_map(Party::names);
-        let has_new_name = hit.name.is_some() && !names.any(|name| hit.repeats(&cell.text, name));
+        let has_new_name = hit.name.is_some() && (may_be_relative || !names.any(|name| hit.repeats(&cell.text, name)));
         let is_known = |number: &Reason| self.numbers.iter().any(|it| it.0 == hit.subject && it.1 == *number);
         let says_more = has_new_name || !numbers(hit).all(is_known);
         match cell.reading {
             Reading::Company => !self.subjects.contains(&hit.subject),
             Reading::Text | Reading::Craft => says_more,
-            Reading::Lines | Reading::Neighbours => says_more && !self.in_texts.contains(&hit.subject),
+            Reading::Lines | Reading::Neighbours => {
+                let joined = without_spaces(&cell.text);
+                says_more
+                    && !self.in_texts.iter().any(|(subject, part)| *subject == hit.subject && joined.contains(part))
+            }
         }
     }
 }
@@ -70,8 +81,8 @@ impl CellSearch {
         let mut found: Vec<(usize, Hit)> = Vec::new();
         for (position, cell) in cells.iter().enumerate() {
             let hits = self.search(screener, cell, min_score);
-            let subjects = Vec::from_iter(hits.iter().map(|hit| hit.subject));
-            for hit in hits.into_iter().filter(|hit| known.is_new(hit, cell, parties)) {
+            let subjects = Vec::from_iter(hits.iter().map(|hit| (hit.subject, without_spaces(&cell.text))));
+            for hit in hits.into_iter().filter(|hit| known.is_new(hit, cell, (parties, cells))) {
                 let is_same = |(at, other): &(usize, Hit)| {
                     (other.subject, other.holder()) == (hit.subject, hit.holder())
                         && cells.get(*at).is_some_and(|other| other.text == cell.text)
@@ -99,7 +110,7 @@ impl CellSearch {
             }
             Reading::Text | Reading::Company | Reading::Lines => {
                 let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
-                texts.flat_map(|text| screener.screen(&text, min_score).hits).collect()
+                texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
             }
         };
         if hits.is_empty() && cell.text.len() <= CLEAR_TEXT_MAX_BYTES {
@@ -111,6 +122,19 @@ impl CellSearch {
         }
         hits
     }
+}
+
+/// Screens a party or a text. A text that is only a country, such as `Hong Kong`, needs an equal name.
+pub(crate) fn screen(screener: &Screener, customer: &Customer, min_score: u8) -> Finding {
+    let mut finding = screener.screen(customer, min_score);
+    if customer.is_text && !finding.hits.is_empty() && CountryCode::of_text(&customer.name).is_some() {
+        finding.hits.retain(|hit| hit.reasons == [Reason::SameName]);
+    }
+    finding
+}
+
+fn without_spaces(text: &str) -> String {
+    text.split_whitespace().collect()
 }
 
 fn numbers(hit: &Hit) -> impl Iterator<Item = &Reason> {

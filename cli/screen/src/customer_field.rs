@@ -93,10 +93,10 @@ const HEADERS: [(CustomerField, &[Field], &str); 10] = [
 
 /// Whether a header says that its column has a surname which a person had before.
 pub(crate) fn is_former_surname(header: &str) -> bool {
-    const FORMER: &str = "maiden name|birth name|name at birth|previous name|prior name|former surname|previous surname|\
-        former last name|previous last name|née|geburtsname|früherer name|nom de naissance|nom de jeune fille";
+    const FORMER: &str = "former|maiden|birth|prev|prior|old|geburts|mädchen|früher|naissance|jeunefille";
     let key = header_key(header);
-    FORMER.split('|').any(|former| header_key(former) == key.trim_end_matches(|c: char| c.is_ascii_digit()))
+    let has = |words: &str| words.split('|').any(|word| key.replace("holder", "").contains(word));
+    key == "née" || (has(FORMER) && has("name|nom") && !has("mother|mutter|mère"))
 }
 
 /// The field of a header, given as its [`header_key`].

@@ -11,7 +11,7 @@ use sha2::Sha256;
 
 use crate::alert::Alert;
 use crate::answer::{Answer, Unchecked};
-use crate::party::Party;
+use crate::party::{Party, Role};
 
 const PREFIX: &str = "comity-screening-key-";
 
@@ -73,11 +73,16 @@ impl ReceiptKey {
             let mut subject = hit.subject.clone();
             subject.notes.retain(|_| entry.list.as_str() == SourceRecord::AGREED);
             let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
-            let of_parties = answer.hits.iter().filter(|other| other.party.column.is_none());
+            // Earlier versions had no hits in further cells, and none by a number in a text.
+            let of_parties = answer.hits.iter().filter(|other| {
+                other.party.column.is_none() && (other.party.role != Role::Text || other.matched_name.is_some())
+            });
             let is_only = of_parties.filter(|other| std::ptr::eq(other.entry, entry)).count() == 1;
             Alert::of(match answer.cell_of(hit) {
                 Some(cell) => self.hash("cell alert", &(customer, listed, &cell.text, &party.name)),
-                None if party.position == 0 && is_only => self.hash("alert", &(customer, listed, hit.verdict)),
+                None if party.position == 0 && is_only && (party.role != Role::Text || hit.matched_name.is_some()) => {
+                    self.hash("alert", &(customer, listed, hit.verdict))
+                }
                 None => self.hash("party alert", &(customer, listed, hit.verdict, party.position, &party.name)),
             })
         })

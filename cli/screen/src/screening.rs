@@ -10,7 +10,7 @@ use comity_system::parallel::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
 use crate::cell::RowKind;
-use crate::cell_search::{CellSearch, PartyFindings};
+use crate::cell_search::{self, CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerRow, FileRow};
 use crate::lists::{Entry, List, ListInfo};
@@ -71,8 +71,8 @@ impl Screening {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
             }
-            let finding = self.screener.screen(customer, min_score);
-            findings.add(*role, &finding);
+            let finding = cell_search::screen(&self.screener, customer, min_score);
+            findings.add(customer, &finding);
             let party = |name: Option<&str>| PartyName {
                 role: *role,
                 name: name.unwrap_or(&customer.name).into(),

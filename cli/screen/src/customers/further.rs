@@ -31,8 +31,6 @@ struct FurtherColumn {
     name: Arc<ColumnName>,
     field: Option<PartyField>,
     is_of_craft: bool,
-    /// Its name together with that of the next column, if no header says what either has.
-    with_next: Option<Arc<ColumnName>>,
 }
 
 impl FurtherColumns {
@@ -42,12 +40,9 @@ impl FurtherColumns {
             let header = if has_header { column.header.clone() } else { String::new() };
             ColumnName { column: letters(column.at), header }
         };
-        let further = columns.iter().enumerate().map(|(n, column)| {
-            let next =
-                columns.get(n + 1).filter(|next| next.at == column.at + 1 && next.field.or(column.field).is_none());
-            let with_next = next.map(|next| Arc::new(ColumnName::joined([name(column), name(next)].iter())));
+        let further = columns.iter().map(|column| {
             let is_of_craft = is_of_craft(&column.header);
-            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft, with_next })
+            (column.at, FurtherColumn { name: Arc::new(name(column)), field: column.field, is_of_craft })
         });
         let numbered = numbered(columns).into_iter().map(|lines| {
             let names = Vec::from_iter(lines.iter().copied().map(name));
@@ -71,11 +66,7 @@ impl FurtherColumns {
         let mut cells = Vec::new();
         for (at, text) in row.iter().enumerate().filter(|(_, text)| !text.is_empty()) {
             let column = self.columns.get(&at);
-            let unnamed = || Arc::new(ColumnName { column: letters(at), header: String::new() });
-            let cell = |reading| {
-                let column = column.map_or_else(unnamed, |it| Arc::clone(&it.name));
-                FurtherCell { text: text.clone(), column, reading }
-            };
+            let cell = |reading| FurtherCell { text: text.clone(), column: self.name(at), reading };
             let field = column.and_then(|it| it.field);
             let is_company = field.is_some_and(|it| match it.field {
                 Field::Name => it.role == Some(Role::Company),
@@ -90,7 +81,27 @@ impl FurtherColumns {
             }
         }
         cells.extend(self.lines(row).chain(self.neighbours(row)));
+        if self.columns.is_empty() {
+            // Without a header, any cells may be the lines of one text.
+            let filled = Vec::from_iter((0..row.len()).filter(|at| row.get(*at).is_some_and(|it| !it.is_empty())));
+            cells.extend((filled.len() > 1).then(|| self.joined(row, &filled, Reading::Lines)));
+        }
         cells
+    }
+
+    fn name(&self, at: usize) -> Arc<ColumnName> {
+        let unnamed = || Arc::new(ColumnName { column: letters(at), header: String::new() });
+        self.columns.get(&at).map_or_else(unnamed, |column| Arc::clone(&column.name))
+    }
+
+    fn joined(&self, row: &[String], places: &[usize], reading: Reading) -> FurtherCell {
+        let texts = Vec::from_iter(places.iter().filter_map(|at| row.get(*at)).map(String::as_str));
+        let names = Vec::from_iter(places.iter().map(|at| self.name(*at)));
+        FurtherCell {
+            text: texts.join(" "),
+            column: Arc::new(ColumnName::joined(names.iter().map(Arc::as_ref))),
+            reading,
+        }
     }
 
     /// A line can end between two words, or within one.
@@ -109,13 +120,17 @@ impl FurtherColumns {
         })
     }
 
-    fn neighbours(&self, row: &[String]) -> impl Iterator<Item = FurtherCell> {
-        let part = |at: usize| row.get(at).filter(|text| may_be_name_part(text));
-        self.columns.iter().filter_map(move |(at, column)| {
-            let name = column.with_next.as_ref()?;
-            let text = format!("{} {}", part(*at)?, part(at + 1)?);
-            Some(FurtherCell { text, column: Arc::clone(name), reading: Reading::Neighbours })
-        })
+    /// Cells that no header explains, and that may be one person's name. A middle name or a date can stand between them.
+    fn neighbours(&self, row: &[String]) -> Vec<FurtherCell> {
+        let is_part = |at: usize| {
+            self.columns.get(&at).is_none_or(|column| column.field.is_none())
+                && row.get(at).is_some_and(|text| may_be_name_part(text))
+        };
+        let groups = (0..row.len())
+            .filter(|at| is_part(*at))
+            .flat_map(|at| [vec![at, at + 1], vec![at, at + 2], vec![at, at + 1, at + 2]]);
+        let names = groups.filter(|places| places.iter().all(|at| is_part(*at)));
+        names.map(|places| self.joined(row, &places, Reading::Neighbours)).collect()
     }
 }
 
@@ -151,7 +166,9 @@ fn may_be_name_part(text: &str) -> bool {
 /// The groups of columns whose headers differ only in their numbers, each in the order of these.
 fn numbered(columns: &[Column<PartyField>]) -> Vec<Vec<&Column<PartyField>>> {
     let mut groups = BTreeMap::<String, Vec<(u32, &Column<PartyField>)>>::new();
-    for column in columns.iter().filter(|column| column.field.is_none_or(|it| it.field == Field::Text)) {
+    for column in
+        columns.iter().filter(|column| column.field.is_none_or(|it| matches!(it.field, Field::Text | Field::Id)))
+    {
         let (digits, letters): (String, String) = header_key(&column.header).chars().partition(char::is_ascii_digit);
         groups.entry(letters).or_default().push((digits.parse().unwrap_or(0), column));
     }

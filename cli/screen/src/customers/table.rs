@@ -112,8 +112,8 @@ impl Table {
             let mut customer = Customer { name, ..self.data_of(row, at, &positions, unread) };
             add_other_names(&mut customer, row, party);
             if party.role == Role::Holder {
-                let former = self.former_surnames.iter().filter_map(|at| known(row.cells.get(*at)?));
-                customer.further_names.extend(former.filter(|it| !it.contains(char::is_numeric)).map(str::to_owned));
+                let former = self.former_surnames.iter().filter_map(|at| row.cells.get(*at));
+                customer.further_names.extend(former.flat_map(|cell| surnames(cell)).take(VALUES_MAX));
             }
             if party.role == Role::Company {
                 // Beside a company, `person` is the kind of its contact.
@@ -165,6 +165,17 @@ impl Table {
         customer.identifiers = typed::usable(&of(Field::Identifier), Field::Identifier, unread, typed::identifier);
         customer
     }
+}
+
+/// The values of a cell, without a `née` before them.
+fn surnames(cell: &str) -> impl Iterator<Item = String> {
+    let values = cell.split([';', '/', '\n']).filter_map(|value| known(value.trim()));
+    values.filter(|value| !value.contains(char::is_numeric)).map(|value| match value.split_once(' ') {
+        Some((word, name)) if ["née", "nee", "geb.", "born"].contains(&word.to_lowercase().as_str()) => {
+            name.to_owned()
+        }
+        _ => value.to_owned(),
+    })
 }
 
 /// The filled cells of a field.

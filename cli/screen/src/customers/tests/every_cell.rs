@@ -97,6 +97,13 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("name,Nombre,Apellido\nTern Ltd,Oskar,Dravenne", &["p B+C"]),
         ("First Name,Last Name,Maiden Name,DOB\nOskar,Brandt,Dravenne,1955", &["p -"]),
         ("First Name,Last Name,Former Name,DOB\nOskar,Brandt,Dravenne,1994", &[]),
+        ("name,Voornaam,Born on,Achternaam\nTern Ltd,Oskar,1955,Dravenne", &["p B+D"]),
+        ("K3,Oskar,Dravenne\nid,name\n1,Helga Brandt", &["p B+C"]),
+        ("K3,for Zarvand,Solvents 12\nid,name\n1,Helga Brandt", &["c A+B+C"]),
+        ("id,name,Reference 1,Reference 2\n1,Helga Brandt,goods of Zarvand,Solvents 12", &["c C+D"]),
+        ("name,Info 1,Info 2,Agent\nAda Tern,pay 1 Oskar,Dravenne 2,Oscar Dravene", &["p D", "p B+C"]),
+        ("name,DOB,Guarantor,Guarantor born\nOskar Dravenne,1994,Oskar Dravenne,3.4.1955", &["p C"]),
+        ("First Name,Last Name,Surname at Birth\nOskar,Brandt,Meier; née Dravenne", &["p -"]),
         ("Consignee,Vessel,Status\nTern Ltd,Success,Success", &["s B"]),
         ("Customer Oskar Dravenne\nid,name\n1,Helga Brandt", &["p A"]),
         ("id,name,Oskar Dravenne\n1,Helga Brandt,", &["p C"]),
@@ -133,4 +140,15 @@ fn a_further_cell_changes_only_the_codes_of_its_own_hits() {
     assert_eq!((same_row, with_cell.len(), with_cell[0]), (row, 2, plain[0]));
     assert_eq!(codes("Brandt,Rent for Oscar Dravene,13").1, with_cell);
     assert_ne!(codes("Brandt,Fees for Oscar Dravene,12").1[1], with_cell[1]);
+}
+
+#[test]
+fn a_number_in_a_text_leaves_the_holder_the_code_that_it_had_without_that_hit() {
+    let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
+    let mut answer = answers(b"id,name,text\n1,Kalmar Bank,BIC KLMRSYDA", &[]).remove(0);
+    let customer = key.customer(&answer);
+    let both = Vec::from_iter(key.alerts(customer, &answer));
+    answer.hits.truncate(1);
+    assert_eq!((both.len(), both[0]), (2, key.alerts(customer, &answer).next().unwrap()));
+    assert_ne!(both[0], both[1]);
 }
