@@ -65,9 +65,8 @@ pub(crate) enum RecallCommand {
     ///
     /// This ends their shares and grants for that party, whose node then deletes its copies, also if it is suspended or
     /// expelled. Others keep theirs, and the records can be shared again. Unlike a recall, it gets no signed answer.
-    #[command(
-        after_long_help = "Examples:\n  comity recall take-back FR-E-8K3M9QXT2V4N6R7W --from DE\n  comity recall take-back --all --from DE"
-    )]
+    #[command(after_long_help = "Examples:\n  comity recall take-back FR-E-8K3M9QXT2V4N6R7W --from DE\n  \
+        comity recall take-back --all --from DE")]
     TakeBack(one_party::TakeBackOptions),
     /// List the recalls that this member made and received, and the copies that it retains
     List {

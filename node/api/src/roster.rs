@@ -1,7 +1,8 @@
 //! Updates trust and open connections when the roster changes.
 //!
 //! INVARIANT: as soon as this node applies a suspension or an expulsion, it closes its connections with that member,
-//! and sends it only recalls and retractions (`layer.rs` checks each call). If consensus still needs the member's node, Raft's
+//! and sends it only recalls and retractions (`layer.rs` checks each call).
+//! If consensus still needs the member's node, Raft's
 //! messages are also accepted, on an existing or a new connection, until Raft's membership drops it.
 
 use std::collections::BTreeSet;

@@ -69,7 +69,10 @@ async fn a_loss_fails_every_later_run_until_it_is_mended_or_accepted() {
 #[tokio::test]
 async fn the_service_does_not_go_back_to_contents_that_it_has_served() {
     let home = published();
-    let entity = |n: u8| json!({"id": n.to_string(), "schema": "Person", "target": true, "properties": {"name": [format!("Ada Tern{n}")]}});
+    let entity = |n: u8| {
+        let properties = json!({"name": [format!("Ada Tern{n}")]});
+        json!({"id": n.to_string(), "schema": "Person", "target": true, "properties": properties})
+    };
     let write = |numbers: std::ops::Range<u8>| {
         let lines = String::from_iter(numbers.map(|n| format!("{}\n", entity(n))));
         fs::write(home.path().join("new.json"), lines).unwrap();

@@ -7,7 +7,7 @@ use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, Se
 use comity_core::FieldProblem;
 use comity_core::SpiffeId;
 use comity_core::access::Touched;
-use comity_core::action::{Action, PolicyAction, RecallAction};
+use comity_core::action::{Action, PolicyAction, RecallAction, TakeBack};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
 use comity_core::list::Motion;
@@ -61,7 +61,7 @@ fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
             return [state, "erased"].map(|view| Touched::record(erasure.record, None).by(view)).into();
         }
         // "All" can be too many for one leaf. The pages that retract its records name each.
-        Action::Recall(RecallAction::TakeBack(chosen)) if !chosen.is_all => {
+        Action::Recall(RecallAction::TakeBack(chosen)) if chosen.records.len() <= TakeBack::CHOSEN_MAX => {
             resources.extend(chosen.records.iter().map(ToString::to_string));
         }
         Action::Policy(action @ PolicyAction::Policies(_)) => resources.extend(action.resources()),

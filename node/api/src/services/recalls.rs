@@ -174,6 +174,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let asked =
             call.ask_once(self.node.recalls.ask_take_back(&caller.peer.id, party, chosen)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
+        scope.touch_all(asked.named_records());
         Ok(Response::new(convert::approval(asked, true, now())))
     }
 

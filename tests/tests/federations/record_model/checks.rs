@@ -29,6 +29,7 @@ const TITLE_WITHOUT_VERSION: &[&str] = &[
     "RecordService/ListTitles",
     "RecordService/ShareRecords",
     "RecallService/StartRecall",
+    "RecallService/TakeBackRecords",
     "PersonalDataService/EraseRecord",
     "PersonalDataService/SearchPerson",
     "DossierService/RequestDossier",
@@ -259,8 +260,10 @@ impl Checks {
 fn names_holder<'a>(model: &Model, person: Person, n: usize, shown: impl Iterator<Item = &'a v1::Holder>) -> bool {
     let record = &model.records[n];
     let due = model.held_by_partner(person, record);
-    let due = due.map(|(version, view)| (&*record.versions[version].etag, ACTIONS[view as usize], "acknowledged"));
-    shown.filter(|it| it.state != "retained").map(|it| (&*it.version, &*it.view, &*it.state)).eq(due)
+    let due = due.map(|(version, view)| (&*record.versions[version].etag, ACTIONS[view as usize], true));
+    // Nobody fetches the retractions of a suspended member.
+    let is_settled = |state| state == "acknowledged" || (model.is_suspended && record.owner == SUSPENDED);
+    shown.filter(|it| it.state != "retained").map(|it| (&*it.version, &*it.view, is_settled(&*it.state))).eq(due)
 }
 
 /// A node that shows nothing would pass all other checks.

@@ -75,7 +75,7 @@ async fn a_node_that_has_stopped_following_sends_only_withdrawals_and_then_recov
 
     let new = setup.draft("FR", &["DE", "OPCW"]).await;
     let asked = setup.ok("FR", Operator, &["proposal", "share", &new, "--with", "DE,OPCW"]).await;
-    assert!(asked.to_string().contains("leaves only once"), "{asked}");
+    assert!(asked.to_string().contains("partners get nothing new"), "{asked}");
     setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &withdrawn, "--yes"]).await;
     until_gone(&setup, "DE", &withdrawn).await;
@@ -156,8 +156,8 @@ async fn a_refused_record_ends_its_older_copy_stops_nothing_else_and_can_be_shar
     share(&setup, "DE", &raised, "FR").await;
     until_gone(&setup, "FR", &raised).await;
     let show = ["proposal", "show", raised.as_str()];
-    until(&setup, "DE", &show, |it| it["shares"][0]["refused"] == true).await;
-    assert!(setup.read("DE", Operator, &show).await.contains("FR: refused"));
+    until(&setup, "DE", &show, |it| it["shares"][0]["cause"] == "refused").await;
+    assert!(setup.read("DE", Operator, &show).await.contains("has refused the marking"));
     let later = shared_with_france(&setup, None).await;
     until_read(&setup, "FR", &later).await;
 

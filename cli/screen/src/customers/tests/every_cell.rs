@@ -62,8 +62,10 @@ proptest! {
         is_workbook in any::<bool>(),
     ) {
         let text = text.replace("{}", listed);
-        let due = records(vec![SCREENING.answer(CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() })]);
-        let usual = |header: &&str| if ["Name", "Company", "Owner", "Kunde"].contains(header) { "Helga Brandt" } else { "12" };
+        let alone = CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() };
+        let due = records(vec![SCREENING.answer(alone)]);
+        let has_names = |header: &str| ["Name", "Company", "Owner", "Kunde"].contains(&header);
+        let usual = |header: &&str| if has_names(header) { "Helga Brandt" } else { "12" };
         let mut rows = vec![Vec::from_iter(headers.iter().map(usual)); 5];
         // The first row is a title.
         rows[0].fill("");
@@ -75,7 +77,8 @@ proptest! {
             let rows = Vec::from_iter(rows.iter().map(|row| Vec::from_iter(row.iter().map(ToString::to_string))));
             comity_publish::text_workbook(vec![("All", vec![("Export", 20); headers.len() + 1], &rows)]).unwrap()
         } else {
-            rows.iter().map(|row| comity_core::csv::row(row.iter().copied(), ',') + "\n").collect::<String>().into_bytes()
+            let lines = rows.iter().map(|row| comity_core::csv::row(row.iter().copied(), ',') + "\n");
+            String::from_iter(lines).into_bytes()
         };
         prop_assert!(due.is_subset(&records(answers(&bytes, &[]))), "{rows:?}");
     }
