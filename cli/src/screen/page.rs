@@ -85,7 +85,8 @@ impl Page {
     }
 
     fn report(&self, customers: Customers, screened: String) -> Result<String, Failure> {
-        let (Served { service, warnings, .. }, at) = (self.served.borrow().clone(), comity_system::now());
+        let Served { service, warnings, .. } = self.served.borrow().clone();
+        let at = comity_system::now();
         let receipt =
             self.receipts.as_ref().map(|it| it.begin(service.screening(), None, (at, FileSettings::default())));
         let too_old = service.screening().lists().iter().filter_map(|list| list.overage(&[], at)).collect();

@@ -141,7 +141,8 @@ fn setback(list: &List, served: &List, former: &[Content], is_official: bool) ->
     if let Some(LostSource { name, rows, before }) = list.lost_source(served) {
         return Some(format!("has only {rows} of the {before} rows of its source `{name}`"));
     }
-    let (new, old) = (&list.info, &served.info);
+    let new = &list.info;
+    let old = &served.info;
     let problem = if old.list != new.list {
         "has another list now"
     } else if new.date < old.date {

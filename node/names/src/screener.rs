@@ -145,7 +145,8 @@ impl NameIndex {
     }
 
     fn find_inside(&self, asked: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
-        let (text, class) = (&*asked.text, asked.class);
+        let text = &*asked.text;
+        let class = asked.class;
         let sort = match class {
             _ if asked.is_text => Sort::Text,
             None => Sort::Name,
