@@ -14,6 +14,7 @@ mod bandwidth;
 mod boxed;
 mod config;
 mod consensus;
+mod copy_spacing;
 pub mod cosign;
 mod digest;
 mod guard;

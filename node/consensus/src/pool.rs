@@ -16,6 +16,7 @@ use openraft::EntryPayload;
 use tokio::time::Instant;
 
 use crate::applied::Applied;
+use crate::copy_spacing::{CROSSINGS, CopySpacing};
 use crate::random::{self, jitter};
 use crate::rejection::PeerRejection;
 use crate::types::{Command, Outcome};
@@ -32,9 +33,6 @@ const MAX_AGE_ENTRIES: u64 = 50_000;
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 /// Only commands that were known for this long are sent to a leader that asks.
 const OVERDUE_AFTER: Duration = Duration::from_secs(3);
-/// A text may need a slow line three times before it is decided: to the leader, back, and behind another one. Further
-/// copies that left meanwhile would only compete with it.
-const CROSSINGS: u32 = 3;
 /// How many commands are submitted again at one time, and the longest pause, in milliseconds.
 pub(crate) const RESUBMIT_MAX_COMMANDS: usize = 16;
 const RESUBMIT_MAX_MS: u64 = 60_000;
@@ -83,6 +81,10 @@ struct Pooled {
     resubmit_at: Instant,
     /// The pause after the next attempt.
     delay_ms: u64,
+    /// Of the copies that this node sends to a leader.
+    forwarded: CopySpacing,
+    /// Of the copies that a leader asks for.
+    fetched: CopySpacing,
 }
 
 impl Held {
@@ -130,9 +132,19 @@ impl Pool {
             if full || held.commands.contains_key(&leaf_hash) {
                 return;
             }
-            let (id, delay_ms) = (checked.command().id(), self.resubmit_ms.saturating_mul(2));
-            held.commands
-                .insert(leaf_hash, Pooled { command, checked, since_entry, since, announce_at, resubmit_at, delay_ms });
+            let id = checked.command().id();
+            let pooled = Pooled {
+                delay_ms: self.resubmit_ms.saturating_mul(2),
+                forwarded: CopySpacing::new(command.time_to_carry()),
+                fetched: CopySpacing::new(command.time_to_carry()),
+                command,
+                checked,
+                since_entry,
+                since,
+                announce_at,
+                resubmit_at,
+            };
+            held.commands.insert(leaf_hash, pooled);
             held.of_member.insert(member, of_member + 1);
             drop(held);
             // INVARIANT: this comes after the insertion. If the command is applied in between, either this line or `decided` removes it.
@@ -224,29 +236,50 @@ impl Pool {
 
     /// Commands that were known for a while, as many as fit into one message.
     pub(crate) fn overdue(&self, now: Instant) -> Vec<Command> {
-        let held = self.held();
+        let mut held = self.held();
         let mut bytes = 0;
-        let overdue =
-            held.commands.values().filter(|pooled| now.saturating_duration_since(pooled.since) >= OVERDUE_AFTER);
-        let fitting = overdue.map(|pooled| &pooled.command).take(ANNOUNCE_MAX_COMMANDS).take_while(|command| {
+        let overdue = held.commands.values_mut().filter(|pooled| {
+            now.saturating_duration_since(pooled.since) >= OVERDUE_AFTER && pooled.fetched.is_due(now)
+        });
+        let fitting = overdue.take(ANNOUNCE_MAX_COMMANDS).take_while(|pooled| {
             let is_first = bytes == 0;
-            bytes += command.size_bytes();
+            bytes += pooled.command.size_bytes();
             is_first || bytes <= BATCH_MAX_BYTES
         });
-        fitting.cloned().collect()
+        fitting
+            .map(|pooled| {
+                pooled.fetched.sent(now);
+                pooled.command.clone()
+            })
+            .collect()
     }
 
     pub(crate) fn resubmit_due(&self, now: Instant) -> Vec<Command> {
         let mut held = self.held();
-        let due = held.commands.values_mut().filter(|pooled| pooled.resubmit_at <= now);
+        let due = held.commands.values_mut().filter(|pooled| pooled.resubmit_at <= now && pooled.forwarded.is_due(now));
         due.take(RESUBMIT_MAX_COMMANDS)
             .map(|pooled| {
-                let pause = Duration::from_millis(jitter(pooled.delay_ms));
-                pooled.resubmit_at = now + pooled.command.time_to_carry() * CROSSINGS + pause;
+                pooled.resubmit_at = now + Duration::from_millis(jitter(pooled.delay_ms));
                 pooled.delay_ms = pooled.delay_ms.saturating_mul(2).min(RESUBMIT_MAX_MS);
                 pooled.command.clone()
             })
             .collect()
+    }
+
+    /// Runs `forward`, which sends the command to a leader. `None` if the last copy left too recently.
+    pub(crate) async fn spaced<T>(&self, command: &Command, forward: impl Future<Output = T>) -> Option<T> {
+        let began = Instant::now();
+        if let Some(pooled) = self.held().commands.get_mut(&command.leaf_hash()) {
+            if !pooled.forwarded.is_due(began) {
+                return None;
+            }
+            pooled.forwarded.sent(began);
+        }
+        let answer = forward.await;
+        if let Some(pooled) = self.held().commands.get_mut(&command.leaf_hash()) {
+            pooled.forwarded.answered(began.elapsed());
+        }
+        Some(answer)
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -48,6 +48,22 @@ async fn undecided_commands_are_resubmitted_repeatedly() {
     assert_eq!((due(90), due(190)), (0, 2), "then the longest wait there is");
 }
 
+#[tokio::test(start_paused = true)]
+async fn no_copy_of_a_text_leaves_while_the_last_one_may_be_on_its_way() {
+    let federation = Federation::new(3);
+    let pool = Pool::new(1_000);
+    let command = Command::arriving(federation.table(member("FR"), 1).0);
+    pool.add(command.clone(), &applied(ListState::new(Arc::clone(&federation.genesis))), Origin::Own);
+
+    let slow_call = || tokio::time::sleep(Duration::from_secs(2));
+    let both = tokio::join!(biased; pool.spaced(&command, slow_call()), pool.spaced(&command, slow_call()));
+    assert_eq!(both, (Some(()), None));
+
+    let later = Instant::now() + Duration::from_secs(60);
+    assert_eq!((pool.overdue(later).len(), pool.overdue(later).len()), (1, 0));
+    assert_eq!(pool.overdue(later + Duration::from_secs(5)).len(), 1);
+}
+
 #[tokio::test]
 async fn the_pool_keeps_only_new_checked_and_recent_commands() {
     let (federation, pool) = (Federation::new(3), Pool::new(1_000));

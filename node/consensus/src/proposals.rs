@@ -10,7 +10,8 @@ use std::time::Duration;
 use comity_core::canonical::Hex32;
 use tokio::sync::watch;
 
-/// A proposal without a result is forgotten after this time, so that the command can be proposed again.
+/// A proposal without a result is forgotten after this time, so that the command can be proposed again. The time that
+/// its text may spend on slow lines is added.
 const UNDERWAY_MAX: Duration = Duration::from_secs(15);
 
 type Results<T> = BTreeMap<Hex32, watch::Receiver<Option<T>>>;
@@ -30,16 +31,27 @@ impl<T: Clone + Send + Sync + 'static> Proposals<T> {
 
     /// The result of the proposal of this command that is under way, or else of `propose`. That continues if the caller stops waiting.
     /// `None` if it takes too long.
-    pub(crate) async fn join(&self, leaf_hash: Hex32, propose: impl Future<Output = T> + Send + 'static) -> Option<T> {
-        let mut result = self.results().entry(leaf_hash).or_insert_with(|| self.spawn(leaf_hash, propose)).clone();
+    pub(crate) async fn join(
+        &self,
+        leaf_hash: Hex32,
+        on_lines: Duration,
+        propose: impl Future<Output = T> + Send + 'static,
+    ) -> Option<T> {
+        let spawn = || self.spawn(leaf_hash, UNDERWAY_MAX + on_lines, propose);
+        let mut result = self.results().entry(leaf_hash).or_insert_with(spawn).clone();
         result.wait_for(Option::is_some).await.ok().and_then(|result| Option::clone(&result))
     }
 
-    fn spawn(&self, leaf_hash: Hex32, propose: impl Future<Output = T> + Send + 'static) -> watch::Receiver<Option<T>> {
+    fn spawn(
+        &self,
+        leaf_hash: Hex32,
+        limit: Duration,
+        propose: impl Future<Output = T> + Send + 'static,
+    ) -> watch::Receiver<Option<T>> {
         let (sender, receiver) = watch::channel(None);
         let proposals = self.clone();
         tokio::spawn(async move {
-            let result = tokio::time::timeout(UNDERWAY_MAX, propose).await.ok();
+            let result = tokio::time::timeout(limit, propose).await.ok();
             proposals.results().remove(&leaf_hash);
             sender.send_replace(result);
         });
@@ -57,7 +69,7 @@ mod tests {
     async fn a_command_is_proposed_once_while_it_is_under_way() {
         let proposals = Proposals::new();
         let propose = |command: u8, index: u64, seconds: u64| {
-            proposals.join(Hex32([command; 32]), async move {
+            proposals.join(Hex32([command; 32]), Duration::ZERO, async move {
                 sleep(Duration::from_secs(seconds)).await;
                 index
             })

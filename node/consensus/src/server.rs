@@ -17,6 +17,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::applied::Applied;
+use crate::copy_spacing::CROSSINGS;
 use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
@@ -71,7 +72,7 @@ impl Proposer {
         let (permit, raft) = (self.permit()?, self.raft.clone());
         // A follower on a slow line may be needed for the quorum.
         let timeout = timeout + command.time_to_carry();
-        let written = self.underway.join(command.leaf_hash(), async move {
+        let written = self.underway.join(command.leaf_hash(), command.time_to_carry() * CROSSINGS, async move {
             let _permit = permit;
             match raft.client_write(command).await {
                 Ok(response) => Ok(Proposed::Committed(response.log_id().index)),

@@ -170,10 +170,11 @@ impl Inner {
                     Err(other) => Ok(Attempt::Again(other.to_string())),
                 }
             }
-            Some(node) => match self.forward(node, command).await {
-                Ok(Proposed::Committed(_)) => Ok(Attempt::Committed),
-                Ok(Proposed::NotLeader(_)) => Ok(Attempt::Again("the leader is changing".to_owned())),
-                Err(error) => {
+            Some(node) => match self.pool.spaced(command, self.forward(node, command)).await {
+                None => Ok(Attempt::Again("its text is on the way to the leader".to_owned())),
+                Some(Ok(Proposed::Committed(_))) => Ok(Attempt::Committed),
+                Some(Ok(Proposed::NotLeader(_))) => Ok(Attempt::Again("the leader is changing".to_owned())),
+                Some(Err(error)) => {
                     let is_busy = |reason: &str| [Reason::TooBusy.as_str(), crate::rejection::BUSY].contains(&reason);
                     if matches!(&error, CallError::Refused { reason, .. } if is_busy(reason)) {
                         self.busy_answers.fetch_add(1, Ordering::Relaxed);
