@@ -48,9 +48,8 @@ const OTHER_CONFLICT: f32 = 4.0;
 
 /// So many names of this length sound alike that only their letters count.
 const SHORT_NAME_LETTERS: usize = 4;
-/// In a text, a name of one word that is only similar needs so many letters, and this score.
+/// In a text, a name of one word that is only similar needs so many letters.
 const SIMILAR_WORD_LETTERS: usize = 8;
-const SIMILAR_WORD_SCORE: u8 = 92;
 /// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
 const FULL_FIELD_CHARS: usize = 30;
 
@@ -178,10 +177,7 @@ impl<'a> Comparison<'a> {
     pub(crate) fn is_only_a_similar_word(&self) -> bool {
         let letters = |places| self.asked.words(places).map(|term| term.word.letters.len()).sum::<usize>();
         let is_latin = |name: &Name| name.written.iter().all(|word| word.chars().all(|c| c < '\u{370}'));
-        let is_near = |pair: &Pair| {
-            pair.likeness == Likeness::Equal
-                || (letters(pair.asked) >= SIMILAR_WORD_LETTERS && self.score() >= SIMILAR_WORD_SCORE)
-        };
+        let is_near = |pair: &Pair| pair.likeness == Likeness::Equal || letters(pair.asked) >= SIMILAR_WORD_LETTERS;
         self.main_pairs().nth(1).is_none()
             && !self.main_pairs().any(is_near)
             && is_latin(self.asked)

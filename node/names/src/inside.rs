@@ -220,13 +220,15 @@ impl Piece<'_> {
         })
     }
 
-    /// Whether a run stands alone after a preposition, in a text whose capitals say nothing: `FREIGHT FOR TERN IN MAY`.
+    /// Whether a run follows a preposition, in a text whose capitals say nothing: `FREIGHT FOR TERN IN MAY`. A usual
+    /// word of firms must also stand alone there, unlike in `RENT FOR HORIZON HOUSE`.
     fn is_object(&self, first: usize, last: usize) -> bool {
         let is_preposition = |word: &Token| minor_words::OF_SENTENCES.has(word);
         let ends = |next: &Token| next.follows_comma || is_preposition(next) || next.written.contains(char::is_numeric);
+        let is_usual = |word: &Token| Class::Organization.counts().is_frequent(&word.letters);
         !self.has_lower_case
             && self.words.get(..first).and_then(<[_]>::last).is_some_and(is_preposition)
-            && self.words.get(last + 1).is_none_or(ends)
+            && (self.words.get(last + 1).is_none_or(ends) || !self.words.get(last).is_some_and(is_usual))
     }
 }
 

@@ -47,10 +47,10 @@ pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, CONNECTIVES]));
 pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIP_PREFIXES]));
 
-/// Whether a word says that the one beside it is the name of a firm or a ship.
+/// Whether a word says that the one beside it is a name: a legal form, a ship's prefix, or a preposition.
 pub(crate) fn marks_a_name(word: &Token) -> bool {
     static MARKS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, "mv, mt, ex, vessel, tanker, ship"]));
-    MARKS.has(word)
+    MARKS.has(word) || OF_SENTENCES.has(word)
 }
 
 /// How many words remain without titles and articles. Other particles can be names: `Ben`, `Di`.

@@ -167,6 +167,7 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("qorvex dues 2026", "qorvex"),
         ("DONATION FOR QORVIX", ""),
         ("SEA FREIGHT FOR ALVENNA IN MAY", "ALVENNA"),
+        ("ON BEHALF OF ALVENNA CONTRACT 12", "ALVENNA"),
         ("RENT FOR HORIZON HOUSE", ""),
         ("Erbengemeinschaft Yusuf Abbas", "Yusuf Abbas"),
         ("Tolan Verikadze Trust", "Tolan Verikadze"),
@@ -200,6 +201,19 @@ fn a_number_in_a_text_is_a_possible_hit_and_a_status_is_no_ship() {
     let hits = |kind, written| screen(listed(kind, &["Success"]), &text(written)).hits.len();
     assert_eq!([hits(SubjectKind::Vessel, "SUCCESS"), hits(SubjectKind::Vessel, "MV SUCCESS")], [0, 1]);
     assert_eq!(hits(SubjectKind::Organization, "SUCCESS"), 1);
+}
+
+#[test]
+fn a_misspelt_name_of_one_word_is_found_in_a_text_if_it_is_long_or_marked() {
+    for (name, written, hits) in [
+        ("Qorvex", "FOR QORVIX", 1),
+        ("Qorvex", "QORVIX LTD", 1),
+        ("Qorvex", "Qorvix", 0),
+        ("Khimvolnazavod", "Payment Khimvolnaoavod", 1),
+    ] {
+        let text = Customer { name: written.to_owned(), is_text: true, ..Customer::default() };
+        assert_eq!(screen(listed(SubjectKind::Organization, &[name]), &text).hits.len(), hits, "{written}");
+    }
 }
 
 #[test]
