@@ -15,9 +15,9 @@ pub struct FurtherCell {
 }
 
 /// Where a hit was found.
-#[derive(Debug, PartialEq, Eq, Serialize)]
+#[derive(Debug, Default, PartialEq, Eq, Serialize)]
 pub struct ColumnName {
-    /// `C`, or `C+D` for columns that were joined.
+    /// `C`, or `C+D` for columns that were joined. Empty for the name of a sheet.
     pub column: String,
     /// Empty if it has none.
     pub header: String,
@@ -48,6 +48,7 @@ impl ColumnName {
 impl fmt::Display for ColumnName {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.header.as_str() {
+            _ if self.column.is_empty() => f.write_str("the name of the sheet"),
             "" => write!(f, "column {}", self.column),
             header => write!(f, "column {} ({header})", self.column),
         }
@@ -60,6 +61,8 @@ pub enum RowKind {
     /// It has an answer in any case. The others have one only if something is found in them.
     #[default]
     Customer,
+    /// The name of a sheet.
+    SheetName,
     /// The first row of a table.
     Header,
     /// A title, or a row of a table without a column of names.

@@ -18,7 +18,7 @@ use comity_names::Customer;
 use self::headers::CustomerHeaders;
 use self::table::Table;
 use crate::answer::Unchecked;
-use crate::cell::{FurtherCell, RowKind};
+use crate::cell::{FurtherCell, Reading, RowKind};
 use crate::customer_field::CustomerField as Field;
 use crate::left_out::{FilePart, LeftOut};
 use crate::party::{Party, PartyField};
@@ -97,6 +97,16 @@ impl FileRow {
         let Self { table, row, kind, .. } = self;
         let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind: *kind, ..Default::default() };
         match kind {
+            RowKind::SheetName => {
+                let cell =
+                    |name: &String| FurtherCell { text: name.clone(), column: Arc::default(), reading: Reading::Text };
+                CustomerRow {
+                    id: Some("sheet".to_owned()),
+                    row: None,
+                    cells: row.cells.iter().map(cell).collect(),
+                    ..place
+                }
+            }
             RowKind::Header => {
                 CustomerRow { id: Some("header".to_owned()), row: None, cells: table.further.headers(), ..place }
             }
@@ -223,9 +233,11 @@ impl CustomerFile {
         match next {
             Streamed::Sheet(name, is_wanted) => {
                 self.end_sheet();
-                self.sheet = Some(name.into());
+                self.sheet = Some(name.as_str().into());
                 self.is_sheet_wanted = is_wanted;
-                None
+                let mut row = GridRow::default();
+                row.cells.push(name);
+                is_wanted.then(|| self.file_row(Arc::default(), row, RowKind::SheetName))
             }
             Streamed::Table(sample, short_rows) => {
                 self.is_sheet_read = true;

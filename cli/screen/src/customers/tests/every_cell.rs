@@ -120,6 +120,14 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
 }
 
 #[test]
+fn the_name_of_a_sheet_is_searched() {
+    let file = workbook(&[("Customers", "name\nHelga Brandt"), ("Oskar Dravenne", "Month,Amount\nMay,12")]);
+    let hits = answers(&file, &[]).into_iter().flat_map(|answer| answer.hits);
+    let found = Vec::from_iter(hits.map(|hit| (hit.party.name, hit.party.column.unwrap().to_string())));
+    assert_eq!(found, [("Oskar Dravenne".to_owned(), "the name of the sheet".to_owned())]);
+}
+
+#[test]
 fn two_stray_quotes_swallow_nobody() {
     let file = "id,name,remark\n1,Mira Orlante,\"5 inch\n2,Oskar Dravenne,\n3,Helga Brandt,pipe 12\"\n4,Ada Tern,";
     let found = answers(file.as_bytes(), &[]).into_iter().map(|it| (it.id, it.not_checked.is_some(), it.hits.len()));
