@@ -1,5 +1,6 @@
 //! Whose cosignatures a command asks for in a list or an invitation, and what it says if they are too few.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use clap::Args;
@@ -81,13 +82,21 @@ impl OlderOption {
     }
 }
 
-/// Says that a list is older, and what its proof rests on if that is little.
+/// Says that a list is older or has annulled texts, and what its proof rests on if that is little.
 pub(crate) fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
     let (file, signers) = (file.display(), &list.known_signers);
     if let Some(ListDigest { size, .. }) = list.overruled.last() {
         output.note(&format!(
             "warning: the compared digest contradicts the list that this machine verified, up to position {size}: \
              check what you did with that list"
+        ));
+    }
+    let annulled = BTreeSet::from_iter(list.list.annulled_texts().into_values().map(ToString::to_string));
+    if !annulled.is_empty() {
+        output.note(&format!(
+            "warning: {file} still has texts of what was annulled: {}. comity neither shows nor publishes them. Delete \
+             this copy, tell whoever gave it to you, and fetch the list from a member",
+            Vec::from_iter(annulled).join(", ")
         ));
     }
     if let Some(older) = &list.older {
@@ -127,7 +136,8 @@ pub(crate) fn remember(session: &mut Session<'_>, genesis: &Genesis, list: &Veri
 
 /// For the verdict.
 pub(crate) fn in_words(signers: &KnownSigners) -> String {
-    format!("{} cosigned ({} are needed)", signers.share(), signers.needed)
+    let counts = signers.counts().map(|count| format!("{} cosigned ({} are needed)", count.share(), count.needed));
+    Vec::from_iter(counts).join("; ")
 }
 
 /// Whether a digest from a second member would settle it.

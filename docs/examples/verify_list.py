@@ -3,7 +3,8 @@
     python3 verify_list.py FOLDER genesis.json [SIZE:ROOT]
 
 SIZE:ROOT is a position of this list that you verified earlier, or compared with a second member. Its voters then take the place of the
-founders as the known voters. So do those of a newer starting point in genesis.json.start, outside FOLDER.
+founders as the known voters. So do those of a starting point in genesis.json.start, outside FOLDER. If that is newer than
+SIZE:ROOT, enough voters of both positions must have cosigned.
 
 Needs Python 3.10, and the packages `cryptography` and `anyascii` 0.3.3.
 Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
@@ -192,7 +193,7 @@ class Roster:
 class KnownVoters:
     """The voters that the reader knows, and which of them still have keys that they chose themselves."""
 
-    def __init__(self, roster: Roster, position: int | None) -> None:
+    def __init__(self, roster: Roster, position: int) -> None:
         self.position = position
         self.voters: set[str] = roster.voting()
         self.with_own_keys: set[str] = roster.voting()
@@ -527,9 +528,9 @@ def cosigned_at(text, signatures, trust_domain, key):
     return seconds
 
 
-def follow(publications: list, roster: Roster, agreed: List, federation: str, known: KnownVoters | None) -> list:
+def follow(publications: list, roster: Roster, agreed: List, federation: str, known: list[KnownVoters]) -> list:
     """Checks and applies publications in order, and returns them parsed. Without `known` they are annulments, and not agreed."""
-    is_agreed = known is not None
+    is_agreed = bool(known)
     history, kind = [], "publication" if is_agreed else "annulment"
     for number, exported in enumerate(publications):
         try:
@@ -547,11 +548,12 @@ def follow(publications: list, roster: Roster, agreed: List, federation: str, kn
             text_of = read_json(exported["text"]["text"]) if "text" in exported else None
             publication = {"event": event, "about": about, "by": leaf["by"], "list_time": leaf["list_time"], "text": text_of}
             agreed.follow(number, publication)
-            if known:
-                known.follow(roster, event, about, exported["evidence"], federation)
+            for voters in known:
+                voters.follow(roster, event, about, exported["evidence"], federation)
             roster.follow(event, about)
-            if known and known.position == number + 1:
-                known.voters, known.with_own_keys = roster.voting(), roster.voting()
+            for voters in known:
+                if voters.position == number + 1:
+                    voters.voters, voters.with_own_keys = roster.voting(), roster.voting()
             history.append(publication)
         except (KeyError, TypeError, ValueError, AttributeError) as error:
             raise Unproven(f"{kind} {number}: a field is missing or of another form: {error!r}") from error
@@ -567,7 +569,7 @@ def cosigned_times(text: str, signatures: dict, roster: Roster) -> dict[str, int
     return {member: time for member, time in times.items() if time is not None}
 
 
-def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List, federation: str, known: KnownVoters) -> None:
+def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List, federation: str, known: list[KnownVoters]) -> None:
     """Marks the entries that were annulled after the agreed leaves. Nothing else of the list changes."""
     size, root, text, signatures = read_checkpoint(annulments["checkpoint"], f"comity/{federation}/public")
     need(all(re.fullmatch("[0-9a-f]{64}", leaf) for leaf in annulments["leaf_hashes"]), "a later leaf hash is not hex")
@@ -576,12 +578,13 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
     need((len(log), tree_hash(log)) == (size, root), "the later leaves are not those of their checkpoint")
     times, needed = cosigned_times(text, signatures, roster), len(roster.voting()) // 2 + 1
     need(len(times) >= needed, f"{len(times)} members cosigned the annulments, {needed} are needed")
-    known.check(times, "the annulments")
+    for voters in known:
+        voters.check(times, "the annulments")
     remaining = iter(later_leaves)
     in_order = all(leaf_hash(publication["leaf"].encode()) in remaining for publication in annulments["publications"])
     need(in_order, "an annulment is not in the log that the members cosigned")
     later = copy.deepcopy(agreed)
-    follow(annulments["publications"], copy.deepcopy(roster), later, federation, known=None)
+    follow(annulments["publications"], copy.deepcopy(roster), later, federation, known=[])
     annulled = [entry for entry in agreed.entries if later.is_annulled(entry) and not agreed.is_annulled(entry)]
     need(annulled, "its annulments annul no entry of the agreed list")
     for entry in annulled:
@@ -592,8 +595,27 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
             row["status"] = "withheld"
 
 
-def prove(proof, genesis_file, *digests):
-    """The list that a proof proves, and how many known voters cosigned it. `digests` are known positions."""
+def position_of(digest: str, leaves: list[bytes]) -> int:
+    """The size of a position that the proof must have."""
+    need(re.fullmatch("[0-9]+:[0-9a-f]{64}", digest), f"{digest} is not SIZE:ROOT")
+    position = int(digest.split(":")[0])
+    has_it = position <= len(leaves) and digest.endswith(tree_hash(leaves[:position]).hex())
+    need(has_it, f"it does not have the digest {digest}: it is older, or forged")
+    return position
+
+
+def drop_annulled_texts(agreed: List) -> None:
+    """Whoever passes a proof on can put back a text that an annulment has erased."""
+    for entry in filter(agreed.is_annulled, agreed.entries):
+        kept = [p for _, p in agreed.entries[entry]["history"] if is_about_subject(p["event"], p["about"]) and p["text"]]
+        if kept:
+            print(f"warning: proof.json still has a text of {entry}, which was annulled: delete this copy", file=sys.stderr)
+        for publication in kept:
+            publication["text"] = None
+
+
+def prove(proof, genesis_file, compared=None, start=None):
+    """The list that a proof proves, and how many known voters cosigned it. `compared` and `start` are digests."""
     genesis, export = read_json(genesis_file), read_json(proof)
     need(genesis["format"] == "comity-genesis/1", "the genesis is of another format")
     need(export["format"] == "comity-list-export/1", "the proof is of another format")
@@ -605,24 +627,21 @@ def prove(proof, genesis_file, *digests):
     need((len(leaves), tree_hash(leaves)) == (size, root), "the publications are not those of the checkpoint")
 
     roster, agreed = Roster(genesis), List(genesis)
-    known = KnownVoters(roster, None)
-    for digest in digests:
-        need(re.fullmatch("[0-9]+:[0-9a-f]{64}", digest), f"{digest} is not SIZE:ROOT")
-        position = int(digest.split(":")[0])
-        known.position = max(position, known.position or 0)
-        has_it = position <= size and digest.endswith(tree_hash(leaves[:position]).hex())
-        need(has_it, f"it does not have the digest {digest}: it is older, or forged")
+    positions = [position_of(digest, leaves) for digest in (compared, start) if digest is not None] or [0]
+    # Nobody signs a starting point, so a later one adds a condition and removes none.
+    known = [KnownVoters(roster, position) for position in sorted({positions[0], max(positions)})]
     history = follow(publications, roster, agreed, federation, known)
     if "annulments" in export:
         withhold(export["annulments"], leaves, roster, agreed, federation, known)
     for _, entry in agreed.without_text:
         need(agreed.is_annulled(entry), f"the text of {entry} is missing, and it was not annulled")
+    drop_annulled_texts(agreed)
 
     voters = roster.voting()
     needed = (len(voters) + max(len(voters) - 1, 0) // 3 + 2) // 2
     times = cosigned_times(text, signatures, roster)
     need(len(times) >= needed, f"{len(times)} members cosigned this position, {needed} are needed")
-    cosigned = f"{known.check(times, 'the list')} of the {len(known.voters)} known voters cosigned it"
+    cosigned = " and ".join(f"{it.check(times, 'the list')} of the {len(it.voters)} known voters" for it in known) + " cosigned it"
     contacts = [(member, roster.rows[member]["contact"]) for member in sorted(voters) if "contact" in roster.rows[member]]
     return published_files.Proven(genesis, federation, size, root.hex(), agreed, history, max(times.values()), contacts), cosigned
 
@@ -633,10 +652,10 @@ def main():
     folder, genesis = Path(sys.argv[1]), Path(sys.argv[2])
     try:
         proof = (folder / "proof.json").read_bytes()
-        start, digests = Path(f"{genesis}.start"), sys.argv[3:]
-        if start.exists() and folder.resolve() not in start.resolve().parents:
-            digests.append(read_json(start.read_bytes())["digest"])
-        proven, cosigned = prove(proof, genesis.read_bytes(), *digests)
+        file = Path(f"{genesis}.start")
+        has_start = file.exists() and folder.resolve() not in file.resolve().parents
+        start = read_json(file.read_bytes())["digest"] if has_start else None
+        proven, cosigned = prove(proof, genesis.read_bytes(), sys.argv[3] if len(sys.argv) == 4 else None, start)
         need(one_text(read_json(proof)).encode() == proof, "proof.json is not in its one text form")
         files = published_files.check(folder, proven, read_json, need)
     except (Unproven, OSError) as problem:

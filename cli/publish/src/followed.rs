@@ -54,7 +54,7 @@ impl FollowedList {
             },
         }?;
         self.checked = None;
-        Ok(self.proven.insert(proven.with_edition(self.edition)))
+        Ok(self.proven.insert(proven.without_annulled_texts().with_edition(self.edition)))
     }
 
     /// The verified state, to be saved for the next run. This takes a moment, so call it after publishing.

@@ -98,7 +98,7 @@ impl Proven {
 
     /// Finds the new publications in an export. Returns the export as an error if it must be parsed from its beginning.
     pub(crate) fn newer(&self, export: Vec<u8>) -> Result<NewerExport, Vec<u8>> {
-        if self.export.annulments.is_some() {
+        if self.export.annulments.is_some() || !self.list.list.annulled_texts().is_empty() {
             return Err(export);
         }
         NewerExport::than(&self.bytes, self.export.federation, export)
@@ -116,6 +116,18 @@ impl Proven {
         self.append_to_log(before);
         self.link_history.take();
         Ok(self)
+    }
+
+    /// Takes the texts of annulled entries out of the proof, so that they are not published again.
+    #[must_use]
+    pub(crate) fn without_annulled_texts(mut self) -> Self {
+        let leaves = self.list.list.annulled_texts();
+        if !leaves.is_empty() {
+            let publications = (0..).zip(&mut self.export.publications);
+            publications.filter(|(leaf, _)| leaves.contains_key(leaf)).for_each(|(_, it)| it.text = None);
+            self.bytes = self.export.to_bytes();
+        }
+        self
     }
 
     /// Adds the publications from this position on.

@@ -423,7 +423,7 @@ fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
     publish(&dir, own.prove(export).unwrap(), FILES_ALONE).unwrap();
 
     assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders cosigned"));
-    for known in [None, Some(with_all_founders)] {
+    for known in [None, Some(with_all_founders.clone())] {
         let (taken, said) = verify_knowing(&python, &dir, &genesis, known);
         assert!(!taken && said.contains("1 of the 3 known voters cosigned"), "{said}");
     }
@@ -431,4 +431,11 @@ fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
     assert!(!taken && said.contains("does not have the digest"), "{said}");
     let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(digest(&coalition.history)));
     assert!(taken && said.contains("1 of the 1 known voters"), "{said}");
+
+    // A later starting point replaces the founders, but not the voters of a compared position.
+    fs::write(home.path().join("genesis.json.start"), json!({ "digest": digest(&coalition.history) }).to_string())
+        .unwrap();
+    assert!(verify_knowing(&python, &dir, &genesis, None).0);
+    let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(with_all_founders));
+    assert!(!taken && said.contains("1 of the 3 known voters cosigned"), "{said}");
 }

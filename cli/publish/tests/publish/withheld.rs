@@ -65,6 +65,46 @@ fn the_name_leaves_a_folder_whose_position_stays() {
     assert_eq!((files_with("orlante"), files_with("withheld")), (0, with_label));
 }
 
+/// The export of `now`, into which a mirror has put back the texts of `earlier`.
+fn with_texts_put_back(now: &Coalition, earlier: &Coalition) -> Vec<u8> {
+    let mut export = ListExport::from_bytes(&now.export(Depth::Public)).unwrap();
+    let earlier = ListExport::from_bytes(&earlier.export(Depth::Public)).unwrap().publications;
+    export.publications.splice(..earlier.len(), earlier);
+    export.to_bytes()
+}
+
+#[test]
+fn annulled_texts_that_a_mirror_put_back_are_reported_and_not_published() {
+    let home = tempfile::tempdir().unwrap();
+    let (agreed, now, annulled) = lists();
+    let mut list = FollowedList::new(&now.history.federation.genesis, Known::FOUNDERS, None);
+    let mut published = |export, name| {
+        let proven = list.prove(export).unwrap();
+        publish(&home.path().join(name), proven, How::default()).unwrap();
+        let reported = Vec::from_iter(proven.list().list.annulled_texts().into_values().cloned());
+        (reported, contents(&home.path().join(name)))
+    };
+    published(agreed.export(Depth::Public), "earlier");
+    let (reported, from_mirror) = published(with_texts_put_back(&now, &agreed), "from mirror");
+    assert_eq!(reported, annulled);
+    assert!(published(now.export(Depth::Public), "from member") == (Vec::new(), from_mirror));
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_independent_verifier_warns_of_annulled_texts() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let genesis = home.path().join("genesis.json");
+    let (agreed, now, [mistaken, _]) = lists();
+    fs::write(&genesis, &now.history.federation.bytes).unwrap();
+    let proven = Proven::new(&with_texts_put_back(&now, &agreed), &now.history.federation.genesis).unwrap();
+    publish(&dir, &proven, How::default()).unwrap();
+    assert_eq!(now.problem(&dir), None);
+    let (is_proven, said) = independent::verify(&need(Need::Python), &dir, &genesis);
+    assert!(is_proven && said.contains(&format!("warning: proof.json still has a text of {mistaken}")), "{said}");
+}
+
 #[test]
 #[ignore = "needs Python"]
 fn the_independent_verifier_accepts_withheld_entries_only_with_their_annulment() {

@@ -301,23 +301,34 @@ impl PublicList {
         let fail = |leaf: u64, id: &EntryId, problem: &str| {
             Err(UnprovenExport::Publication { leaf, entry: Some(id.clone()), problem: problem.into() })
         };
-        let is_erased = |leaf: &u64| self.erased.binary_search_by_key(leaf, |(erased, _)| *erased).is_ok();
         let by_motion = self.entries.values().flat_map(|entry| entry.erased_leaves().map(|leaf| (leaf, &entry.id)));
         let by_motion = BTreeMap::from_iter(by_motion);
-        if let Some((leaf, id)) = by_motion.iter().find(|(leaf, _)| !is_erased(leaf)) {
+        if let Some((leaf, id)) = by_motion.iter().find(|(leaf, _)| !self.lacks_text(**leaf)) {
             return fail(*leaf, id, "its text is there, and the members have erased it");
         }
         let mut missing = self.erased.iter().filter(|(leaf, _)| !by_motion.contains_key(leaf));
         if let Some((leaf, id)) = missing.find(|(_, id)| !self.is_annulled(id)) {
             return fail(*leaf, id, "its text is missing, and the entry was not annulled");
         }
-        for entry in self.entries.values().filter(|entry| self.is_withheld(&entry.id)) {
-            let mut texts = entry.history.iter().filter(|(_, publication)| publication.event.has_text_of_subject());
-            if let Some((leaf, _)) = texts.find(|(leaf, _)| !is_erased(leaf)) {
-                return fail(*leaf, &entry.id, "its text is there, and the entry was annulled since");
-            }
+        match self.annulled_texts().into_iter().find(|(_, id)| self.is_withheld(id)) {
+            Some((leaf, id)) => fail(leaf, id, "its text is there, and the entry was annulled since"),
+            None => Ok(()),
         }
-        Ok(())
+    }
+
+    /// The leaves whose texts are there although an annulment has erased them, each with its entry. No cosignature
+    /// covers that a text is missing, so whoever passes a file on can put one back.
+    pub fn annulled_texts(&self) -> BTreeMap<u64, &EntryId> {
+        let annulled = self.entries.values().filter(|entry| self.is_annulled(&entry.id));
+        let publications = annulled.flat_map(|entry| &entry.history);
+        publications
+            .filter(|(leaf, publication)| publication.event.has_text_of_subject() && !self.lacks_text(*leaf))
+            .filter_map(|(leaf, publication)| Some((*leaf, publication.event.entry()?)))
+            .collect()
+    }
+
+    fn lacks_text(&self, leaf: u64) -> bool {
+        self.erased.binary_search_by_key(&leaf, |(erased, _)| *erased).is_ok()
     }
 }
 

@@ -17,7 +17,8 @@ pub struct Known {
     /// What a person has compared with a second member. The file must have each.
     pub compared: BTreeSet<ListDigest>,
     /// The position that was handed out with the genesis. It counts only if it is newer than the memory. A file that is
-    /// long enough must then have it, and its voters are known to a reader without any memory.
+    /// long enough must then have it. Its voters must cosign as well as the verified or compared ones, or in place of
+    /// the founders.
     pub starting_point: Option<ListDigest>,
     /// Whether the file comes from the reader's own node. The founders' cosignatures are counted, but not required.
     pub is_own_node: bool,

@@ -20,6 +20,9 @@ pub struct KnownSigners {
     pub left: usize,
     pub cosigners: Vec<MemberId>,
     pub needed: usize,
+    /// The same count for the voters at a later starting point, of whom enough must have signed, too.
+    #[serde(rename = "starting_point", skip_serializing_if = "Option::is_none")]
+    pub of_start: Option<Box<Self>>,
 }
 
 /// Why the reader knows these voters. A position is a size of the public log.
@@ -44,6 +47,15 @@ pub enum SignedPart {
 
 impl KnownSigners {
     pub fn are_enough(&self) -> bool {
+        self.counts().all(Self::has_needed)
+    }
+
+    /// This count, and that for a later starting point.
+    pub fn counts(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(self.of_start.as_deref())
+    }
+
+    fn has_needed(&self) -> bool {
         self.cosigners.len() >= self.needed
     }
 
@@ -72,11 +84,21 @@ impl fmt::Display for KnownSigners {
                 return f.write_str("it ends with a ballot on members, keys or rules that too few nodes have cosigned");
             }
         };
-        write!(f, "{} cosigned {part}, and {} are needed. ", self.share(), self.needed)?;
-        if self.left < self.needed {
-            write!(f, "Too few of them are left: by this file, {} can still cosign with their own keys", self.left)
+        let too_few = self.counts().find(|count| !count.has_needed()).unwrap_or(self);
+        write!(f, "{} cosigned {part}, and {} are needed. ", too_few.share(), too_few.needed)?;
+        if too_few.left < too_few.needed {
+            write!(f, "Too few of them are left: by this file, {} can still cosign with their own keys", too_few.left)?;
         } else {
-            f.write_str("The nodes of the others may have been down")
+            f.write_str("The nodes of the others may have been down")?;
+        }
+        match self.of_start.as_deref().filter(|of_start| of_start.has_needed()) {
+            Some(of_start) => write!(
+                f,
+                ". {} did, but nobody signs a starting point: confirm its digest with a second member, and give that \
+                 with --compared",
+                of_start.share()
+            ),
+            None => Ok(()),
         }
     }
 }

@@ -30,14 +30,44 @@ pub(super) struct KnownVoters {
     outdated_start: Option<ListDigest>,
     /// The remembered positions that a compared digest contradicts.
     overruled: Vec<ListDigest>,
-    known_as: KnownAs,
-    voters: BTreeSet<MemberId>,
-    /// The members that got keys without their own signature since, each with the size of the public log from which it has them.
-    other_keys: BTreeMap<MemberId, u64>,
+    voters: VoterSet,
+    /// The voters at a starting point that is later than a verified or compared position. They must cosign, too.
+    of_start: Option<VoterSet>,
     /// The position after the commands that are not agreed, if they publish anything.
     later: Option<ListDigest>,
     /// Whether a compared position is among those commands.
     is_compared_later: bool,
+}
+
+/// The voters at one position.
+#[derive(Debug, Clone, PartialEq, Eq)]
+struct VoterSet {
+    known_as: KnownAs,
+    voters: BTreeSet<MemberId>,
+    /// The members that got keys without their own signature since, each with the size of the public log from which it has them.
+    other_keys: BTreeMap<MemberId, u64>,
+}
+
+impl VoterSet {
+    const fn new(known_as: KnownAs, voters: BTreeSet<MemberId>) -> Self {
+        Self { known_as, voters, other_keys: BTreeMap::new() }
+    }
+
+    fn count(&self, part: SignedPart, size: u64, cosigners: &[MemberId], voters: &[MemberId]) -> KnownSigners {
+        let known = |members: &[MemberId]| -> Vec<MemberId> {
+            let has_own_keys = |member: &MemberId| self.other_keys.get(member).is_none_or(|from| size < *from);
+            members.iter().copied().filter(|member| self.voters.contains(member) && has_own_keys(member)).collect()
+        };
+        KnownSigners {
+            part,
+            known_as: self.known_as,
+            voters: self.voters.iter().copied().collect(),
+            left: known(voters).len(),
+            cosigners: known(cosigners),
+            needed: (self.voters.len() / 3 + 1).max(self.voters.len().min(2)),
+            of_start: None,
+        }
+    }
 }
 
 impl KnownVoters {
@@ -50,9 +80,8 @@ impl KnownVoters {
             known,
             outdated_start,
             overruled: Vec::new(),
-            known_as: KnownAs::Founders,
-            voters: founders.voting(),
-            other_keys: BTreeMap::new(),
+            voters: VoterSet::new(KnownAs::Founders, founders.voting()),
+            of_start: None,
             later: None,
             is_compared_later: false,
         };
@@ -77,7 +106,13 @@ impl KnownVoters {
             PublishedEvent::Admitted { member } | PublishedEvent::KeysReplaced { member } => member,
             _ => return,
         };
-        self.other_keys.entry(member.member).or_insert(leaf + 1);
+        self.note_other_keys(member.member, leaf + 1);
+    }
+
+    fn note_other_keys(&mut self, member: MemberId, from: u64) {
+        for voters in self.of_start.iter_mut().chain([&mut self.voters]) {
+            voters.other_keys.entry(member).or_insert(from);
+        }
     }
 
     /// To be called after each publication. At a position that the reader knows, its voters become the known ones.
@@ -101,8 +136,7 @@ impl KnownVoters {
             return Some(KnownAs::Compared(digest.size));
         }
         match self.known.starting_point == Some(digest) {
-            // INVARIANT: a starting point never takes the place of the voters that the reader has verified.
-            true => self.known.memory.positions.is_empty().then_some(KnownAs::StartingPoint(digest.size)),
+            true => Some(KnownAs::StartingPoint(digest.size)),
             false => is_known.then_some(KnownAs::Verified(digest.size)),
         }
     }
@@ -135,7 +169,16 @@ impl KnownVoters {
     }
 
     fn know(&mut self, known_as: KnownAs, voters: BTreeSet<MemberId>) {
-        (self.known_as, self.voters, self.other_keys) = (known_as, voters, BTreeMap::new());
+        let voters = VoterSet::new(known_as, voters);
+        // INVARIANT: nobody signs a starting point, so it takes the place only of the founders, whom the same people
+        // named. For a reader that has verified or compared anything, it adds a condition and removes none.
+        let is_new_reader = self.voters.known_as == KnownAs::Founders && self.known.memory.positions.is_empty();
+        if matches!(known_as, KnownAs::StartingPoint(_)) && !is_new_reader {
+            self.of_start = Some(voters);
+        } else {
+            self.voters = voters;
+            self.of_start = None;
+        }
     }
 
     /// Whether a person has compared this digest.
@@ -151,18 +194,8 @@ impl KnownVoters {
         cosigners: &[MemberId],
         voters: &[MemberId],
     ) -> KnownSigners {
-        let known = |members: &[MemberId]| -> Vec<MemberId> {
-            let has_own_keys = |member: &MemberId| self.other_keys.get(member).is_none_or(|from| size < *from);
-            members.iter().copied().filter(|member| self.voters.contains(member) && has_own_keys(member)).collect()
-        };
-        KnownSigners {
-            part,
-            known_as: self.known_as,
-            voters: self.voters.iter().copied().collect(),
-            left: known(voters).len(),
-            cosigners: known(cosigners),
-            needed: (self.voters.len() / 3 + 1).max(self.voters.len().min(2)),
-        }
+        let of_start = self.of_start.as_ref().map(|it| Box::new(it.count(part, size, cosigners, voters)));
+        KnownSigners { of_start, ..self.voters.count(part, size, cosigners, voters) }
     }
 
     /// Follows the publications of the commands that are not agreed, and counts the votes of their ballots on members, keys and rules.
@@ -183,7 +216,7 @@ impl KnownVoters {
                     decided.consents.iter().filter(|_| do_votes_count).map(|vote| vote.member).collect();
                 counts.push(self.count(SignedPart::LaterBallot, leaf, &yes, voters));
                 if let PublishedEvent::Admitted { member } | PublishedEvent::KeysReplaced { member } = event {
-                    self.other_keys.entry(member.member).or_insert(leaf + 1);
+                    self.note_other_keys(member.member, leaf + 1);
                 }
             }
             let Some(digest) = log.root_at(leaf + 1).map(|root| ListDigest { size: leaf + 1, root }) else { continue };

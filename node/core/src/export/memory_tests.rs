@@ -97,6 +97,41 @@ fn a_starting_point_gives_a_new_reader_its_voters_and_never_overrules_a_memory()
     }
 }
 
+/// Continues a history until only these members vote, as they can with true commands in another order.
+fn left_to(history: &History, forgers: &[MemberId]) -> History {
+    let mut forged = history.clone();
+    for target in voters(history).into_iter().filter(|voter| !forgers.contains(voter)) {
+        let all = voters(&forged);
+        assert!(force(&mut forged, &[forgers, &all].concat(), Motion::Expel { target }));
+    }
+    forged
+}
+
+#[test]
+fn a_later_starting_point_adds_its_voters_to_those_that_were_verified_or_compared() {
+    let ([first, second, third], _) = grown();
+    let founders = voters(&first);
+    let forged = left_to(&second, &founders[..2]);
+    let newcomers = Vec::from_iter(voters(&third).into_iter().filter(|it| !founders[..2].contains(it)));
+    for earlier in [positions([&first]), Known::compared([digest(&first)])] {
+        assert!(read_whole(&mut earlier.clone(), &forged).is_ok(), "two founders are enough without it");
+        let mut known = Known { starting_point: Some(digest(&second)), ..earlier };
+        let refusal = too_few(read_whole(&mut known, &forged)).to_string();
+        assert!(refusal.starts_with("2 of the 8 voters at the starting point 7 cosigned the list, and 3"), "{refusal}");
+
+        let refusal = too_few(read(&mut known, &third, &newcomers)).to_string();
+        assert!(refusal.starts_with("1 of the 3 voters") && refusal.ends_with("with --compared"), "{refusal}");
+        let mut confirmed = Known { compared: [digest(&second)].into(), ..known.clone() };
+        assert_eq!(read(&mut confirmed, &third, &newcomers).unwrap().known_signers.known_as, KnownAs::Compared(7));
+
+        let mut list = read_whole(&mut known, &third).unwrap();
+        let time = |member: MemberId| (member, if founders[..2].contains(&member) { 900 } else { 100 });
+        list.times = voters(&third).into_iter().map(time).collect();
+        let fresh_as_of = list.fresh_as_of(Timestamp::from_micros(1_000_000_000).unwrap());
+        assert_eq!(fresh_as_of.map(Timestamp::as_seconds), Some(100), "nor do two founders make it look fresh");
+    }
+}
+
 #[test]
 fn a_withholding_is_known_until_a_later_list_without_it_is_compared() {
     let ([first, _, third], _) = grown();
@@ -125,6 +160,19 @@ fn a_list_is_as_fresh_as_the_needed_number_of_known_voters_say() {
     }
 }
 
+/// How a reader comes to know enough voters.
+#[derive(Debug, Clone, Copy)]
+enum FirstReading {
+    True,
+    /// It takes a forgery, and then compares a digest.
+    Fooled,
+    /// It verifies a true list of the founders, and then gets a starting point.
+    Early,
+}
+
+/// A true or a forged history.
+type Chosen = (bool, prop::sample::Index);
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(tries(150)))]
 
@@ -134,34 +182,50 @@ proptest! {
     fn a_reader_with_a_memory_takes_no_false_file_never_goes_back_and_recovers(
         (founders, before, after) in (1_usize..4, 0_u64..3, 1_u64..4),
         forks in prop::collection::vec((any::<prop::sample::Index>(), 1_u64..14), 1..4),
-        shown in prop::collection::vec((any::<bool>(), any::<prop::sample::Index>(), any::<bool>()), 1..12),
-        is_fooled_first in any::<bool>(),
+        shown in prop::collection::vec(any::<(Chosen, Option<Chosen>, bool)>(), 1..12),
+        first_reading in prop::sample::select(vec![FirstReading::True, FirstReading::Fooled, FirstReading::Early]),
     ) {
         let mut truth = vec![founded(founders, 3)];
         (0..before).for_each(|n| truth.push(with_listings(&truth[truth.len() - 1], 1, n)));
         let fork = |(from, count): &(prop::sample::Index, u64)| with_listings(from.get(&truth), *count, 100);
-        let forged: Vec<History> = forks.iter().map(fork).collect();
+        let mut forged: Vec<History> = forks.iter().map(fork).collect();
         let mut grown = truth[truth.len() - 1].clone();
         (founders..3 * founders).for_each(|n| _ = admit(&mut grown, n));
+        forged.push(left_to(&grown, &voters(&truth[0])));
         let first_safe = truth.len();
         truth.extend((0..=after).map(|count| with_listings(&grown, count, 50)));
 
         let mut known = Known::FOUNDERS;
-        if is_fooled_first {
-            read_whole(&mut known, &forged[0]).unwrap();
-            prop_assert!(read_whole(&mut known.clone(), &truth[first_safe]).is_err());
-            known.compared = [digest(&truth[first_safe])].into();
+        match first_reading {
+            FirstReading::True => {}
+            FirstReading::Fooled => {
+                read_whole(&mut known, &forged[0]).unwrap();
+                prop_assert!(read_whole(&mut known.clone(), &truth[first_safe]).is_err());
+                known.compared = [digest(&truth[first_safe])].into();
+            }
+            FirstReading::Early => {
+                read_whole(&mut known, &truth[first_safe - 1]).unwrap();
+                known.starting_point = Some(digest(&truth[first_safe]));
+                for history in &forged {
+                    prop_assert!(!read_whole(&mut known, history).is_ok_and(|list| list.older.is_none()));
+                }
+            }
         }
         prop_assert_eq!(read_whole(&mut known, &truth[first_safe]).unwrap().older, None);
         let mut newest = digest(&truth[first_safe]);
-        for (is_true, which, has_old_digest) in shown {
+        let chosen = |(is_true, which): Chosen| which.get(if is_true { &truth } else { &forged });
+        for (file @ (is_true, _), start, has_old_digest) in shown {
             known.compared = has_old_digest.then(|| digest(&truth[0])).into_iter().collect();
-            let history = which.get(if is_true { &truth } else { &forged });
-            let list = read_whole(&mut known, history);
-            prop_assert_eq!(list.is_ok(), is_true);
+            known.starting_point = start.map(|start| digest(chosen(start)));
+            let size = digest(chosen(file)).size;
+            let start_size = known.starting_point.map_or(0, |start| start.size);
+            // A false starting point can keep a true list out, but only while it is there and is later than the memory.
+            let is_kept_out = start.is_some_and(|(is_true, _)| !is_true) && (newest.size + 1..=size).contains(&start_size);
+            let list = read_whole(&mut known, chosen(file));
+            prop_assert_eq!(list.is_ok(), is_true && !is_kept_out);
             if let Ok(list) = list {
-                prop_assert_eq!(list.older.is_some(), list.size < newest.size);
-                newest = newest.max(list.digest());
+                prop_assert_eq!(list.older.is_some(), size < newest.size.max(start_size));
+                newest = if list.older.is_some() { newest } else { list.digest() };
             }
             prop_assert_eq!(Vec::from_iter(known.memory.positions.keys().copied()), [newest]);
         }

@@ -69,11 +69,16 @@ impl VerifiedList {
     /// Until when the list was the current one, as the needed number of known voters say. `None` if too few of them
     /// name a time that is at most an hour after `now`.
     pub fn fresh_as_of(&self, now: Timestamp) -> Option<Timestamp> {
-        let times = self.known_signers.cosigners.iter().filter_map(|member| self.times.get(member));
+        self.known_signers.counts().map(|signers| self.reached_by(signers, now)).min()?
+    }
+
+    /// The latest time that the needed number of these cosignatures reach.
+    fn reached_by(&self, signers: &KnownSigners, now: Timestamp) -> Option<Timestamp> {
+        let times = signers.cosigners.iter().filter_map(|member| self.times.get(member));
         let times = times.filter_map(|seconds| i64::try_from(*seconds).ok());
         let mut times: Vec<i64> = times.filter(|seconds| seconds - CLOCK_AHEAD_MAX_S <= now.as_seconds()).collect();
         times.sort_unstable_by(|a, b| b.cmp(a));
-        Timestamp::from_micros(times.get(self.known_signers.needed.checked_sub(1)?)?.checked_mul(1_000_000)?)
+        Timestamp::from_micros(times.get(signers.needed.checked_sub(1)?)?.checked_mul(1_000_000)?)
     }
 
     /// What to compare with a second member.
