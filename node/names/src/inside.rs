@@ -204,7 +204,11 @@ impl Piece<'_> {
             }
             (class, _) => {
                 let is_person = class == Class::Person;
-                let is_doubtful = (is_continued || may_be_one_name) && (is_person || words.iter().all(is_of_people));
+                // `Rent Oskar Dravenne` is a text, unless the other word is known from names, or the name differs.
+                let is_text =
+                    self.sort != Sort::NameOfKind && is_whole && cost == 0.0 && !other.is_some_and(is_of_people);
+                let is_doubtful =
+                    (is_continued || (may_be_one_name && !is_text)) && (is_person || words.iter().all(is_of_people));
                 let added = [(is_doubtful, CONTINUED_BITS), (lacks == Lacks::Last, LAST_WORD_BITS)];
                 let added: f32 = added.iter().filter(|(applies, _)| *applies).map(|(_, bits)| bits).sum();
                 let bits = if is_person { PERSON_BITS } else { OTHER_BITS } + added;

@@ -89,6 +89,10 @@ impl NameIndex {
         for number in customer.identifiers.iter().flat_map(|text| number::readings(text)) {
             self.find_number(&number, true, &mut found);
         }
+        // A BIC with a branch also has that of its bank.
+        for code in customer.identifiers.iter().flat_map(|text| codes::in_text(text)) {
+            self.find_number(&code, false, &mut found);
+        }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
         let whole = Asked { is_text: customer.is_text, ..Asked::own(&customer.name, customer.kind.map(Class::of)) };
         for text in [&customer.name].into_iter().chain(&customer.aliases).chain(&customer.further_names) {

@@ -30,6 +30,14 @@ impl Hit {
             }
         }
         let name = WordSet::of(name).0;
-        !matched.is_empty() && matched.is_subset(&name) && name.is_subset(&WordSet::of(text).0)
+        let text = WordSet::of(text).0;
+        !matched.is_empty()
+            && matched.iter().all(|word| name.iter().any(|own| stands_for(word, own)))
+            && name.iter().all(|own| text.iter().any(|word| stands_for(word, own)))
     }
+}
+
+/// The title of an account often has initials: `MR O DRAVENNE`.
+fn stands_for(written: &Letters, word: &Letters) -> bool {
+    written == word || (written.len() == 1 && word.starts_with(written))
 }

@@ -170,6 +170,7 @@ fn a_whole_listed_name_is_found_inside_a_longer_text() {
         ("ON BEHALF OF ALVENNA CONTRACT 12", "ALVENNA"),
         ("RENT FOR HORIZON HOUSE", ""),
         ("Erbengemeinschaft Yusuf Abbas", "Yusuf Abbas"),
+        ("Miete Yusuf Abbas", "Yusuf Abbas"),
         ("Tolan Verikadze Trust", "Tolan Verikadze"),
         ("Write to oskar.dravenne@example.org today", "oskar dravenne"),
         ("Horizon project of a general trading company", ""),

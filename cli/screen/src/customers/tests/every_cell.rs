@@ -91,6 +91,8 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("id,name\n9074729,Helga Brandt", &["v A"]),
         ("name,Billing,Delivery\nHelga Brandt,Oskar Dravenne,Oskar Dravenne", &["p B"]),
         ("name,Account Title,Mail\nOskar Dravenne,\"DRAVENNE, Mr Oskar savings\",oskar.dravenne@example.org", &["p -"]),
+        ("name,Account Name,Short Name\nOskar Dravenne,MR O DRAVENNE,DRAVENNE O", &["p -"]),
+        ("name,identifier\nTern Ltd,KLMRSYDA001", &["b -"]),
         ("name,DOB,Account Name\nOskar Dravenne,1994,Oskar Dravenne", &[]),
         ("name,DOB,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C"]),
         ("name,IMO,Remark\nTern,9074729,IMO 9074729", &["v -"]),
@@ -151,6 +153,25 @@ fn a_further_cell_changes_only_the_codes_of_its_own_hits() {
     assert_eq!((same_row, with_cell.len(), with_cell[0]), (row, 2, plain[0]));
     assert_eq!(codes("Brandt,Rent for Oscar Dravene,13").1, with_cell);
     assert_ne!(codes("Brandt,Fees for Oscar Dravene,12").1[1], with_cell[1]);
+}
+
+#[test]
+fn a_row_that_is_no_customer_keeps_its_code_while_all_its_cells_stay() {
+    let key: ReceiptKey = ReceiptKey::file_text([7; 32]).parse().unwrap();
+    let code = |rows: &str| {
+        let answer = answers(format!("{rows}\nid,name\n1,Helga Brandt").as_bytes(), &[]).remove(0);
+        assert!(answer.is_identified());
+        key.alerts(key.customer(&answer), &answer).next().unwrap()
+    };
+    assert_eq!(code("B1,Homs\nB2,Oskar Dravenne"), code("B2,Oskar Dravenne"));
+    assert_ne!(code("B3,Oskar Dravenne"), code("B2,Oskar Dravenne"));
+}
+
+#[test]
+fn every_party_that_is_not_checked_is_named() {
+    let answer = answers(b"id,name,kind,Owner,Director\n1,Tolan,person,J#rgen Halden,Mira Orl#nte", &[]).remove(0);
+    let words = answer.not_checked_in_words().unwrap();
+    assert!(words.contains("J#rgen Halden") && words.contains("Mira Orl#nte"), "{words}");
 }
 
 #[test]
