@@ -32,6 +32,9 @@ pub struct Answer<'a> {
     /// The party that could not be checked, if it is not the first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked_party: Option<PartyName>,
+    /// The other parties that could not be checked. A dismissal covers them, too.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub also_not_checked: Vec<PartyName>,
     /// The code with which that can be dismissed. Only in a screening with a receipt, for a customer with an id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked_alert: Option<Alert>,
@@ -62,6 +65,11 @@ impl Answer<'_> {
     /// Whether it was not checked, and nobody has dismissed that.
     pub fn is_unchecked(&self) -> bool {
         self.not_checked.is_some() && self.not_checked_dismissal.is_none()
+    }
+
+    /// Whether it is known again in another screening, so that it can be dismissed. A customer needs an id for that.
+    pub fn is_identified(&self) -> bool {
+        self.has_id || self.kind != RowKind::Customer
     }
 
     /// The further cell in which a hit was found.
@@ -117,7 +125,7 @@ pub struct ListHit<'a> {
     /// Only in a screening that is compared with an earlier one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<AlertStatus>,
-    /// When an alert that is still open was new.
+    /// The earliest screening that is known to have had an alert that is still open.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub open_since: Option<Timestamp>,
     #[serde(skip)]

@@ -11,6 +11,7 @@ use sha2::Sha256;
 
 use crate::alert::Alert;
 use crate::answer::{Answer, Unchecked};
+use crate::cell::RowKind;
 use crate::party::{Party, Role};
 
 const PREFIX: &str = "comity-screening-key-";
@@ -46,11 +47,16 @@ impl ReceiptKey {
 
     /// The id and the parties, without their further names. The number of the row is left out, because files get sorted.
     pub(crate) fn customer(&self, answer: &Answer<'_>) -> Hex32 {
+        let id = answer.has_id.then_some(&answer.id);
+        if answer.kind != RowKind::Customer {
+            // Without an id, only all its cells tell a row from another one with the same name.
+            let cells = answer.cells.iter().filter(|_| id.is_none()).map(|cell| &cell.text);
+            return self.hash("row", &(&answer.sheet, id, Vec::from_iter(cells)));
+        }
         let mut parties = answer.parties.iter().map(|Party { role, customer }| {
             let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
             (role, name, aliases, kind, birth_dates, countries, identifiers)
         });
-        let id = answer.has_id.then_some(&answer.id);
         let first = parties.next().map(|(_, name, aliases, kind, birth_dates, countries, identifiers)| {
             (id, name, aliases, kind, birth_dates, countries, identifiers, &answer.unread)
         });

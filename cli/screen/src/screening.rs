@@ -65,6 +65,7 @@ impl Screening {
     pub(crate) fn answer_down_to(&self, row: CustomerRow, min_score: u8) -> Answer<'_> {
         let CustomerRow { id, sheet, row, mut parties, cells, kind, mut unread, doubt } = row;
         let (mut hits, mut not_checked, mut not_checked_party) = (Vec::new(), doubt, None);
+        let mut also_not_checked = Vec::new();
         let mut namesakes = Vec::new();
         let mut findings = PartyFindings::default();
         for (position, Party { role, customer }) in parties.iter_mut().enumerate() {
@@ -79,8 +80,13 @@ impl Screening {
                 column: None,
                 position,
             };
-            if let Some(cause) = finding.not_checked.filter(|_| not_checked.is_none()) {
-                (not_checked, not_checked_party) = (Some(Unchecked::Name(cause)), (position > 0).then(|| party(None)));
+            match (finding.not_checked, not_checked) {
+                (Some(cause), None) => {
+                    not_checked = Some(Unchecked::Name(cause));
+                    not_checked_party = (position > 0).then(|| party(None));
+                }
+                (Some(_), Some(Unchecked::Name(_))) => also_not_checked.push(party(None)),
+                _ => {}
             }
             namesakes.extend(finding.namesakes.into_iter().filter_map(|Namesake { subject, born }| {
                 let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
@@ -111,6 +117,7 @@ impl Screening {
             verdict,
             not_checked,
             not_checked_party,
+            also_not_checked,
             not_checked_alert: None,
             not_checked_dismissal: None,
             unread,

@@ -116,7 +116,8 @@ impl Answer<'_> {
     /// Why it was not checked, and what to do.
     pub fn not_checked_in_words(&self) -> Option<String> {
         let party = self.not_checked_party.as_ref().map(|party| party.in_words() + ": ").unwrap_or_default();
-        self.not_checked.map(|cause| party + &cause.in_words())
+        let others = self.also_not_checked.iter().map(|party| format!("; not checked either: {}", party.in_words()));
+        self.not_checked.map(|cause| party + &cause.in_words() + &String::from_iter(others))
     }
 
     /// The listed people whom its date of birth has excluded.

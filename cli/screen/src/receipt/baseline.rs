@@ -64,7 +64,7 @@ impl Baseline {
     pub fn read(mut receipt: Receipt, accepts_losses: bool) -> Result<Self, InvalidReceipt> {
         let (mut hits, mut missing, mut checked_before) = (BTreeMap::new(), BTreeMap::new(), 0);
         while let Some(line) = receipt.next_customer()? {
-            checked_before += u64::from(!line.not_checked);
+            checked_before += u64::from(line.is_checked_customer());
             missing.extend(line.hits.iter().filter(|hit| !hit.dismissed).map(|hit| (hit.alert, line.customer)));
             line.hits.into_iter().for_each(|hit| hits.entry(hit.alert).or_insert((hit, 0)).1 += 1);
         }
@@ -89,8 +89,9 @@ impl Baseline {
     /// INVARIANT: a hit is new unless it was open with the same measures, and stayed so. Without an id it is always
     /// new, because it may be another customer of that name.
     pub(super) fn mark(&mut self, answer: &mut Answer<'_>, line: &mut CustomerLine) {
+        let is_identified = answer.is_identified();
+        self.checked += u64::from(line.is_checked_customer());
         if !line.not_checked {
-            self.checked += 1;
             self.absent.remove(&line.customer);
         }
         for (hit, now) in answer.hits.iter_mut().zip(&mut line.hits) {
@@ -102,7 +103,7 @@ impl Baseline {
                 *rows -= 1;
                 *rows >= 0 && !then.dismissed && (then.measures, then.undone) == (now.measures, now.undone)
             };
-            let (status, count) = match answer.has_id && self.hits.get_mut(&now.alert).is_some_and(is_same) {
+            let (status, count) = match is_identified && self.hits.get_mut(&now.alert).is_some_and(is_same) {
                 true => (AlertStatus::StillOpen, &mut self.still_open),
                 false => (AlertStatus::New, &mut self.new),
             };

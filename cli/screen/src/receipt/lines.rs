@@ -13,6 +13,7 @@ use sha2::{Digest as _, Sha256};
 use super::losses::Extent;
 use crate::alert::Alert;
 use crate::answer::Answer;
+use crate::cell::RowKind;
 use crate::key::ReceiptKey;
 use crate::left_out::LeftOut;
 use crate::list_version::ListVersion;
@@ -54,6 +55,9 @@ pub(super) struct CustomerLine {
     pub(super) customer: Hex32,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) not_checked: bool,
+    /// It is a title or another row that has a hit and is no customer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    no_customer: bool,
     /// Only for a customer with an id.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) not_checked_alert: Option<Alert>,
@@ -97,10 +101,15 @@ impl CustomerLine {
         Self {
             customer,
             not_checked: answer.not_checked.is_some(),
+            no_customer: answer.kind != RowKind::Customer,
             not_checked_alert: key.not_checked_alert(customer, answer).filter(|_| answer.has_id),
             not_checked_dismissed: false,
             hits: hits.collect(),
         }
+    }
+
+    pub(super) const fn is_checked_customer(&self) -> bool {
+        !self.not_checked && !self.no_customer
     }
 
     /// What a repeated screening must find again.

@@ -83,7 +83,7 @@ impl ReceiptWriter {
     pub fn add(&mut self, answer: &mut Answer<'_>) -> io::Result<()> {
         let mut line = CustomerLine::of(&self.key, answer);
         // INVARIANT: only a customer with an id has dismissals. Otherwise one namesake would clear the listed person, too.
-        if answer.has_id {
+        if answer.is_identified() {
             for (hit, recorded) in answer.hits.iter_mut().zip(&mut line.hits) {
                 let decision = |kind| self.decisions.get(kind, recorded.alert).cloned();
                 (hit.alert, hit.confirmation) = (Some(recorded.alert), decision(DecisionKind::Confirmation));

@@ -58,7 +58,7 @@ impl Tally {
         {
             self.dismissed_certain.insert(dismissal.alert, format!("id {}: {}", answer.id, dismissal.in_words()));
         }
-        self.has_hits_without_id |= !answer.has_id && !answer.hits.is_empty();
+        self.has_hits_without_id |= !answer.is_identified() && !answer.hits.is_empty();
         if let Some(words) = answer.namesakes_in_words() {
             self.namesakes.get_or_insert_with(|| (0, one_line(&format!("id {}, {words}", answer.id)))).0 += 1;
         }
@@ -140,5 +140,5 @@ impl Tally {
 /// A headline must not hide alerts that nobody has decided.
 fn still_open(since: &Changes) -> Option<String> {
     let oldest = since.oldest_open?.to_jiff().strftime("%F").to_string();
-    Some(format!("no new hit ({} still open, the oldest since {oldest})", counted(since.still_open, "alert")))
+    Some(format!("no new hit ({} still open, the oldest at least since {oldest})", counted(since.still_open, "alert")))
 }
