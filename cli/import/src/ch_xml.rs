@@ -141,6 +141,8 @@ impl History {
         let mut history = Self::default();
         let mut last: Option<(Option<PartialDate>, bool)> = None;
         let mut listed_later = None;
+        let mut listings = Vec::new();
+        let mut last_removal = None;
         for change in record.children("modification") {
             let dates = ["effective-date", "publication-date", "enactment-date"].map(|name| change.attribute(name));
             let day: Option<PartialDate> = dates.into_iter().flatten().find_map(|day| day.parse().ok());
@@ -148,16 +150,22 @@ impl History {
             change.skip();
             let is_in_effect = !day.is_some_and(is_later);
             match (kind, is_in_effect) {
-                (Some("listed"), true) => history.listed_on = earlier(history.listed_on, day),
+                (Some("listed"), true) => listings.extend(day),
                 (Some("listed"), false) => listed_later = earlier(listed_later, day),
                 (Some("de-listed"), false) => history.ends_on = earlier(history.ends_on, day),
                 _ => history.amended_on = history.amended_on.max(day),
+            }
+            if is_in_effect && kind == Some("de-listed") {
+                last_removal = last_removal.max(day);
             }
             // The newest change comes first. This decides between changes of the same day.
             if is_in_effect && last.is_none_or(|(known, _)| day > known) {
                 last = Some((day, kind == Some("de-listed")));
             }
         }
+        // A relisting begins on its own day.
+        let relisted = listings.iter().copied().filter(|day| Some(*day) >= last_removal).min();
+        history.listed_on = relisted.or(listings.iter().copied().min());
         match last {
             None | Some((_, true)) if listed_later.is_some() => history.listed_on = listed_later,
             Some((day, true)) => history.delisted_on = day.or(Some(published)),

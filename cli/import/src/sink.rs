@@ -13,7 +13,7 @@ use comity_core::subject::{Slug, Subject};
 
 use crate::error::ImportError;
 use crate::text::CodePage;
-use crate::tidy::{mark_false_papers, mark_shared_codes, once, prose, tidy};
+use crate::tidy::{add_noted_numbers, mark_false_papers, mark_shared_codes, once, prose, tidy};
 use crate::workbook::TakenOut;
 
 /// Values of a record that fit into no field: for each its place in the source, and its text.
@@ -130,6 +130,7 @@ impl<'a> Sink<'a> {
             designation.subject.notes.push(format!("{place}: {text}"));
         }
         prose(&mut designation.subject.notes, Subject::NOTE_MAX_CHARS);
+        add_noted_numbers(&mut designation);
         mark_false_papers(&mut designation);
         mark_shared_codes(&mut designation.subject);
         // A number that the list has with and without a label is now there twice.

@@ -5,6 +5,7 @@ mod false_papers;
 #[cfg(test)]
 mod format_tests;
 mod mention;
+mod noted_numbers;
 mod shared_codes;
 
 use std::borrow::Cow;
@@ -17,6 +18,7 @@ use comity_core::subject::{
 };
 
 pub(crate) use self::false_papers::{calls_false, mark_false_papers};
+pub(crate) use self::noted_numbers::add_noted_numbers;
 pub(crate) use self::shared_codes::mark_shared_codes;
 use crate::checked_number;
 use crate::element::stated;

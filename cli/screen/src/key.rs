@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::subject::SourceRecord;
+use comity_core::subject::{NOTED_SCHEME, SourceRecord};
 use comity_names::Customer;
 use hmac::{Hmac, Mac as _};
 use serde::Serialize;
@@ -75,9 +75,12 @@ impl ReceiptKey {
     pub(crate) fn alerts<'a>(&'a self, customer: Hex32, answer: &'a Answer<'_>) -> impl Iterator<Item = Alert> {
         answer.hits.iter().map(move |hit| {
             let (entry, party) = (hit.entry, &hit.party);
-            // The notes of an official record are in `other_text`.
+            // The notes of an official record are in `other_text`, with the numbers that earlier versions left there.
             let mut subject = hit.subject.clone();
-            subject.notes.retain(|_| entry.list.as_str() == SourceRecord::AGREED);
+            if entry.list.as_str() != SourceRecord::AGREED {
+                subject.notes.clear();
+                subject.identifiers.retain(|it| it.scheme.as_deref() != Some(NOTED_SCHEME));
+            }
             let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
             // Earlier versions had no hits in further cells, and none by a number in a text.
             let of_parties = answer.hits.iter().filter(|other| {

@@ -17,7 +17,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::country::{CountryCode, InvalidCountry, country_codes, is_country_code};
-pub use self::shared_numbers::{FALSE_SCHEME, is_filler, is_rounded};
+pub use self::shared_numbers::{FALSE_SCHEME, NOTED_SCHEME, is_filler, is_rounded};
 pub use self::slug::{InvalidSlug, Slug};
 pub use self::source_record::{InvalidSourceRecord, SourceRecord};
 pub(crate) use self::text::{check_prose, check_text};

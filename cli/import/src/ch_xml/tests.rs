@@ -109,7 +109,7 @@ fn the_last_change_decides_whether_a_subject_is_delisted() {
         days(&[off.clone(), change("amended", "2016-01-01"), listed.clone()]),
         ["2015-01-02", "2018-03-04", "2018-03-04"]
     );
-    assert_eq!(days(&[change("listed", "2020-01-01"), off, listed]), ["2015-01-02", "2018-03-04", "-"]);
+    assert_eq!(days(&[change("listed", "2020-01-01"), off, listed]), ["2020-01-01", "2018-03-04", "-"]);
     assert_eq!(days(&["<modification modification-type=\"de-listed\"/>".to_owned()]), ["-", "-", "2026-08-27"]);
 }
 

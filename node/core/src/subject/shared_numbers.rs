@@ -3,6 +3,9 @@
 /// The scheme of a document that is forged according to its own list. The true holder is somebody else.
 pub const FALSE_SCHEME: &str = "false";
 
+/// The scheme of a number that its list gives only in a remark or in its reasons.
+pub const NOTED_SCHEME: &str = "from a remark";
+
 /// Whether a spreadsheet or a program has rounded a number: `2.87E+11`, `2,87E+11` or `2.87E11`. The missing digits distinguished one
 /// person from another. Blanks are ignored.
 pub fn is_rounded(text: &str) -> bool {

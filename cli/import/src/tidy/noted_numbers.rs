@@ -1,0 +1,256 @@
+//! Makes identifiers of the labelled numbers in remarks and reasons: `Passport information: N0071`, `SWIFT/BIC: SORVRUMM`.
+//!
+//! The text stays as it is. A label counts only where it begins a statement, because a number within a sentence may be
+//! somebody else's: `whose brother has passport N0071`.
+
+use comity_core::designation::Designation;
+use comity_core::edtf::PartialDate;
+use comity_core::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
+
+use crate::label::Label;
+use crate::{checked_number, countries};
+
+/// Of terms that stand together, the first kind counts.
+const KINDS: &[(&str, &[&str])] = &[
+    ("swift_bic", &["swift", "bic"]),
+    ("imo_number", &["imo"]),
+    ("mmsi", &["mmsi"]),
+    ("lei", &["lei", "legal entity identifier"]),
+    ("passport", &["passport"]),
+    ("vat_number", &["vat"]),
+    ("tax_id", &["tax", "taxpayer", "inn", "tin", "fiscal code", "employer id", "employer identification"]),
+    ("social_security_number", &["social security"]),
+    ("driving_licence", &["driving licence", "drivers licence", "driver s licence", "driver s license"]),
+    ("registration_number", &["company", "registration", "reg", "incorporation", "ogrn", "federal no", "gazette"]),
+    ("other_id", &["military", "ration card"]),
+    ("national_id", &["identification", "identity", "id", "nic", "tazkira"]),
+];
+/// The words that a label may have beside its terms and a country.
+const FILLERS: &[&str] = &[
+    "no",
+    "nos",
+    "number",
+    "numbers",
+    "information",
+    "code",
+    "card",
+    "booklet",
+    "document",
+    "national",
+    "state",
+    "civil",
+    "personal",
+    "diplomatic",
+    "business",
+    "registered",
+    "government",
+    "service",
+    "alternate",
+    "alt",
+    "international",
+    "maritime",
+    "organization",
+    "na",
+    "is",
+];
+const LABEL_MAX_WORDS: usize = 10;
+/// `Trinidad and Tobago`.
+const COUNTRY_MAX_WORDS: usize = 4;
+/// A shorter number is never compared.
+const DIGITS_MIN: usize = 5;
+/// As in `SE 012820`.
+const SERIES_MAX_LETTERS: usize = 4;
+const NUMBER_MAX_BYTES: usize = 30;
+
+/// Adds the numbers that the subject does not have yet.
+pub(crate) fn add_noted_numbers(designation: &mut Designation) {
+    let Designation { subject, reasons, .. } = designation;
+    let found = Vec::from_iter(subject.notes.iter().chain(&*reasons).flat_map(|text| find(text)));
+    for mut identifier in found {
+        checked_number::name(&mut identifier, subject.kind);
+        let number = identifier.normal_form();
+        let is_new = subject.identifiers.iter().all(|known| !known.normal_form().contains(&number));
+        if is_new && subject.identifiers.len() < Subject::MAX_ITEMS {
+            subject.identifiers.push(identifier);
+        }
+    }
+}
+
+/// The words before a number that say what it is.
+struct Labelled {
+    /// `None` if it only continues a list: `b) Libya number`.
+    kind: Option<&'static str>,
+    country: Option<CountryCode>,
+}
+
+fn find(text: &str) -> Vec<Identifier> {
+    let mut found = Vec::new();
+    for statement in text.split([';', '\n']) {
+        let words = Vec::from_iter(statement.split_inclusive([' ', ':']).map(str::trim).filter(|it| !it.is_empty()));
+        let mut last_kind = None;
+        let mut at = 0;
+        while at < words.len() && found.len() < Subject::MAX_ITEMS {
+            let (before, rest) = words.split_at(at);
+            let number = number_at(rest).and_then(|number| Some((number, label_before(before)?)));
+            let Some(((value, count), label)) = number else {
+                at += 1;
+                continue;
+            };
+            at += count;
+            last_kind = label.kind.or(last_kind);
+            let behind = words.get(at).filter(|next| next.starts_with('('));
+            let country = label.country.or_else(|| countries::of_people(bare(behind?)));
+            let fits = |kind: &&str| if *kind == "swift_bic" { is_bic(&value) } else { has_digits(&value) };
+            let kind = last_kind.filter(fits).and_then(|kind| kind.parse().ok());
+            found.extend(kind.map(|kind| Identifier { kind, value, country, scheme: Some(NOTED_SCHEME.to_owned()) }));
+        }
+    }
+    found
+}
+
+/// The number with which these words begin, and how many words it has: `L 191609`, `96 03 464086`.
+fn number_at(words: &[&str]) -> Option<(String, usize)> {
+    let is_series =
+        |word: &str| word.len() <= SERIES_MAX_LETTERS && word.bytes().all(|it| it.is_ascii_uppercase() || it == b'-');
+    let first = words.first()?.trim_start_matches("No.").trim_start_matches("no.");
+    if !first.contains(|c: char| c.is_ascii_digit()) && !is_bic(code_in(first)) && (!is_series(first) || is_term(first))
+    {
+        return None;
+    }
+    let goes_on = |pair: &&[&str]| match pair {
+        [before, next] => {
+            let is_group =
+                next.starts_with(|c: char| c.is_ascii_digit()) && !code_in(next).contains(char::is_alphabetic);
+            let is_open = before.len() > 1 && before.ends_with('-');
+            is_group && (is_open || (before.ends_with(char::is_alphanumeric) && !has_digits(before) && !is_bic(before)))
+        }
+        _ => false,
+    };
+    let count = 1 + words.windows(2).take_while(goes_on).count();
+    let groups = std::iter::once(first).chain(words.iter().copied().take(count).skip(1));
+    let value = Vec::from_iter(groups.map(code_in)).join(" ");
+    let is_day = value.split(['.', '/']).count() == 3 && value.len() <= "31.12.2000".len();
+    let is_day = is_day || (value.contains('-') && value.parse::<PartialDate>().is_ok());
+    let is_false = is_day || is_filler(&value) || is_rounded(bare(first));
+    ((has_digits(&value) && !is_false && value.len() <= NUMBER_MAX_BYTES) || is_bic(&value)).then_some((value, count))
+}
+
+/// The code with which a word begins. The next word may follow without a space: `9074729).Annex`, `712399678National`.
+fn code_in(word: &str) -> &str {
+    let word = bare(word);
+    let end = word.find(|c: char| !(c.is_ascii_uppercase() || c.is_ascii_digit() || matches!(c, '-' | '/' | '.')));
+    let (code, rest) = word.split_at(end.unwrap_or(word.len()));
+    let without_capital = code.strip_suffix(char::is_uppercase).filter(|_| rest.starts_with(char::is_lowercase));
+    bare(without_capital.unwrap_or(code))
+}
+
+/// The longest label with which these words end, if it begins a statement.
+fn label_before(words: &[&str]) -> Option<Labelled> {
+    let mut start = words.len();
+    let mut country = None;
+    while start > words.len().saturating_sub(LABEL_MAX_WORDS) {
+        let before = words.get(..start)?;
+        let last = before.last()?;
+        if start < words.len() && last.ends_with('.') && !["no.", "reg."].contains(&last.to_lowercase().as_str()) {
+            break;
+        } else if is_label_word(last) {
+            start -= 1;
+        } else if let Some((named, count)) = country_at_end(before) {
+            country = country.or(Some(named));
+            start -= count;
+        } else {
+            break;
+        }
+    }
+    let kind_from = |at: usize| Label::new(&words.get(at..)?.join(" ")).first_of(KINDS);
+    let kind = kind_from(start);
+    let begins_statement = |at: usize| {
+        let before = at.checked_sub(1).and_then(|at| words.get(at));
+        let follows_mark = before.is_none_or(|word| *word == "and" || word.ends_with(['.', ':', ',', '-', ')']));
+        // The name of a ship often stands before `IMO` in the text about its owner.
+        let is_capital =
+            kind != Some("imo_number") && words.get(at).is_some_and(|it| it.starts_with(char::is_uppercase));
+        (follows_mark || is_capital) && kind_from(at).is_some()
+    };
+    let continues_list = words.iter().skip(start).any(|word| is_marker(word));
+    (continues_list || (start..words.len()).any(begins_statement)).then_some(Labelled { kind, country })
+}
+
+fn is_term(word: &str) -> bool {
+    Label::new(word).first_of(KINDS).is_some()
+}
+
+fn is_label_word(word: &str) -> bool {
+    let label = Label::new(word);
+    let terms = Vec::from_iter(KINDS.iter().flat_map(|(_, terms)| terms.iter()).chain(FILLERS).copied());
+    is_marker(word) || label.says_only(&terms)
+}
+
+/// `b)`.
+fn is_marker(word: &str) -> bool {
+    matches!(word.as_bytes(), [b'a'..=b'h', b')'])
+}
+
+/// The country that the last words name, and how many they are.
+fn country_at_end(words: &[&str]) -> Option<(CountryCode, usize)> {
+    (1..=COUNTRY_MAX_WORDS.min(words.len())).rev().find_map(|count| {
+        let name = Vec::from_iter(words.iter().skip(words.len() - count).map(|word| bare(word))).join(" ");
+        Some((countries::of_people(&name).filter(|_| name.len() > 2)?, count))
+    })
+}
+
+fn bare(word: &str) -> &str {
+    word.trim_matches(|c: char| !c.is_alphanumeric())
+}
+
+fn has_digits(text: &str) -> bool {
+    text.bytes().filter(u8::is_ascii_digit).count() >= DIGITS_MIN
+}
+
+/// ISO 9362: four characters of the bank, its country, two of the place, and perhaps three of the branch.
+fn is_bic(text: &str) -> bool {
+    let is_of_bic = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit();
+    matches!(text.len(), 8 | 11) && text.bytes().all(is_of_bic) && text.get(4..6).and_then(countries::by_code).is_some()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_number_counts_if_its_label_begins_a_statement() {
+        for (text, expected) in [
+            ("Director; Passport information: N007104455", "passport N007104455"),
+            ("under sanctions law; Passport information - 13AF00606 (France)", "passport 13AF00606 FR"),
+            ("SWIFT/BIC code: SORVRUMM", "swift_bic SORVRUMM"),
+            ("A bank. SWIFT: SORVRUMM001. It pays.", "swift_bic SORVRUMM001"),
+            ("Company identification number: 1027700000005;http://example.org/", "registration_number 1027700000005"),
+            ("Tax ID No.: 7700000122 (Russia)\nFax: 7700000123", "tax_id 7700000122 RU"),
+            ("Russian passport number 96 03 400086, issued on 12.03.2010", "passport 96 03 400086 RU"),
+            ("Tunisian passport number L 190009 issued 28 Feb. 1996", "passport L 190009 TN"),
+            (
+                "Passport number: a) 010097 b) Libya number AA800825, issued. National identification no: a) 119800019",
+                "passport 010097, passport AA800825 LY, national_id 119800019",
+            ),
+            ("Afghan identification card (tazkira) number 44003.", "national_id 44003 AF"),
+            ("UN Ref KPe.000. IMO Number: 5342883. The ship", "imo_number 5342883"),
+            ("(IMO number: 9074729).Annex XIV", "imo_number 9074729"),
+            ("Afghan passport no. SE 010020 issued", "passport SE 010020 AF"),
+            ("British passport no.205000411 (issued", "passport 205000411 GB"),
+            ("Date:27.07.1992 - Tax Registration Number: 7700000236.", "tax_id 7700000236"),
+            ("National identification number 35202- 4100048-7", "national_id 35202 4100048-7"),
+            ("national_id: 2.81083E+11", ""),
+            ("It owns the Silver Tern IMO 9074729", ""),
+            ("whose brother has passport N0071044", ""),
+            ("Tel: 963114471080. Executive Order 13662. Registration 12.03.2010", ""),
+            ("SWIFT ACTION TAKEN. Passport: UNKNOWNS. Passport no: 11111111", ""),
+            ("a) 1027700000005 b) 1027700000006", ""),
+        ] {
+            let shown = find(text).into_iter().map(|found| {
+                let country = found.country.map(|country| format!(" {country}")).unwrap_or_default();
+                format!("{} {}{country}", found.kind, found.value)
+            });
+            assert_eq!(Vec::from_iter(shown).join(", "), expected, "{text}");
+        }
+    }
+}
