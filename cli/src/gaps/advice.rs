@@ -32,13 +32,25 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
             format!("{} decides: ask it, or  {dismiss}", others.join(", "))
         }
         (GapStep::End, _) => format!("comity measure end {entry} --all --ended {}", quoted(&since)),
+        (GapStep::EndChosen, Some(GapKind::ChangedAtSource)) => {
+            format!("end the measures that no longer stand:  comity measure list {entry}, or  {dismiss}")
+        }
         (GapStep::EndChosen, _) => {
             let first = if gap.remedy == Some(Remedy::ImportWhole) { "import the whole list, or " } else { "" };
             format!("{first}end those that stood on the list:  comity measure list {entry}, or  {dismiss}")
         }
+        (GapStep::Reconsider, _) => {
+            format!("{dismiss}, or if the decision no longer stands  comity gaps draft --gap {id} --tier official")
+        }
+        (GapStep::Replace, Some(GapKind::DifferingMeasure)) => {
+            format!("comity gaps draft --replace --entry {entry}, or if the measure is right  {dismiss}")
+        }
         (GapStep::Replace, _) => format!("comity gaps draft --replace --entry {entry}"),
         (GapStep::Rewrite, Some(GapKind::MixedEntry)) => {
             format!("draft a text about one subject, then  comity proposal table ID --amends {entry}")
+        }
+        (GapStep::Rewrite, Some(GapKind::ChangedAtSource)) => {
+            format!("amend the entry in the console, or if it can stay as it is  {dismiss}")
         }
         (GapStep::Rewrite, _) => format!("amend the entry in the console, or if the detail stands  {dismiss}"),
         (GapStep::Merge, Some(GapKind::IgnoredMatch)) => {

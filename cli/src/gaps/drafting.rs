@@ -1,7 +1,7 @@
 //! `comity gaps draft` and `comity gaps --apply drafts`.
 
-use comity_client::Node;
 use comity_client::answer::{GapDraft, GapDrafts, GapFilter, Gaps, NewDraft};
+use comity_client::{GapStep, Node};
 use comity_core::gaps::{GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{Violations, counted};
@@ -31,6 +31,7 @@ pub(super) async fn singly(
     session.output.show(&view, |style| view.each_in_full(style, &options))?;
     summarise(&made, &filter, (&GivenParts::default(), ""), session);
     note_delisted(&node, &filter, session).await;
+    note_decided(&node, &filter, &made, session).await;
     Ok(())
 }
 
@@ -79,6 +80,9 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     session.output.show(&view, |style| view.in_short(style, &repeated))?;
     summarise(&made, &filter, (&given, if options.replace { " --replace" } else { "" }), session);
     note_delisted(&node, &filter, session).await;
+    if !options.replace {
+        note_decided(&node, &filter, &made, session).await;
+    }
     for entry in &made.ambiguous {
         session.output.note(&format!("not replaced: {entry} has several of this member's measures, or the new one would be invalid or begin in the future:  comity measure list {entry}"));
     }
@@ -116,6 +120,20 @@ async fn note_delisted(node: &Node, filter: &GapFilter, session: &mut Session<'_
     }
 }
 
+/// Names the gaps that a filter has skipped, because their drafts would undo a decision.
+async fn note_decided(node: &Node, filter: &GapFilter, made: &GapDrafts, session: &mut Session<'_>) {
+    if made.left == 0 || !filter.ids.is_empty() {
+        return;
+    }
+    let Ok(Some(found)) = Gaps::all(node, filter).await else { return };
+    let skipped = Vec::from_iter(found.gaps.iter().filter(|gap| gap.step(node.member()) == GapStep::Reconsider));
+    if let Some(first) = skipped.first() {
+        let count = counted(skipped.len(), "gap");
+        let why = "about what an amendment has removed or this member has ended";
+        session.output.note(&format!("not drafted: {count} {why}, such as:  comity gaps --gap {}", first.id));
+    }
+}
+
 fn asked() -> Asked {
     Asked::about("drafts", "comity gaps")
 }
@@ -140,15 +158,21 @@ fn summarise(made: &GapDrafts, filter: &GapFilter, (given, flag): (&GivenParts, 
         for (command, count) in incomplete::commands(&made.incomplete, filter, given) {
             session.output.note(&format!("  {command}{flag}  # {}", counted(count, "measure")));
         }
+        if !given.imposes.is_empty() && made.incomplete.iter().any(|it| it.missing.imposes) {
+            session
+                .output
+                .note("a list that is known to freeze nothing gets no asset freeze: name what it does impose");
+        }
         if made.incomplete.iter().filter(|it| it.missing.from).count() > 1 {
             session.output.note("--from gives all of them one date, and the approver sees it as typed. If they were listed on different days, add --entry for each day");
         }
     }
     if made.left > made.more.saturating_add(made.incomplete_count) {
-        session.output.note(
-            "for the gaps that are left, the lists have too little detail or others decide: attach a measure yourself with  comity measure attach, or dismiss \
+        session.output.note(match flag {
+            "" => "for the gaps that are left, the lists have too little detail or others decide: attach a measure yourself with  comity measure attach, or dismiss \
              the gap",
-        );
+            _ => "a measure whose gap is dismissed is not replaced:  comity gaps dismissed",
+        });
     }
     if made.drafts.iter().any(|draft| matches!(draft.what, NewDraft::Proposal(_))) {
         session.output.note("a draft says what it lacks: it can be tabled once that is written");

@@ -20,7 +20,9 @@ pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
     signature, time,
 };
-pub(crate) use self::gaps::{drafting, gap, gap_drafts, gap_filter, gap_judgement, scope_preview, scope_version};
+pub(crate) use self::gaps::{
+    compared_measure, drafting, gap, gap_drafts, gap_filter, gap_judgement, scope_preview, scope_version,
+};
 pub(crate) use self::imports::{newest_snapshot, snapshot};
 pub(crate) use self::items::{held_copy, proven_items, sealed_item};
 pub(crate) use self::lists::{entry, entry_status, from_measure, list_status, publication, quorum};

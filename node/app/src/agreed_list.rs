@@ -11,6 +11,7 @@ mod network;
 pub(crate) mod publications;
 mod reading;
 mod recipients_roster;
+mod removed;
 mod timekeeping;
 pub(crate) mod watch;
 
@@ -26,6 +27,7 @@ use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
+use comity_store::NationalStore;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -47,6 +49,7 @@ room! {
 /// The state that clones of [`AgreedList`] share.
 pub struct Fields {
     members: Members,
+    store: NationalStore,
     consensus: Consensus,
     cosigner: KnownSync<Cosigner>,
     readers: Readers,
@@ -128,12 +131,19 @@ pub struct EntriesAmong {
 }
 
 impl AgreedList {
-    pub(crate) fn new(members: Members, consensus: Consensus, cosigner: KnownSync<Cosigner>, readers: Readers) -> Self {
+    pub(crate) fn new(
+        members: Members,
+        store: NationalStore,
+        consensus: Consensus,
+        cosigner: KnownSync<Cosigner>,
+        readers: Readers,
+    ) -> Self {
         let names = KeptNames::default();
         let recipients_roster = tokio::sync::Mutex::default();
         let (attesting, wave_unanswered) = Default::default();
         Self(KnownSync::new(Fields {
             members,
+            store,
             consensus,
             cosigner,
             readers,

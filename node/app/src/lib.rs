@@ -85,6 +85,7 @@ pub use official_lists::gap_drafts::Drafting;
 pub use official_lists::gap_report::GapReport;
 pub use official_lists::gaps::{GapFilter, GapJudged, JudgedGap};
 pub use official_lists::matches::MatchDecided;
+pub use official_lists::measure_table::ComparedMeasure;
 pub use official_lists::mixed::MixedText;
 pub use official_lists::scopes::ScopeVersion;
 pub use official_lists::screening::{Screened, ScreenedHit};

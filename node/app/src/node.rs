@@ -156,7 +156,7 @@ impl Node {
             parts.policy_dir,
         );
         let cosigner = KnownSync::new(parts.cosigner);
-        let agreed_list = AgreedList::new(members.clone(), consensus.clone(), cosigner, readers);
+        let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers);
         let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
         let delistings = Delistings::new(members.clone(), store.clone(), consensus.clone(), records.clone());
         let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), records.clone());

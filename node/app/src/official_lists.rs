@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod deciding;
+mod dismissals;
 pub(crate) mod drafted;
 mod entry_gaps;
 pub(crate) mod gap_drafts;
@@ -14,6 +15,7 @@ mod kept;
 pub(crate) mod matches;
 mod measure_drafts;
 mod measure_replacements;
+pub(crate) mod measure_table;
 pub(crate) mod mixed;
 mod open_drafts;
 mod own_gaps;
@@ -359,6 +361,8 @@ impl From<ImportError> for AppError {
     }
 }
 
+#[cfg(test)]
+mod every_change_tests;
 #[cfg(test)]
 mod following_tests;
 #[cfg(test)]

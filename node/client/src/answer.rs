@@ -10,6 +10,7 @@ mod approval;
 mod attack;
 mod ballot;
 mod case;
+mod compared_measures;
 mod consequences;
 mod delisting;
 mod display_names;
@@ -65,6 +66,7 @@ pub use self::ballot::{
     WrongBallot,
 };
 pub use self::case::CaseOutline;
+pub use self::compared_measures::{ComparedMeasure, MeasureParts};
 pub use self::consequences::Consequences;
 pub use self::delisting::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
 pub use self::display_names::DisplayNames;

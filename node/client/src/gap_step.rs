@@ -19,6 +19,8 @@ pub enum GapStep {
     Draft,
     /// Draft a new entry for a delisted subject, but only on new grounds.
     DraftAgain,
+    /// Dismiss it, unless the decision to remove a detail or to end a measure no longer stands.
+    Reconsider,
     /// Let the node draft an amendment.
     Amend,
     /// Write an amendment.
@@ -46,20 +48,25 @@ pub enum GapStep {
 impl Gap {
     /// The next step for a member, if no pair is in the way.
     pub fn step(&self, own: MemberId) -> GapStep {
-        use GapKind::{DelistedAtSource, MissingMeasure, MovedProgramme};
+        use GapKind::{DelistedAtSource, DifferingMeasure, MissingMeasure, MovedProgramme};
         match (self.kind, self.remedy) {
             _ if self.drafted.is_some() => GapStep::Finish,
             (Some(GapKind::MissingEntry), _) => GapStep::Draft,
+            (kind, Some(Remedy::Reconsider)) if kind != Some(MissingMeasure) || self.members.contains(&own) => {
+                GapStep::Reconsider
+            }
             (Some(GapKind::MissingDetail), _) | (_, Some(Remedy::Remove)) => GapStep::Amend,
             (Some(GapKind::ReviewDue | GapKind::NoMeasureLeft), _) | (Some(_), Some(Remedy::Review)) => GapStep::Review,
-            (Some(MissingMeasure | DelistedAtSource | MovedProgramme), _) if !self.members.contains(&own) => {
+            (Some(MissingMeasure | DelistedAtSource | MovedProgramme), _) | (_, Some(Remedy::CheckMeasures))
+                if !self.members.contains(&own) =>
+            {
                 GapStep::OtherMember
             }
             (Some(MissingMeasure), _) => GapStep::Attach,
-            (Some(MovedProgramme), _) => GapStep::Replace,
-            (Some(DelistedAtSource), Some(Remedy::EndMeasures)) => GapStep::End,
-            (Some(DelistedAtSource), _) => GapStep::EndChosen,
-            (Some(GapKind::WithdrawnDetail | GapKind::MixedEntry), _) => GapStep::Rewrite,
+            (Some(DelistedAtSource | DifferingMeasure), Some(Remedy::EndMeasures)) => GapStep::End,
+            (Some(MovedProgramme | DifferingMeasure), _) => GapStep::Replace,
+            (Some(DelistedAtSource), _) | (_, Some(Remedy::CheckMeasures)) => GapStep::EndChosen,
+            (Some(GapKind::WithdrawnDetail | GapKind::MixedEntry | GapKind::ChangedAtSource), _) => GapStep::Rewrite,
             (Some(GapKind::IgnoredMatch | GapKind::DuplicateEntry), _) => GapStep::Merge,
             (Some(GapKind::DelistedBefore), _) => GapStep::DraftAgain,
             (Some(GapKind::NewAtSource | GapKind::NoContribution) | None, _) => GapStep::Read,

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::shrinking::{LostSource, Unread, has_shrunk};
 use crate::edtf::PartialDate;
+use crate::list::Measure;
 use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 use crate::{Timestamp, canonical};
@@ -71,6 +72,20 @@ impl Designation {
     /// The first act that its legal basis cites. A remark or the name of a regime is no act.
     pub fn legal_act(&self) -> Option<String> {
         self.legal_basis.iter().find_map(|text| legal_basis::cited_act(text))
+    }
+
+    /// Whether it is known to freeze no assets. A record that names no sanctions mostly just does not say.
+    pub fn freezes_nothing(&self) -> bool {
+        if self.imposes.iter().any(|imposed| imposed.as_str().contains("freez")) {
+            return false;
+        }
+        // Of the lists of the United States, only the SDN list blocks property.
+        let is_on = |list: &str| self.subject.source_records.iter().any(|record| record.list.as_str() == list);
+        let authorities = Vec::from_iter(self.subject.programmes.iter().map(|programme| programme.authority.as_str()));
+        let is_not_of_treasury =
+            !authorities.is_empty() && authorities.iter().all(|it| ["US-BIS", "US-STATE"].contains(it));
+        let is_non_sdn = is_on("us-ofac-consolidated") && !is_on("us-ofac-sdn");
+        is_not_of_treasury || is_non_sdn || self.imposes.iter().any(Measure::is_kind)
     }
 
     /// Its number, as its authority cites it. Canada cites a place in a schedule, and the ids of its records are comity's own.

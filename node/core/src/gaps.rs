@@ -1,22 +1,27 @@
 //! Finds gaps: where official lists and the agreed list differ.
 //!
-//! Complete lists need not be in memory. [`Survey::gaps`] needs only [`Profile`](crate::same_subject::Profile)s, and [`missing_details`]
+//! Complete lists need not be in memory. [`Survey::gaps`] needs only [`Profile`](crate::same_subject::Profile)s, and [`EntrySources`]
 //! needs the designations of one subject at a time. [`Report::new`] combines the results. [`draft`] and [`amend`] make texts that close
 //! the gaps.
 
+mod changed;
 mod compared;
 mod delisted_before;
 mod detail;
 mod draft;
+mod entry_sources;
+mod fact;
 mod gap;
 mod history;
 mod listed_measure;
+mod listings;
 mod missing_detail;
 mod moved;
 mod normal;
 mod passage;
 mod quote;
 mod remarks;
+mod removed;
 mod reviewed;
 mod statement;
 mod survey;
@@ -26,18 +31,19 @@ mod wrong_matches;
 
 use std::collections::BTreeSet;
 
-pub use self::detail::missing_details;
 pub use self::draft::{amend, draft};
+pub use self::entry_sources::EntrySources;
 pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, Remedy};
 pub use self::history::{History, RecordText};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
+pub use self::listings::Listings;
 pub use self::missing_detail::MissingDetail;
-pub use self::moved::{lost_programmes, moved_on, moved_programme};
-pub use self::remarks::new_at_source;
+pub use self::moved::{lost_programmes, moved_on};
+pub use self::removed::{Removed, RemovedDigests};
 pub use self::reviewed::close_reviewed;
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
-pub use self::withdrawn::{withdrawn_details, without_details};
+pub use self::withdrawn::without_details;
 pub use self::wrong_matches::duplicate_entry;
 
 /// The open gaps, and those that people have dismissed.

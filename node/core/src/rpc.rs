@@ -118,6 +118,9 @@ pub const RPCS: &[Rpc] = &[
         ["dismissed or reopened a gap", "rejet ou réouverture d’une lacune"])
         .needs_list().reads_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("GapService/ListDismissedGaps", READERS, ["viewed dismissed gaps", "consultation des lacunes rejetées"]).needs_list(),
+    Rpc::for_people("GapService/CompareMeasures", READERS,
+        ["compared measures with the official list", "comparaison des mesures avec la liste officielle"])
+        .needs_list().reads_list().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("GapService/GetScope", READERS, ["viewed the scope", "consultation du périmètre"]).needs_list(),
     Rpc::for_people("GapService/ApplyScope", OPERATORS, ["changed the scope", "modification du périmètre"])
         .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),

@@ -204,6 +204,8 @@ const fn what_closes(kind: GapKind) -> &'static str {
         GapKind::NewAtSource => "read what an official list has added about the subject of an entry",
         GapKind::MovedProgramme => "replace a measure: its list has moved the subject to another programme",
         GapKind::NoMeasureLeft => "review or delist an entry that has no measure left",
+        GapKind::DifferingMeasure => "correct a measure that differs from this member's official list",
+        GapKind::ChangedAtSource => "check an entry: an official list has changed its record",
     }
 }
 

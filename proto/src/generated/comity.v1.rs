@@ -10723,8 +10723,8 @@ pub struct GapFilter {
     #[prost(string, repeated, tag = "1")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
-    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme or
-    /// no_measure_left.
+    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme,
+    /// no_measure_left, differing_measure or changed_at_source.
     #[prost(string, repeated, tag = "2")]
     pub kinds: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "3")]
@@ -10765,7 +10765,8 @@ pub struct Gap {
     /// The detail that is missing, withdrawn or new, as a code such as BIRTH_DATE.
     #[prost(message, optional, tag = "9")]
     pub detail: ::core::option::Option<Code>,
-    /// What closes it, where that differs within its kind: remove, end_measures, import_whole or review.
+    /// What closes it, where that differs within its kind: remove, end_measures, import_whole, review, check_measures, or
+    /// reconsider if that would undo a decision, so that only its id drafts it.
     #[prost(string, tag = "10")]
     pub remedy: ::prost::alloc::string::String,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
@@ -10799,6 +10800,65 @@ pub struct ListGapsResponse {
     /// Empty after the last page.
     #[prost(string, tag = "5")]
     pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompareMeasuresRequest {
+    /// At most 1000. If 0, everything.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// The token from the page before. Empty for the first page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CompareMeasuresResponse {
+    /// In the order of the entries.
+    #[prost(message, repeated, tag = "1")]
+    pub measures: ::prost::alloc::vec::Vec<ComparedMeasure>,
+    /// Empty after the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ComparedMeasure {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// The subject's name. Empty if the entry's text is erased.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// The measure's id.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub published: ::core::option::Option<MeasureParts>,
+    /// The record that it stands on. Empty if no list of this member has the subject.
+    #[prost(string, tag = "5")]
+    pub record: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "6")]
+    pub listed: ::core::option::Option<MeasureParts>,
+    /// Whether the list states another act, first day or sanctions.
+    #[prost(bool, tag = "7")]
+    pub differs: bool,
+    /// The gap that is about this measure, if any.
+    #[prost(string, tag = "8")]
+    pub gap: ::prost::alloc::string::String,
+    #[prost(bool, tag = "9")]
+    pub is_dismissed: bool,
+}
+/// A part is empty if the list does not say it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MeasureParts {
+    #[prost(string, tag = "1")]
+    pub programme: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub legal_act: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "4")]
+    pub imposes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Only of a list: it is known to freeze no assets.
+    #[prost(bool, tag = "5")]
+    pub freezes_nothing: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DraftGapsRequest {
@@ -11276,6 +11336,31 @@ pub mod gap_service_client {
                 .insert(GrpcMethod::new("comity.v1.GapService", "ListDismissedGaps"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Each measure of this member that is not over, beside what its official list says.
+        pub async fn compare_measures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CompareMeasuresRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompareMeasuresResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.GapService/CompareMeasures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.GapService", "CompareMeasures"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The scope: which subjects of official lists concern the members.
         pub async fn get_scope(
             &mut self,
@@ -11390,6 +11475,14 @@ pub mod gap_service_server {
             request: tonic::Request<super::ListDismissedGapsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListDismissedGapsResponse>,
+            tonic::Status,
+        >;
+        /// Each measure of this member that is not over, beside what its official list says.
+        async fn compare_measures(
+            &self,
+            request: tonic::Request<super::CompareMeasuresRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CompareMeasuresResponse>,
             tonic::Status,
         >;
         /// The scope: which subjects of official lists concern the members.
@@ -11654,6 +11747,51 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDismissedGapsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.GapService/CompareMeasures" => {
+                    #[allow(non_camel_case_types)]
+                    struct CompareMeasuresSvc<T: GapService>(pub Arc<T>);
+                    impl<
+                        T: GapService,
+                    > tonic::server::UnaryService<super::CompareMeasuresRequest>
+                    for CompareMeasuresSvc<T> {
+                        type Response = super::CompareMeasuresResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CompareMeasuresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as GapService>::compare_measures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CompareMeasuresSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -17,7 +17,7 @@ fn measures(format: &str, file: PathBuf) -> Vec<(Designation, Measure)> {
     // The only real file in the enhanced format has OFAC's other list.
     let list = (format == "ofac-enhanced").then_some("us-ofac-consolidated");
     let format: Format = format.parse().unwrap();
-    let imposes = vec!["asset_freeze".parse().unwrap()];
+    let imposes = vec!["export_restriction".parse().unwrap()];
     let given =
         GivenParts { legal_act: Some(GIVEN_ACT.to_owned()), from: "2026".parse().ok(), imposes, overwrite: false };
     let (mut found, mut ids) = (Vec::new(), BTreeSet::new());

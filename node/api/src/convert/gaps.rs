@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::str::FromStr;
 
-use comity_app::{Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion};
+use comity_app::{
+    ComparedMeasure, Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion,
+};
 use comity_core::gaps::{Gap, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::scope::{Preview, RulePreview};
@@ -59,6 +61,33 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
         records: gap.records.iter().map(ToString::to_string).collect(),
         members: names(gap.members),
         drafted: drafted.unwrap_or_default(),
+    }
+}
+
+pub(crate) fn compared_measure(compared: ComparedMeasure) -> v1::ComparedMeasure {
+    let ComparedMeasure { entry, subject, measure, listed, gap } = compared;
+    v1::ComparedMeasure {
+        entry: entry.to_string(),
+        subject,
+        id: measure.id.to_string(),
+        differs: listed.as_ref().is_some_and(|listed| !listed.differences(&measure).is_empty()),
+        published: Some(v1::MeasureParts {
+            programme: measure.programme,
+            legal_act: measure.legal_act,
+            from: measure.from.to_string(),
+            imposes: measure.imposes.iter().map(ToString::to_string).collect(),
+            freezes_nothing: false,
+        }),
+        record: listed.as_ref().map(|listed| listed.record.to_string()).unwrap_or_default(),
+        listed: listed.map(|listed| v1::MeasureParts {
+            programme: listed.programmes.join(", "),
+            legal_act: listed.legal_act.unwrap_or_default(),
+            from: listed.from.map(|day| day.to_string()).unwrap_or_default(),
+            imposes: listed.imposes.iter().map(ToString::to_string).collect(),
+            freezes_nothing: listed.freezes_nothing,
+        }),
+        gap: gap.map(|(id, _)| id.to_string()).unwrap_or_default(),
+        is_dismissed: gap.is_some_and(|(_, is_dismissed)| is_dismissed),
     }
 }
 

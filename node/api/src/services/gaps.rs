@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use comity_app::{GapJudged, Node};
+use comity_app::{ComparedMeasure, GapJudged, Node};
 use comity_core::access::Touched;
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::subject::Programme;
@@ -109,6 +109,20 @@ impl v1::gap_service_server::GapService for Gaps {
         let (dismissed, next_page_token) = page(dismissed, (page_size, &page_token), key)?;
         let dismissed = dismissed.into_iter().map(convert::gap_judgement).collect();
         Ok(Response::new(v1::ListDismissedGapsResponse { dismissed, next_page_token }))
+    }
+
+    async fn compare_measures(
+        &self,
+        request: Request<v1::CompareMeasuresRequest>,
+    ) -> Result<Response<v1::CompareMeasuresResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        scope.touch(Touched::resource(GAPS).by("measures"));
+        let v1::CompareMeasuresRequest { page_size, page_token } = request.into_inner();
+        let measures = self.node.official_lists.compare_measures(&caller.peer.id).await.map_err(status::of)?;
+        let key = |it: &ComparedMeasure| (it.entry.clone(), it.measure.id.clone());
+        let (measures, next_page_token) = page(measures, (page_size, &page_token), key)?;
+        let measures = measures.into_iter().map(convert::compared_measure).collect();
+        Ok(Response::new(v1::CompareMeasuresResponse { measures, next_page_token }))
     }
 
     async fn get_scope(&self, request: Request<v1::GetScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {

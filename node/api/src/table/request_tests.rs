@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::{Listener, RPCS};
 
 /// The prefixes of the names of calls that write only to the access log.
-const READS: [&str; 15] = [
-    "Get", "List", "Watch", "Read", "Export", "Check", "Test", "Explain", "Simulate", "Preview", "Diff", "Invite",
-    "Report", "Screen", "Search",
+const READS: [&str; 16] = [
+    "Compare", "Get", "List", "Watch", "Read", "Export", "Check", "Test", "Explain", "Simulate", "Preview", "Diff",
+    "Invite", "Report", "Screen", "Search",
 ];
 
 /// Messages with their fields.

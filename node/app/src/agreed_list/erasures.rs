@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use comity_core::approval::Attention;
+use comity_core::canonical::Hex32;
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 use tokio_util::sync::CancellationToken;
@@ -40,9 +41,17 @@ impl AgreedList {
 
     async fn delete_erased(&self, leaves: std::ops::Range<u64>) -> std::io::Result<()> {
         for digest in self.consensus.read(|list| list.erased_by_motion(leaves)) {
-            self.consensus.erase_text(digest).await?;
+            self.erase_earlier_text(digest).await?;
         }
         Ok(())
+    }
+
+    pub(crate) async fn erase_earlier_text(&self, digest: Hex32) -> std::io::Result<()> {
+        // The erasure must not wait for the store. Without the note, routine adds no detail to its entry.
+        if let Err(error) = self.note_removals(digest).await {
+            tracing::warn!(%error, "what amendments have removed from an erased text is not noted");
+        }
+        self.consensus.erase_text(digest).await.map(drop)
     }
 
     /// Each text that a motion would erase, with what the entry would lose.
@@ -51,11 +60,12 @@ impl AgreedList {
         let (texts, count, mut found) =
             (self.consensus.read(|list| list.entry_texts(entry)), *count as usize, Vec::new());
         let kept = self.entry(entry).await?.public_part.filter(|_| count <= texts.superseded());
+        let network = self.network().await?;
         for (number, digest) in (1..).zip(texts.digests).take(count).skip(texts.erased) {
             let ballot = self.consensus.read(|list| Some(list.ballots().find(|it| it.public_part == digest)?.id));
             let part = PublicPart::from_json(&self.public_bytes(digest).await?);
             // A text that has not arrived may say anything.
-            let lost = part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_ref()));
+            let lost = part.map_or_else(|_| vec!["…".to_owned()], |part| part.lost_by_erasure(kept.as_ref(), &network));
             found.extend(ballot.map(|ballot| Attention::ErasesText { entry: entry.clone(), number, ballot, lost }));
         }
         Ok(found)

@@ -106,6 +106,7 @@ impl Ballots {
             let mut others = requested.get(entry).into_iter().flatten().filter(|(.., other)| other != command_id);
             let other = others.find(|(_, other, _)| is_same(measure, other));
             found.extend(other.map(|(approval, ..)| Attention::MeasureRequested { approval: approval.clone() }));
+            found.extend(self.ended_before(entry, measure));
             // A correction may differ from the measure that it replaces only in a detail.
             if let Some(attached) = self.same_attached(entry, measure)
                 && self.replaced_by(action).await?.is_none()
@@ -170,11 +171,26 @@ impl Ballots {
             let Some((Motion::Amend { entry, .. }, part)) = motion else { continue };
             let Some(text) = self.consensus.read(|list| Some(list.entry(entry)?.public_part)) else { continue };
             let Ok(present) = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?) else { continue };
-            let removed = present.lost_in(part);
+            let network = self.agreed_list.network().await?;
+            let removed = present.lost_in(part, &network);
+            let removed_before = self.agreed_list.removed_from(entry, &present, &network).await?;
+            let restored = removed_before.restored_by(part, &present, &network);
+            found.extend((!restored.is_empty()).then(|| Attention::Restores { entry: entry.clone(), restored }));
             found.extend(part.outdated_translations(&[present]));
             found.extend((!removed.is_empty()).then(|| Attention::Removes { entry: entry.clone(), removed }));
         }
         Ok(found)
+    }
+
+    /// A measure that replaces one in force undoes nothing.
+    fn ended_before(&self, entry: &EntryId, measure: &Measure) -> Option<Attention> {
+        self.consensus.read(|list| {
+            let entry = list.entry(entry)?;
+            let mut own = entry.unended().filter(|it| it.member == self.members.member());
+            let has_none = own.all(|it| it.measure.standing(None, list.list_time()).is_over());
+            let ended = entry.last_end(self.members.member(), list.list_time())?;
+            (has_none && measure.from.is_earlier(ended)).then_some(Attention::EndedBefore { ended })
+        })
     }
 
     fn same_attached(&self, entry: &EntryId, measure: &Measure) -> Option<Attention> {

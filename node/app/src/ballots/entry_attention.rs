@@ -6,7 +6,7 @@ use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::gaps::GapKind;
-use comity_core::list::{EntryId, Ground, Motion};
+use comity_core::list::{BallotId, Choice, EntryId, Ground, Motion};
 use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
@@ -52,8 +52,11 @@ impl Ballots {
         Ok(reviews.into_iter().map(|(number, entry)| (number, against(entry))).collect())
     }
 
-    /// What speaks against the delisting that a command tables.
+    /// What speaks against the delisting that a command tables or votes for.
     pub(super) fn against_delisting(&self, action: &CommandAction) -> Vec<Attention> {
+        if let CommandAction::Vote { ballot, choice: Choice::Yes, .. } = action {
+            return Vec::from_iter(self.measures_since(ballot));
+        }
         let CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. } = action else { return Vec::new() };
         self.consensus.read(|list| {
             let standing = list.entry(entry).into_iter().flat_map(|it| it.unended());
@@ -66,6 +69,17 @@ impl Ballots {
                 list.ballots().filter(|it| it.motion.ground().is_some() && it.motion.entry() == Some(entry));
             let kept = delistings.rfind(|it| it.state.outcome().is_some_and(|it| it.is_refusal()));
             others.into_iter().chain(kept.map(|it| Attention::KeptBefore { ballot: it.id })).collect()
+        })
+    }
+
+    /// The other members that have attached a measure since a delisting was tabled.
+    fn measures_since(&self, ballot: &BallotId) -> Option<Attention> {
+        self.consensus.read(|list| {
+            let ballot = list.ballot(ballot).filter(|it| it.motion.ground().is_some())?;
+            let new = list.entry(ballot.motion.entry()?)?.unended().filter(|it| it.attached_at >= ballot.tabled_at);
+            let standing = new.filter(|it| !it.measure.standing(None, list.list_time()).is_over());
+            let members = BTreeSet::from_iter(standing.map(|it| it.member).filter(|it| *it != self.members.member()));
+            (!members.is_empty()).then(|| Attention::MeasuresOfOthers { members: Vec::from_iter(members) })
         })
     }
 

@@ -2,71 +2,120 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::gaps::{
-    Gap, GapId, History, RecordText, Remedy, missing_details, moved_programme, new_at_source, withdrawn_details,
-};
-use comity_core::list::EntryId;
+use comity_core::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed};
+use comity_core::list::{Entry, EntryStatus};
+use comity_core::proposal::PublicPart;
 use comity_core::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, Timestamp};
 
+use crate::agreed_list::{EntriesAmong, EntryView};
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::subjects::{Subjects, day_of};
 
 impl OfficialLists {
+    /// The delisted entries on which a measure is not over. Banks still read those.
+    pub(super) async fn former_with_measures(&self, now: Timestamp) -> Result<Vec<EntryView>, AppError> {
+        let ids: BTreeSet<_> = self.consensus.read(|list| {
+            let delisted = list.entries_after(None).filter(|it| matches!(it.status, EntryStatus::Delisted { .. }));
+            let has_measure = |entry: &&Entry| !entry.measures.is_empty() && !entry.has_no_measure_left(now);
+            delisted.filter(has_measure).map(|entry| entry.id.clone()).collect()
+        });
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
+        let among = EntriesAmong { listed: false, unlisted: true, ids, named: None, with_own_measure: false };
+        self.agreed_list.entries_among(&among, None, usize::MAX).await
+    }
+
     /// `measures` name the records that each member's measures stand on.
     pub(super) async fn gaps_of_texts(
         &self,
-        subjects: &Subjects,
+        (subjects, former): (&Subjects, &[EntryView]),
         measures: &[Gap],
         (whose, unread): (&BTreeMap<Slug, MemberId>, &BTreeSet<Slug>),
         now: Timestamp,
     ) -> Result<Vec<Gap>, AppError> {
-        let (mut gaps, mut bases) = (Vec::new(), BTreeMap::<_, Vec<_>>::new());
+        let mut bases = BTreeMap::<_, Vec<_>>::new();
         for basis in measures {
             bases.entry(basis.entry.as_ref()).or_default().push(basis);
         }
-        for view in &subjects.entries {
+        let network = self.agreed_list.network().await?;
+        let mut gaps = Vec::new();
+        for view in subjects.entries.iter().chain(former) {
             let (entry, Some(part)) = (&view.entry, &view.public_part) else { continue };
-            let histories = self.histories_of(subjects, &entry.id).await?;
-            let live = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
+            let histories = self.histories_of(subjects, entry, part).await?;
+            let removed = match entry.is_listed() && !histories.is_empty() {
+                true => self.agreed_list.removed_from(&entry.id, part, &network).await?,
+                false => Removed::default(),
+            };
             let tabled = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.tabled_at));
-            gaps.extend(missing_details(&entry.id, part, &live, whose));
-            gaps.extend(withdrawn_details(&entry.id, part, &histories, whose, unread));
-            gaps.extend(new_at_source(&entry.id, part, tabled.unwrap_or(entry.listed_at), &histories, whose));
-            let bases = bases.get(&Some(&entry.id)).into_iter().flatten();
-            gaps.extend(bases.filter_map(|basis| moved_programme(entry, part, basis, &histories, now)));
+            let sources = EntrySources {
+                entry,
+                part,
+                tabled: tabled.unwrap_or(entry.listed_at),
+                histories: &histories,
+                strangers: &self.strangers_of(subjects, part, &histories).await?,
+                bases: bases.get(&Some(&entry.id)).map_or(&[], Vec::as_slice),
+                removed: &removed,
+                whose,
+                unread,
+                network: &network,
+                own: self.members.member(),
+                now,
+            };
+            gaps.extend(sources.gaps());
         }
         Ok(gaps)
     }
 
-    /// For each removal that a review closes, when this node imported it.
-    pub(super) async fn removals_learned(&self, gaps: &[Gap]) -> Result<BTreeMap<GapId, Timestamp>, AppError> {
-        let mut learned = BTreeMap::new();
-        for gap in gaps.iter().filter(|gap| gap.remedy == Some(Remedy::Review)) {
-            let mut last = None;
-            for record in &gap.records {
-                let versions = self.store.official_lists().versions(record).await.map_err(InternalError::Store)?;
-                last = last.max(versions.first().filter(|it| !it.is_there).map(|it| it.snapshot.at));
-            }
-            learned.extend(last.map(|at| (gap.id, at)));
-        }
-        Ok(learned)
-    }
-
     /// What official lists have said of an entry's subject.
-    pub(super) async fn histories_of(&self, subjects: &Subjects, entry: &EntryId) -> Result<Vec<History>, AppError> {
-        let (group, mut histories) = (subjects.groups.of(&SourceRecord::of_entry(entry)), Vec::new());
-        for profile in group.into_iter().flat_map(|it| it.profiles()).filter(|it| it.record().entry().is_none()) {
-            let texts = self.store.official_lists().texts(profile.record()).await.map_err(InternalError::Store)?;
-            let texts = texts.into_iter().map(|(snapshot, designation)| RecordText {
-                designation: subjects.cleaned(designation),
-                day: day_of(&snapshot),
-                imported: snapshot.at,
-            });
+    pub(super) async fn histories_of(
+        &self,
+        subjects: &Subjects,
+        entry: &Entry,
+        part: &PublicPart,
+    ) -> Result<Vec<History>, AppError> {
+        let listings = match entry.is_listed() {
+            true => Listings::of_entry(entry, &subjects.groups),
+            false => Some(Listings::of_former(part, &subjects.groups)),
+        };
+        let mut histories = Vec::new();
+        for profile in listings.map(|listings| listings.profiles).unwrap_or_default() {
             let is_live = profile.is_on_its_list() && !subjects.retired.contains(&profile.record().list);
-            histories.extend(History::new(texts.collect(), is_live));
+            histories.extend(self.history_of(subjects, profile.record(), is_live).await?);
         }
         Ok(histories)
+    }
+
+    /// The histories of the imported records that a text names, and that are about other subjects.
+    async fn strangers_of(
+        &self,
+        subjects: &Subjects,
+        part: &PublicPart,
+        own: &[History],
+    ) -> Result<Vec<History>, AppError> {
+        let mut strangers = Vec::new();
+        for record in &part.subject.source_records {
+            if subjects.groups.of(record).is_some() && own.iter().all(|history| history.record() != record) {
+                strangers.extend(self.history_of(subjects, record, false).await?);
+            }
+        }
+        Ok(strangers)
+    }
+
+    pub(super) async fn history_of(
+        &self,
+        subjects: &Subjects,
+        record: &SourceRecord,
+        is_live: bool,
+    ) -> Result<Option<History>, AppError> {
+        let texts = self.store.official_lists().texts(record).await.map_err(InternalError::Store)?;
+        let texts = texts.into_iter().map(|(snapshot, designation)| RecordText {
+            designation: subjects.cleaned(designation),
+            day: day_of(&snapshot),
+            imported: snapshot.at,
+        });
+        Ok(History::new(texts.collect(), is_live))
     }
 }

@@ -68,17 +68,17 @@ fn given(act: &str, from: &str) -> GivenParts {
     GivenParts { legal_act: Some(act.to_owned()), from: from.parse().ok(), imposes, overwrite: false }
 }
 
-async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: Drafting) -> GapDrafts {
+pub(super) async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: Drafting) -> GapDrafts {
     let filter = GapFilter { kinds: kinds.iter().copied().collect(), ..GapFilter::default() };
     node.official_lists.draft_gaps(&operator(), &filter, &drafting).await.unwrap()
 }
 
-async fn approve(node: &TestNode, view: Option<ApprovalView>) {
+pub(super) async fn approve(node: &TestNode, view: Option<ApprovalView>) {
     node.approve_with(&view.unwrap().approval.id, Default::default()).await.unwrap();
 }
 
 /// The gaps of entries.
-async fn gaps(node: &TestNode) -> Vec<Gap> {
+pub(super) async fn gaps(node: &TestNode) -> Vec<Gap> {
     let report = node.official_lists.gaps(&operator(), &GapFilter::default()).await.unwrap();
     report.gaps.into_iter().map(|(gap, _)| gap).filter(|gap| gap.entry.is_some()).collect()
 }

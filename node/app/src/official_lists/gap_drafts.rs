@@ -31,8 +31,8 @@ pub enum Drafting {
 }
 
 impl OfficialLists {
-    /// Makes drafts that close gaps. Gaps that already have an open draft are skipped, and so are delisted
-    /// subjects unless the filter names the ids of their gaps.
+    /// Makes drafts that close gaps. Gaps that already have an open draft are skipped. So are delisted subjects,
+    /// removed details and ended measures, unless the filter names the ids of their gaps.
     ///
     /// # Errors
     /// A given part is invalid, the marking is above this node's accreditation or the author's clearance, or the lists cannot be read.
@@ -56,17 +56,19 @@ impl OfficialLists {
         let _guard = self.drafting.lock().await;
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
-        let surveyed = self.survey_of(author, filter).await?;
         if let Drafting::Replace(given) = drafting {
-            return self.replace_measures(author, (&surveyed, &open), filter, given).await;
+            return self.replace_measures(author, (&self.survey(author).await?, &open), filter, given).await;
         }
+        let surveyed = self.survey_of(author, filter).await?;
         let (mut done, mut texts, mut measures) = (GapDrafts::default(), Vec::new(), Vec::new());
         let wanted = surveyed.wanted(&surveyed.report.gaps, filter);
         for gap in wanted.iter().copied() {
             match gap.kind {
                 _ if open.of(gap).is_some() => done.drafted_before += 1,
+                // INVARIANT: routine undoes no decision.
+                _ if gap.remedy == Some(Remedy::Reconsider) && !filter.ids.contains(&gap.id) => {}
                 GapKind::MissingEntry | GapKind::MissingDetail => texts.push(gap.clone()),
-                GapKind::WithdrawnDetail if gap.remedy == Some(Remedy::Remove) => texts.push(gap.clone()),
+                GapKind::WithdrawnDetail if gap.remedy.is_some() => texts.push(gap.clone()),
                 // It gets a new entry, and the former one stays as it is.
                 GapKind::DelistedBefore if filter.ids.contains(&gap.id) => {
                     texts.push(Gap { entry: None, ..gap.clone() })
@@ -83,6 +85,8 @@ impl OfficialLists {
                 | GapKind::NewAtSource
                 | GapKind::MovedProgramme
                 | GapKind::NoMeasureLeft
+                | GapKind::DifferingMeasure
+                | GapKind::ChangedAtSource
                 | GapKind::DelistedBefore => {}
             }
         }

@@ -23,8 +23,14 @@ use crate::official_lists::subjects::Subjects;
 
 pub(super) const KIND: &str = "gap";
 /// The kinds that are found together, from the texts of records.
-const OF_TEXTS: [GapKind; 4] =
-    [GapKind::MissingDetail, GapKind::WithdrawnDetail, GapKind::NewAtSource, GapKind::MovedProgramme];
+const OF_TEXTS: [GapKind; 6] = [
+    GapKind::MissingDetail,
+    GapKind::WithdrawnDetail,
+    GapKind::NewAtSource,
+    GapKind::MovedProgramme,
+    GapKind::DifferingMeasure,
+    GapKind::ChangedAtSource,
+];
 
 /// Which gaps are wanted. All of these must match; empty matches everything.
 #[derive(Debug, Clone, Default)]
@@ -82,6 +88,8 @@ pub struct JudgedGap {
 /// The report, and the data that it was computed from.
 pub(crate) struct SurveyResult {
     pub(crate) subjects: Subjects,
+    /// The delisted entries on which a measure is not over.
+    pub(super) former: Vec<EntryView>,
     pub(crate) report: Report,
     pub(crate) dismissed: BTreeSet<GapId>,
     pub(crate) idle_rules: Vec<String>,
@@ -109,11 +117,23 @@ impl OfficialLists {
         let with_texts = OF_TEXTS.into_iter().any(|kind| filter.wants(kind));
         let lists = self.statuses().await?;
         let partial = BTreeSet::from_iter(lists.iter().filter(|it| it.is_partial()).map(|it| it.newest.list.clone()));
+        let former = self.former_with_measures(now).await?;
         let survey = move || {
+            let with_text = Vec::from_iter(former.iter().filter_map(|it| Some((&it.entry, it.public_part.as_ref()?))));
             let entries: Vec<&Entry> = subjects.entries.iter().map(|view| &view.entry).collect();
             let (groups, scope) = (&subjects.groups, &subjects.scope);
             let (whose, retired, partial) = (&of_lists, &subjects.retired, &partial);
-            let survey = Survey { groups, scope, entries: &entries, members: &members, whose, retired, partial, now };
+            let survey = Survey {
+                groups,
+                scope,
+                entries: &entries,
+                former: &with_text,
+                members: &members,
+                whose,
+                retired,
+                partial,
+                now,
+            };
             let measured = members.iter().map(|it| it.member).filter(|member| with_texts || *member == own);
             let (mut gaps, measures) = (survey.gaps(), Vec::from_iter(measured.flat_map(|it| survey.measures_of(it))));
             let pairs = if with_duplicates { subjects.names.duplicates() } else { &[] };
@@ -122,23 +142,30 @@ impl OfficialLists {
             }));
             let idle = scope.unused_rules(groups).into_iter().map(|rule| rule.concern.to_string());
             let idle: Vec<String> = idle.chain(subjects.lapsed_rules.iter().cloned()).collect();
-            (gaps, measures, idle, subjects)
+            (gaps, measures, idle, subjects, former)
         };
         let surveyed = tokio::task::spawn_blocking(survey).await;
-        let (mut gaps, measures, idle_rules, subjects) =
+        let (mut gaps, measures, idle_rules, subjects, former) =
             surveyed.map_err(|error| InternalError::Stopped(error.to_string()))?;
-        let learned = self.removals_learned(&gaps).await?;
-        self.consensus.read(|list| close_reviewed(list, &mut gaps, &learned));
         if with_texts {
             let unread = lists.into_iter().filter(|it| it.unread.is_some()).map(|it| it.newest.list).collect();
-            gaps.extend(self.gaps_of_texts(&subjects, &measures, (&whose, &unread), now).await?);
+            gaps.extend(self.gaps_of_texts((&subjects, &former), &measures, (&whose, &unread), now).await?);
         }
         let own_measures = measures.into_iter().filter(|gap| gap.members.contains(&own)).collect();
         if filter.wants(GapKind::MissingEntry) || filter.wants(GapKind::DelistedBefore) {
             self.mark_delisted(person, &subjects, &mut gaps).await?;
         }
+        self.date_causes(&subjects, &mut gaps, &dismissed).await?;
+        self.consensus.read(|list| close_reviewed(list, &mut gaps));
         let dismissed = self.still_dismissed(&gaps, &dismissed).await?;
-        Ok(SurveyResult { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules, own_measures })
+        Ok(SurveyResult {
+            report: Report::new(gaps, &dismissed),
+            subjects,
+            former,
+            dismissed,
+            idle_rules,
+            own_measures,
+        })
     }
 
     /// Turns the missing entries of delisted subjects into gaps of their former entries.
@@ -153,27 +180,6 @@ impl OfficialLists {
             gap.delist(&former.delisting, &former.records, profiles_of(gap));
         }
         Ok(())
-    }
-
-    /// The dismissed gaps, without those about a record whose id was given to another subject after the dismissal.
-    async fn still_dismissed(
-        &self,
-        gaps: &[Gap],
-        dismissed: &BTreeMap<GapId, Timestamp>,
-    ) -> Result<BTreeSet<GapId>, AppError> {
-        let newest = self.newest_snapshots().await?;
-        let mut valid: BTreeSet<GapId> = dismissed.keys().copied().collect();
-        for gap in gaps {
-            for id in gap.known_as.iter().chain([&gap.id]) {
-                let Some(at) = dismissed.get(id) else { continue };
-                for record in &gap.records {
-                    if self.is_id_reused(record, *at, &newest).await? {
-                        valid.remove(id);
-                    }
-                }
-            }
-        }
-        Ok(valid)
     }
 
     /// The designations of one subject.
@@ -313,7 +319,7 @@ impl SurveyResult {
         gaps.iter().filter(|gap| self.is_wanted(filter, gap)).collect()
     }
 
-    fn is_wanted(&self, filter: &GapFilter, gap: &Gap) -> bool {
+    pub(super) fn is_wanted(&self, filter: &GapFilter, gap: &Gap) -> bool {
         fn is_any<T: Ord>(wanted: &BTreeSet<T>, is_so: impl FnMut(&T) -> bool) -> bool {
             wanted.is_empty() || wanted.iter().any(is_so)
         }

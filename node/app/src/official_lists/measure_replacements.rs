@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::SpiffeId;
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GivenParts, ListedMeasure, lost_programmes, moved_on};
+use comity_core::gaps::{Gap, GapKind, GivenParts, ListedMeasure, lost_programmes, moved_on};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
+use comity_core::{MemberId, SpiffeId};
 
 use crate::approvals::view::ApprovalView;
 use crate::ballots::measure_notes::Replacement;
@@ -36,6 +36,23 @@ impl Replaced {
     }
 }
 
+/// The bases of the measures that a filter selects, also by the id of a gap that a replacement closes.
+fn wanted_bases<'a>(surveyed: &'a SurveyResult, filter: &GapFilter) -> Vec<&'a Gap> {
+    let named = surveyed.report.gaps.iter().filter(|gap| is_replaced(gap) && filter.ids.contains(&gap.id));
+    let named = BTreeSet::from_iter(named.map(|gap| &gap.entry));
+    surveyed.own_measures.iter().filter(|it| named.contains(&it.entry) || surveyed.is_wanted(filter, it)).collect()
+}
+
+/// The entries on which a person has dismissed the difference between this member's measure and its list.
+fn kept_on_purpose(surveyed: &SurveyResult, member: MemberId) -> BTreeSet<&EntryId> {
+    let dismissed = surveyed.report.dismissed.iter().filter(|gap| is_replaced(gap) && gap.members.contains(&member));
+    dismissed.filter_map(|gap| gap.entry.as_ref()).collect()
+}
+
+const fn is_replaced(gap: &Gap) -> bool {
+    matches!(gap.kind, GapKind::DifferingMeasure | GapKind::MovedProgramme)
+}
+
 impl OfficialLists {
     pub(super) async fn replace_measures(
         &self,
@@ -46,12 +63,13 @@ impl OfficialLists {
     ) -> Result<GapDrafts, AppError> {
         let (member, mut done, mut ids) = (self.members.member(), GapDrafts::default(), BTreeSet::new());
         let (mut attached, mut typed, mut replaced) = (Vec::new(), Vec::new(), Vec::new());
-        for gap in surveyed.wanted(&surveyed.own_measures, filter) {
+        let kept = kept_on_purpose(surveyed, member);
+        for gap in wanted_bases(surveyed, filter) {
             let Some(view) = gap.entry.as_ref().and_then(|id| surveyed.entry(id)) else { continue };
-            let entry = &view.entry;
-            let histories = self.histories_of(&surveyed.subjects, &entry.id).await?;
+            let (entry, Some(part)) = (&view.entry, &view.public_part) else { continue };
+            let histories = self.histories_of(&surveyed.subjects, entry, part).await?;
             let moved = |old: &Measure| {
-                let lost = lost_programmes(old, view.public_part.as_ref()?, &gap.records, &histories);
+                let lost = lost_programmes(old, part, &gap.records, &histories);
                 moved_on(&lost, &gap.records, &histories)
             };
             let (current, unfinished) = self.own_measures(entry).await?;
@@ -64,13 +82,17 @@ impl OfficialLists {
                 continue;
             }
             replaced.extend(unfinished.into_iter().map(|(old, by)| Replaced::new(&entry.id, old, by, moved(old))));
+            if kept.contains(&entry.id) {
+                done.left += 1;
+                continue;
+            }
             // Of several measures, only a person can tell which one the list means.
             let [old] = current[..] else {
                 done.ambiguous.extend((!current.is_empty()).then(|| entry.id.clone()));
                 continue;
             };
             let sources = self.sources(&surveyed.subjects, &gap.records).await?;
-            let Some(listed) = ListedMeasure::of(&sources, &filter.programmes, given) else { continue };
+            let Some(listed) = ListedMeasure::of_measure(old, &sources, &filter.programmes, given) else { continue };
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));
             let Some(id) = listed.unused_id(is_used) else { continue };

@@ -41,11 +41,12 @@ pub(crate) struct OpenDrafts {
 impl OpenDrafts {
     /// The open draft that would close a gap.
     pub(crate) fn of(&self, gap: &Gap) -> Option<&str> {
-        if matches!(gap.kind, GapKind::DelistedAtSource | GapKind::MovedProgramme) {
+        if matches!(gap.kind, GapKind::DelistedAtSource | GapKind::MovedProgramme | GapKind::DifferingMeasure) {
             let (member, approval) = self.ending.get(gap.entry.as_ref()?)?;
             return (gap.members.contains(member) && gap.remedy != Some(Remedy::Review)).then_some(approval);
         }
-        let is_amended = gap.kind == GapKind::MissingDetail || gap.remedy == Some(Remedy::Remove);
+        let is_amended =
+            gap.kind == GapKind::MissingDetail || (gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some());
         let amendment = || self.amendments.get(gap.entry.as_ref().filter(|_| is_amended)?);
         // A gap's id changes when its subject is merged with others or leaves a list, so try its other ids, too.
         let of_others = || gap.known_as.iter().find_map(|id| self.by_gap.get(&id.to_string()));

@@ -1,10 +1,11 @@
 //! The gaps that are this member's tasks. They are asked for at every visit of the start page, so the node keeps them.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::action::{Action, SetKind};
-use comity_core::gaps::{Gap, GapKind};
+use comity_core::gaps::{Gap, GapKind, Remedy};
 use comity_core::list::{EntryId, ListState};
 use comity_core::task::is_task;
 use comity_core::{MemberId, RecordId, SpiffeId};
@@ -30,7 +31,14 @@ impl OfficialLists {
             return Ok(Some(Vec::new()));
         }
         let drafted = self.open_drafts(person).await?;
-        Ok(Some(gaps.tasks.iter().filter(|gap| drafted.of(gap).is_none()).cloned().collect()))
+        let tabled: BTreeSet<EntryId> = self.consensus.read(|list| {
+            let delistings = list.open_ballots().filter(|ballot| ballot.motion.ground().is_some());
+            delistings.filter_map(|ballot| ballot.motion.entry().cloned()).collect()
+        });
+        // The vote on a delisting takes the place of the review.
+        let is_tabled =
+            |gap: &Gap| gap.remedy == Some(Remedy::Review) && gap.entry.as_ref().is_some_and(|it| tabled.contains(it));
+        Ok(Some(gaps.tasks.iter().filter(|gap| drafted.of(gap).is_none() && !is_tabled(gap)).cloned().collect()))
     }
 
     /// The gaps that the approver of a waiting set of reviews is shown. Empty for any other approval.
@@ -80,7 +88,8 @@ impl OfficialLists {
         if let Some(gaps) = self.kept_for(&versions, &known) {
             return Ok(gaps);
         }
-        let found = self.survey(person).await.map(|surveyed| Arc::new(of_member(&surveyed, self.members.member())));
+        let members: BTreeSet<_> = self.consensus.read(|list| list.roster().voters().keys().copied().collect());
+        let found = self.survey(person).await.map(|it| Arc::new(of_member(&it, self.members.member(), &members)));
         match (&found, &mut *self.kept_gaps()) {
             (Ok(gaps), KeptGaps::Of(of, kept)) if *of == versions => drop(kept.insert(known, Arc::clone(gaps))),
             (Ok(gaps), kept) => *kept = KeptGaps::Of(versions, [(known, Arc::clone(gaps))].into()),
@@ -117,11 +126,15 @@ impl OfficialLists {
     }
 }
 
-/// Anybody may propose a missing entry. A gap that no member's list shows is left to the entry's proposer.
-fn of_member(surveyed: &SurveyResult, member: MemberId) -> OwnGaps {
+/// INVARIANT: every gap has an owner. Anybody may propose a missing entry. A gap that no member's list shows is left to
+/// the entry's proposer, or to everybody if that no longer takes part.
+fn of_member(surveyed: &SurveyResult, member: MemberId, members: &BTreeSet<MemberId>) -> OwnGaps {
     let is_own = |gap: &&Gap| match &gap.entry {
         None => true,
-        Some(entry) if gap.members.is_empty() => surveyed.entry(entry).is_some_and(|it| it.entry.proposer == member),
+        Some(entry) if gap.members.is_disjoint(members) => {
+            let proposer = surveyed.entry(entry).map(|it| it.entry.proposer);
+            proposer.is_some_and(|proposer| proposer == member || !members.contains(&proposer))
+        }
         Some(_) => gap.members.contains(&member),
     };
     let open = || surveyed.report.gaps.iter().filter(|gap| is_task(gap.kind));

@@ -83,13 +83,15 @@ impl OfficialLists {
         network: &Network,
         marking: &Marking,
     ) -> Result<Option<Proposal>, AppError> {
-        let Some(part) = surveyed.entry(entry).and_then(|view| view.public_part.as_ref()) else { return Ok(None) };
-        let adopted = &part.subject.links;
-        let histories = self.histories_of(&surveyed.subjects, entry).await?;
+        let Some(view) = surveyed.entry(entry) else { return Ok(None) };
+        let Some(present) = &view.public_part else { return Ok(None) };
+        let histories = self.histories_of(&surveyed.subjects, &view.entry, present).await?;
         let sources = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
-        let part = without_details(entry, part, &sources, &closed.iter().copied().collect());
+        let part = without_details(entry, present, &sources, &closed.iter().copied().collect());
         let mut part = amend(entry, &part, &sources, left_out);
-        keep_links(&mut part.subject.links, adopted, network);
+        keep_links(&mut part.subject.links, &present.subject.links, network);
+        network.number(&mut part.subject.links);
+        self.agreed_list.removed_from(entry, present, network).await?.keep_out(&mut part, present, network);
         Ok(Some(Proposal::of_text(part, marking.clone())))
     }
 }
@@ -119,9 +121,13 @@ fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<Joined
 /// the withdrawn one, if the record has withdrawn only one of that sort.
 fn with_corrections<'a>(surveyed: &'a SurveyResult, requested: &[&'a Gap]) -> Vec<&'a Gap> {
     let halves = |gap: &'a Gap| {
-        let is_removed = gap.remedy == Some(Remedy::Remove);
+        let is_removed = gap.kind == GapKind::WithdrawnDetail && gap.remedy.is_some();
+        // What would undo a decision comes only with another such gap.
+        let undoes = gap.remedy == Some(Remedy::Reconsider);
         let detail = gap.detail.as_ref().filter(|_| is_removed || gap.kind == GapKind::MissingDetail);
-        gap.records.iter().filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code()), is_removed)))
+        gap.records
+            .iter()
+            .filter_map(move |record| Some(((gap.entry.as_ref()?, record, detail?.code(), undoes), is_removed)))
     };
     let mut all = BTreeMap::<_, Vec<&Gap>>::new();
     for gap in &surveyed.report.gaps {

@@ -76,9 +76,10 @@ impl Records {
         });
         let Some(present) = present.filter(|present| *present != text) else { return Ok(None) };
         let texts = self.consensus.public_texts(&[text, present]).await.map_err(InternalError::List)?;
+        let network = self.agreed_list.network().await?;
         let (added, removed) = match [text, present].map(|it| PublicPart::from_json(&texts.get(&it)?.bytes).ok()) {
             [Some(base), Some(present)] if base == present => return Ok(None),
-            [Some(base), Some(present)] => (present.lost_in(&base), base.lost_in(&present)),
+            [Some(base), Some(present)] => (present.lost_in(&base, &network), base.lost_in(&present, &network)),
             _ => (vec!["?".to_owned()], vec!["?".to_owned()]),
         };
         Ok(Some(Attention::AmendedSince { entry, added, removed }))

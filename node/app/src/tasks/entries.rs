@@ -94,6 +94,9 @@ fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item>
     let item = Item::new(TaskKind::EndMeasure { entry: entry.id.clone(), is_annulled, measures }, &entry.id);
     // A measure on somebody who should never have been listed is overdue from the annulment.
     let last = Delisting::of(list, &entry.id)?.at;
+    // Who has kept a measure after a delisting has not seen a later annulment.
+    let tick_keys = vec![if last == at { entry.id.to_string() } else { format!("{}/annulled", entry.id) }];
+    let item = Item { tick_keys, ..item };
     let item =
         item.notified(if last == at { "end" } else { "annulled" }).due(is_annulled.then_some(Deadline::At(last)));
     Some(item.grouped(is_annulled, SEPARATE_MAX))

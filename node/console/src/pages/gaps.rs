@@ -8,6 +8,7 @@ mod dismissed;
 mod drafts;
 pub(super) mod found;
 mod list;
+mod measures;
 mod show;
 
 use comity_core::rpc::Rpc;
@@ -37,6 +38,13 @@ pub(super) const PAGES: &[Page] = &[
     batch_form::page(Batch::Replace, Rpc::named("GapService/DraftGaps")),
     batch_form::page(Batch::End, Rpc::named("SetService/EndMeasures")),
     batch_form::page(Batch::Dismiss, Rpc::named("GapService/DismissGap")),
+    Page {
+        path: measures::PATH,
+        call: Rpc::named("GapService/CompareMeasures"),
+        in_navigation: None,
+        show: |visit| Box::pin(measures::show(visit)),
+        send: None,
+    },
     Page {
         path: dismissed::PATH,
         call: Rpc::named("GapService/ListDismissedGaps"),

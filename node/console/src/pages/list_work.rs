@@ -38,6 +38,11 @@ impl ListingsPage {
     pub(super) fn new(visit: &Visit, intro: &'static str, listings: Vec<Listing>) -> Self {
         Self { intro, neighbours: neighbours(visit), listings }
     }
+
+    pub(super) fn with_link(mut self, link: Cell) -> Self {
+        self.neighbours.push(link);
+        self
+    }
 }
 
 /// Links to the other pages of the work with official lists.

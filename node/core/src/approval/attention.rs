@@ -51,6 +51,10 @@ crate::code::codes! {
         /// `removed` are the first parts of the entry's present text that the new one lacks.
         #[error("the amendment removes from {entry}: {}", .removed.join("; "))]
         Removes = "REMOVES" { entry: EntryId, removed: Vec<String> },
+        #[error("the amendment brings back what an earlier one removed from {entry}: {}", .restored.join("; "))]
+        Restores = "RESTORES" { entry: EntryId, restored: Vec<String> },
+        #[error("this member's measure on the entry ended on {ended}, and this one would be in force since before that")]
+        EndedBefore = "ENDED_BEFORE" { ended: PartialDate },
         /// The lists say what the entry has gained and lost since the text from which an amendment was drafted.
         #[error(
             "{entry} was amended after this was drafted (added: {}; removed: {})",

@@ -3,36 +3,54 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::designation::Designation;
-use crate::gaps::gap::{Gap, GapId, GapKind};
+use crate::gaps::fact::Facts;
+use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
+use crate::gaps::history::History;
 use crate::gaps::quote::{Quote, quotes};
+use crate::gaps::removed::Removed;
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord};
+use crate::timestamp::Timestamp;
 
 /// The missing details of an entry: names, birth dates, nationalities, identifiers, addresses and reasons. Details that do not fit into
-/// the text are left out. `designations` must be those of the subject that are on their lists now. `whose` is as in
-/// [`Survey`](crate::gaps::Survey).
-pub fn missing_details(
+/// the text are left out. `whose` is as in [`Survey`](crate::gaps::Survey).
+pub(super) fn missing_details(
     entry: &EntryId,
     part: &PublicPart,
-    designations: &[Designation],
+    histories: &[History],
     whose: &BTreeMap<Slug, MemberId>,
+    removed: &Removed,
 ) -> Vec<Gap> {
-    let mut subject = part.subject.clone();
-    let details = unite(&mut subject, designations, &|_| true);
-    let reasons = quotes(designations).into_iter().filter(|quote| quote.is_missing_in(&part.statement_of_case));
+    let designations = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
+    let details = unite(&mut part.subject.clone(), &designations, &|_| true);
+    let reasons = quotes(&designations).into_iter().filter(|quote| quote.is_missing_in(&part.statement_of_case));
     let gap = |found: Found| {
-        let (id, what) = (id_of(entry, &found), found.detail.to_string());
+        let decided = match found.facts.iter().any(|fact| removed.has(fact)) {
+            true => Some("; an amendment has removed it"),
+            false => removed.is_incomplete.then_some("; an erased text may have had it"),
+        };
+        let id = id_of(entry, &found);
+        let what = format!("{}{}", found.detail, decided.unwrap_or_default());
         Gap {
             members: members(whose, &found.records),
+            remedy: decided.map(|_| Remedy::Reconsider),
+            caused: offered_since(&found, histories),
             records: found.records,
             detail: Some(found.detail),
             ..Gap::of_entry(GapKind::MissingDetail, id, entry, part.subject.primary_name(), what)
         }
     };
     details.into_iter().chain(reasons.map(Quote::into_found)).map(gap).collect()
+}
+
+/// Since which import some record has had a detail without a break.
+fn offered_since(found: &Found, histories: &[History]) -> Option<Timestamp> {
+    let has_it = |it: &Designation| found.facts.first().is_some_and(|fact| Facts::of_record(it).has(fact));
+    let offering = histories.iter().filter(|history| found.records.contains(history.record()));
+    offering.map(|history| history.since(has_it).imported).min()
 }
 
 /// The id of the gap for a missing detail.

@@ -6,10 +6,11 @@ use std::str::FromStr;
 
 use crate::edtf::PartialDate;
 use crate::gaps::missing_detail::MissingDetail;
-use crate::list::EntryId;
+use crate::list::{EntryId, MeasureId};
 use crate::member::MemberId;
 use crate::record::CROCKFORD;
 use crate::subject::SourceRecord;
+use crate::timestamp::Timestamp;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Gap {
@@ -35,6 +36,8 @@ pub struct Gap {
     pub remedy: Option<Remedy>,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
     pub since: Option<PartialDate>,
+    /// When its cause was imported, if that is known. An earlier dismissal was about something else.
+    pub caused: Option<Timestamp>,
 }
 
 crate::words! {
@@ -48,6 +51,10 @@ crate::words! {
         ImportWhole = "import_whole",
         /// Any member reviews the entry, or the members delist it.
         Review = "review",
+        /// Closing it would undo a decision, so only its id drafts it. Otherwise a person dismisses it.
+        Reconsider = "reconsider",
+        /// The entry is off the list, so a member can only end its measure or keep it.
+        CheckMeasures = "check_measures",
     }
 }
 
@@ -66,6 +73,7 @@ impl Gap {
             detail: None,
             remedy: None,
             since: None,
+            caused: None,
         }
     }
 
@@ -109,6 +117,10 @@ crate::words! {
         MovedProgramme = "moved_programme",
         /// All measures on an entry have ended.
         NoMeasureLeft = "no_measure_left",
+        /// This member's measure has another act, first day or sanctions than its list states.
+        DifferingMeasure = "differing_measure",
+        /// A source has changed its record in a way that no other gap shows.
+        ChangedAtSource = "changed_at_source",
     }
 }
 
@@ -138,6 +150,11 @@ impl GapId {
     /// The id for a member's missing measure on an entry.
     pub fn of_measure(entry: &EntryId, member: MemberId) -> Self {
         Self::of(GapKind::MissingMeasure, &[&entry.to_string(), member.as_str()])
+    }
+
+    /// The id for a measure of this member that differs from its list.
+    pub fn of_differing(entry: &EntryId, measure: &MeasureId) -> Self {
+        Self::of(GapKind::DifferingMeasure, &[&entry.to_string(), measure.as_str()])
     }
 
     /// The id for a subject without an entry.

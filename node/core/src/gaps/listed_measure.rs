@@ -46,9 +46,13 @@ pub struct ListedMeasure {
     /// Those of its programmes that a person has selected.
     selected: Vec<String>,
     reference: String,
-    legal_act: Option<String>,
-    from: Option<PartialDate>,
-    imposes: Vec<Slug>,
+    pub legal_act: Option<String>,
+    pub from: Option<PartialDate>,
+    pub imposes: Vec<Slug>,
+    /// Whether a record does not say what it imposes, so that a measure keeps what a person gave it.
+    keeps_kinds: bool,
+    /// Whether all records are known to freeze no assets, and nobody has overruled that.
+    pub freezes_nothing: bool,
 }
 
 impl GivenParts {
@@ -72,17 +76,52 @@ impl ListedMeasure {
     /// The measure in one subject's designations, from the member's own list or from a body whose measures it implements. The act and
     /// the date are those of one record: one under `programmes` if there is one, and of those the one that says most.
     pub fn of(sources: &[Designation], programmes: &BTreeSet<String>, given: &GivenParts) -> Option<Self> {
+        Self::chosen(None, sources, programmes, given)
+    }
+
+    /// The same for an existing measure. The record with its programme and its reference comes before the one that says
+    /// most.
+    pub fn of_measure(
+        old: &Measure,
+        sources: &[Designation],
+        programmes: &BTreeSet<String>,
+        given: &GivenParts,
+    ) -> Option<Self> {
+        Self::chosen(Some(old), sources, programmes, given)
+    }
+
+    fn chosen(
+        old: Option<&Measure>,
+        sources: &[Designation],
+        programmes: &BTreeSet<String>,
+        given: &GivenParts,
+    ) -> Option<Self> {
         let codes =
             |source: &Designation| source.subject.programmes.iter().map(|it| it.code.clone()).collect::<Vec<_>>();
         let is_wanted = |code: &String| programmes.iter().any(|wanted| wanted.eq_ignore_ascii_case(code));
         let source = sources.iter().min_by_key(|source| {
-            (!codes(source).iter().any(is_wanted), source.first_listed_on().is_none(), source.legal_act().is_none())
+            let is_other = old.map(|old| {
+                (
+                    !codes(source).iter().any(|code| is_under(old, code)),
+                    old.reference.as_deref() != Some(source.reference()),
+                )
+            });
+            // A list such as the Entity List comes last, because its act imposes none of the others' sanctions.
+            let is_lesser = source.imposes.is_empty() && source.freezes_nothing();
+            let says_less = (is_lesser, source.first_listed_on().is_none(), source.legal_act().is_none());
+            (!codes(source).iter().any(is_wanted), is_other, says_less)
         })?;
         // Lists name other things, too, such as the programme.
         let listed: BTreeSet<&Slug> =
             sources.iter().flat_map(|source| &source.imposes).filter(|imposed| Measure::is_kind(imposed)).collect();
         let listed: Vec<Slug> = listed.into_iter().take(Measure::MAX_IMPOSED).cloned().collect();
         let if_any = |kinds: Vec<Slug>| Some(kinds).filter(|kinds| !kinds.is_empty());
+        let is_overruled = given.overwrite && !given.imposes.is_empty();
+        let is_filled_in = listed.is_empty() && !given.imposes.is_empty();
+        let is_silent = |source: &Designation| !source.imposes.iter().any(Measure::is_kind);
+        let freezes_nothing = !is_overruled && sources.iter().all(Designation::freezes_nothing);
+        let mut imposes = given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default();
+        imposes.retain(|imposed| !(freezes_nothing && Measure::is_freeze(imposed)));
         Some(Self {
             record: source.record.clone(),
             programmes: codes(source),
@@ -92,7 +131,9 @@ impl ListedMeasure {
             reference: source.reference().to_owned(),
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
             from: given.or_listed(given.from, source.first_listed_on()),
-            imposes: given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default(),
+            imposes,
+            keeps_kinds: !is_overruled && !is_filled_in && sources.iter().any(is_silent),
+            freezes_nothing,
         })
     }
 
@@ -139,23 +180,41 @@ impl ListedMeasure {
         let codes = Vec::from_iter(self.programmes.iter().filter(counts).cloned());
         let (programme, reference) = (joined(&codes), Some(self.reference.clone()));
         let new = Measure { id, programme, reference, ..self.corrected(old) };
-        if codes.iter().all(|code| is_under(old, code)) {
+        let imposes = new.imposes.is_empty();
+        if !imposes && codes.iter().all(|code| is_under(old, code)) {
             return Ok(new);
         }
         let act = given.or_listed(given.legal_act.clone(), self.listed_act.clone().filter(|act| *act != old.legal_act));
         match (act, given.or_listed(given.from, self.listed_from.filter(|day| old.from.is_earlier(*day)))) {
-            (Some(legal_act), Some(from)) => Ok(Measure { legal_act, from, until: None, ..new }),
-            (act, from) => Err(MissingParts { legal_act: act.is_none(), from: from.is_none(), imposes: false }),
+            (Some(legal_act), Some(from)) if !imposes => Ok(Measure { legal_act, from, until: None, ..new }),
+            (act, from) => Err(MissingParts { legal_act: act.is_none(), from: from.is_none(), imposes }),
         }
     }
 
+    /// In words, what a correction would change.
+    pub fn differences(&self, old: &Measure) -> Vec<String> {
+        let parts = |measure: &Measure| {
+            let imposed = Vec::from_iter(measure.imposes.iter().map(|it| it.as_str().replace('_', " ")));
+            let imposed = if imposed.is_empty() { "no asset freeze".to_owned() } else { imposed.join(", ") };
+            [("sanctions", imposed), ("legal act", measure.legal_act.clone()), ("first day", measure.from.to_string())]
+        };
+        let differing = parts(old).into_iter().zip(parts(&self.corrected(old))).filter(|(ours, listed)| ours != listed);
+        differing.map(|((part, ours), (_, listed))| format!("{part}: “{ours}”, but the list says “{listed}”")).collect()
+    }
+
+    /// Whether the list is known to impose nothing of what a measure does, and names nothing else.
+    pub(super) fn leaves_nothing_of(&self, old: &Measure) -> bool {
+        self.corrected(old).imposes.is_empty()
+    }
+
     fn corrected(&self, old: &Measure) -> Measure {
-        let keeps_kinds =
-            self.imposes.is_empty() || BTreeSet::from_iter(&self.imposes) == BTreeSet::from_iter(&old.imposes);
+        let may_stay = |imposed: &&Slug| self.keeps_kinds && !(self.freezes_nothing && Measure::is_freeze(imposed));
+        let kinds = BTreeSet::from_iter(self.imposes.iter().chain(old.imposes.iter().filter(may_stay)));
+        let is_same = kinds == BTreeSet::from_iter(&old.imposes);
         Measure {
             legal_act: self.legal_act.as_ref().unwrap_or(&old.legal_act).clone(),
             from: self.from.unwrap_or(old.from),
-            imposes: if keeps_kinds { &old.imposes } else { &self.imposes }.clone(),
+            imposes: if is_same { old.imposes.clone() } else { kinds.into_iter().cloned().collect() },
             ..old.clone()
         }
     }

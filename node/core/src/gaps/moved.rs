@@ -38,7 +38,7 @@ pub fn lost_programmes(
 
 /// The gap of a member's measures that have lost a programme. `basis` is from
 /// [`Survey::measures_of`](crate::gaps::Survey::measures_of).
-pub fn moved_programme(
+pub(super) fn moved_programme(
     entry: &Entry,
     part: &PublicPart,
     basis: &Gap,
@@ -52,19 +52,33 @@ pub fn moved_programme(
         return None;
     }
     let since = moved_on(&lost, &basis.records, histories);
+    let caused = moves(&lost, &basis.records, histories).map(|text| text.imported).max();
     let present = BTreeSet::from_iter(present(&basis.records, histories).into_iter().map(|it| it.code.clone()));
     let [lost, present] = [lost, present].map(|codes| Vec::from_iter(codes).join(", "));
     let what = format!("{member}'s measure is under {lost}, and its list now has the subject under {present}");
     let id = GapId::of(GapKind::MovedProgramme, &[&entry.id.to_string(), member.as_str(), &lost, &present]);
-    let (records, members) = (basis.records.clone(), basis.members.clone());
-    Some(Gap { records, members, since, ..Gap::of_entry(GapKind::MovedProgramme, id, &entry.id, &basis.subject, what) })
+    Some(Gap {
+        records: basis.records.clone(),
+        members: basis.members.clone(),
+        since,
+        caused,
+        ..Gap::of_entry(GapKind::MovedProgramme, id, &entry.id, &basis.subject, what)
+    })
 }
 
 /// The date of the snapshot since which the live `records` have none of the `lost` programmes.
 pub fn moved_on(lost: &BTreeSet<String>, records: &[SourceRecord], histories: &[History]) -> Option<PartialDate> {
+    moves(lost, records, histories).map(|text| text.day).max()
+}
+
+fn moves<'a>(
+    lost: &'a BTreeSet<String>,
+    records: &'a [SourceRecord],
+    histories: &'a [History],
+) -> impl Iterator<Item = &'a RecordText> {
     let is_moved = |text: &&RecordText| text.designation.subject.programmes.iter().all(|it| !lost.contains(&it.code));
     let live = histories.iter().filter(|it| !lost.is_empty() && records.contains(it.record()));
-    live.filter_map(|it| Some(it.texts().rev().take_while(is_moved).last()?.day)).max()
+    live.filter_map(move |it| it.texts().rev().take_while(is_moved).last())
 }
 
 fn present<'a>(records: &[SourceRecord], histories: &'a [History]) -> Vec<&'a Programme> {

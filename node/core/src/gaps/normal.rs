@@ -39,6 +39,11 @@ pub(super) fn letters(text: &str) -> String {
     text.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
+/// The parts of a text between full stops, semicolons, lines and quotation marks.
+pub(super) fn sentences(text: &str) -> impl Iterator<Item = &str> {
+    text.split([';', '\n', '“', '”']).flat_map(|text| text.split(". ")).map(str::trim)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

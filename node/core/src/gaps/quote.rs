@@ -2,6 +2,7 @@
 
 use crate::citation::citation;
 use crate::designation::Designation;
+use crate::gaps::fact::{Fact, Field};
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::letters;
 use crate::gaps::union::Found;
@@ -75,6 +76,7 @@ impl Quote {
             self.text.chars().take(80).collect::<String>(),
             if self.text.chars().count() > 80 { " …" } else { "" }
         );
-        Found { detail: MissingDetail::Reasons { text }, key: self.beginning, records: vec![self.record] }
+        let facts = Fact::of_prose(Field::Reasons, &self.text).collect();
+        Found { detail: MissingDetail::Reasons { text }, key: self.beginning, facts, records: vec![self.record] }
     }
 }

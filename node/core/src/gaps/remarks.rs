@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::designation::Designation;
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::gaps::history::History;
 use crate::gaps::missing_detail::MissingDetail;
-use crate::gaps::normal::{letters, words};
+use crate::gaps::normal::{self, letters, words};
 use crate::list::EntryId;
 use crate::member::MemberId;
 use crate::proposal::PublicPart;
@@ -16,7 +17,7 @@ use crate::timestamp::Timestamp;
 const QUOTED_MAX_CHARS: usize = 300;
 
 /// What live records have gained since the entry was `tabled`, or since their first import, and its text lacks.
-pub fn new_at_source(
+pub(super) fn new_at_source(
     entry: &EntryId,
     part: &PublicPart,
     tabled: Timestamp,
@@ -31,22 +32,29 @@ pub fn new_at_source(
         let known = sentences(&then.subject, &then.reasons).chain(sentences(&part.subject, statement));
         let mut known: BTreeSet<String> = known.map(letters).chain([String::new()]).collect();
         let links = now.subject.links.iter().filter(|link| !has(&then.subject, link) && !has(&part.subject, link));
-        let links = links.map(|link| format!("{} {}", link.relation.as_str().replace('_', " "), link.name));
-        let mut found = Vec::from_iter(links.map(|text| (text.clone(), MissingDetail::Link { text })));
+        let mut found = Vec::from_iter(links.map(|link| {
+            let text = format!("{} {}", link.relation.as_str().replace('_', " "), link.name);
+            (text.clone(), MissingDetail::Link { text }, history.since(|it| has(&it.subject, link)))
+        }));
         let new = Vec::from_iter(sentences(&now.subject, &now.reasons).filter(|it| known.insert(letters(it))));
         if !new.is_empty() {
             let whole = new.join(". ");
             let mut text: String = whole.chars().take(QUOTED_MAX_CHARS).collect();
             text.extend((text.len() < whole.len()).then_some('…'));
-            found.push((whole, MissingDetail::Remark { text }));
+            let has_all = |it: &Designation| {
+                let said = BTreeSet::from_iter(sentences(&it.subject, &it.reasons).map(letters));
+                new.iter().all(|sentence| said.contains(&letters(sentence)))
+            };
+            found.push((whole, MissingDetail::Remark { text }, history.since(has_all)));
         }
-        gaps.extend(found.into_iter().map(|(whole, detail)| {
+        gaps.extend(found.into_iter().map(|(whole, detail, cause)| {
             let id = GapId::of(GapKind::NewAtSource, &[&entry.to_string(), &now.record.to_string(), &letters(&whole)]);
             let what = detail.to_string();
             Gap {
                 records: vec![now.record.clone()],
                 members: whose.get(&now.record.list).copied().into_iter().collect(),
                 detail: Some(detail),
+                caused: Some(cause.imported),
                 ..Gap::of_entry(GapKind::NewAtSource, id, entry, part.subject.primary_name(), what)
             }
         }));
@@ -55,8 +63,7 @@ pub fn new_at_source(
 }
 
 fn sentences<'a>(subject: &'a Subject, more: &'a [String]) -> impl Iterator<Item = &'a str> {
-    let texts = subject.notes.iter().chain(&subject.positions).chain(more);
-    texts.flat_map(|text| text.split([';', '\n', '“', '”'])).flat_map(|text| text.split(". ")).map(str::trim)
+    subject.notes.iter().chain(&subject.positions).chain(more).flat_map(|text| normal::sentences(text))
 }
 
 /// A link to an entry has that entry's number as its name, so only its record can be compared.

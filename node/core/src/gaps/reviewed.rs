@@ -1,16 +1,15 @@
 //! Closes the gaps that a review has answered.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use crate::edtf::PartialDate;
-use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
+use crate::gaps::gap::{Gap, GapKind, Remedy};
 use crate::list::{ListState, Publication, PublishedEvent};
-use crate::timestamp::Timestamp;
 
 /// Removes the gaps that any member's review has closed. That an entry has no measure left includes that lists have
-/// dropped it, so those gaps go, too. A review does not answer a removal that this node has `learned` on a later day.
-pub fn close_reviewed(list: &ListState, gaps: &mut Vec<Gap>, learned: &BTreeMap<GapId, Timestamp>) {
-    let since = |gap: &Gap| gap.since.max(learned.get(&gap.id).copied().map(PartialDate::of_day));
+/// dropped it, so those gaps go, too. A review does not answer a removal that this node has imported on a later day.
+pub fn close_reviewed(list: &ListState, gaps: &mut Vec<Gap>) {
+    let since = |gap: &Gap| gap.since.max(gap.caused.map(PartialDate::of_day));
     gaps.retain(|gap| gap.remedy != Some(Remedy::Review) || !is_reviewed(list, gap, since(gap)));
     let bare = gaps.iter().filter(|gap| gap.kind == GapKind::NoMeasureLeft);
     let bare = BTreeSet::from_iter(bare.map(|gap| gap.entry.clone()));

@@ -4,9 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::edtf::PartialDate;
 use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
+use crate::gaps::listings::Listings;
 use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::member::MemberId;
+use crate::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::scope::Scope;
 use crate::subject::{Slug, SourceRecord};
@@ -21,6 +23,8 @@ pub struct Survey<'a> {
     pub scope: &'a Scope,
     /// The entries of the agreed list. Those that are off the list are ignored.
     pub entries: &'a [&'a Entry],
+    /// The delisted entries on which a measure is in force, each with its text.
+    pub former: &'a [(&'a Entry, &'a PublicPart)],
     /// The members that take part.
     pub members: &'a [Contributor],
     /// For each official list, the member whose measures it contains: `au-dfat` is AU's. Lists of no member, such as the UN's, are left
@@ -47,10 +51,13 @@ pub struct Contributor {
 impl Survey<'_> {
     /// The gaps that need no texts, except duplicate entries. A delisted subject is a missing entry here.
     pub fn gaps(&self) -> Vec<Gap> {
-        let listed = || self.entries.iter().copied().filter(|entry| entry.is_listed());
         let mut gaps = self.missing_entries();
-        for entry in listed() {
-            if let Some(group) = self.groups.of(&SourceRecord::of_entry(&entry.id)) {
+        for (entry, part) in self.former {
+            let listings = Listings::of_former(part, self.groups);
+            gaps.extend(self.members.iter().filter_map(|member| self.delisted_at_source(entry, &listings, member)));
+        }
+        for entry in self.entries.iter().copied().filter(|entry| entry.is_listed()) {
+            if let Some(group) = &Listings::of_entry(entry, self.groups) {
                 // A measure that begins later is not missing.
                 let without = self.members.iter().filter(|it| self.measure(entry, it.member).is_none());
                 gaps.extend(without.filter_map(|member| self.missing_measure(entry, group, member)));
@@ -67,14 +74,20 @@ impl Survey<'_> {
         gaps
     }
 
-    /// The gaps that a member would have without its measures. They name the records that each measure stands on.
+    /// For each entry with a measure of this member, a gap that names the records on which that measure stands.
     pub fn measures_of(&self, member: MemberId) -> Vec<Gap> {
-        let contributor = self.members.iter().find(|it| it.member == member);
-        let entries =
-            self.entries.iter().filter(|entry| entry.is_listed() && entry.unended().any(|it| it.member == member));
-        entries
-            .filter_map(|entry| {
-                self.missing_measure(entry, self.groups.of(&SourceRecord::of_entry(&entry.id))?, contributor?)
+        let Some(contributor) = self.members.iter().find(|it| it.member == member) else { return Vec::new() };
+        let has_measure = |entry: &Entry| entry.unended().any(|it| it.member == member);
+        let listed = self.entries.iter().filter(|entry| entry.is_listed() && has_measure(entry));
+        let listed = listed.filter_map(|entry| Some((*entry, Listings::of_entry(entry, self.groups)?)));
+        let former = self.former.iter().filter(|(entry, _)| has_measure(entry));
+        let former = former.map(|(entry, part)| (*entry, Listings::of_former(part, self.groups)));
+        let standing =
+            listed.chain(former).filter(|(entry, it)| self.delisted_at_source(entry, it, contributor).is_none());
+        standing
+            .filter_map(|(entry, listings)| {
+                let (records, _) = self.own_records(entry, &listings, contributor)?;
+                Some(about(entry, &listings, GapKind::MissingMeasure, member, records, String::new()))
             })
             .collect()
     }
@@ -91,20 +104,22 @@ impl Survey<'_> {
         };
         let in_scope = self.groups.all().iter().zip(standings).filter(|(_, standing)| standing.is_in_scope());
         let missing = in_scope.filter(|(group, _)| !is_covered(*group)).filter_map(|(group, _)| {
-            let records = records(group, |p| self.is_live(p));
+            let listings = Listings::of(group);
+            let records = listings.records(|p| self.is_live(p));
             let id = GapId::of_subject(records.first()?);
             let members = self.members_of(&records);
             Some(Gap {
                 kind: GapKind::MissingEntry,
                 entry: None,
                 subject: group.name().to_owned(),
-                what: format!("{}, and not on the agreed list", self.sanctioned(group)),
+                what: format!("{}, and not on the agreed list", self.sanctioned(&listings)),
                 records,
                 members,
                 detail: None,
-                known_as: self::records(group, |_| true).iter().map(GapId::of_subject).collect(),
+                known_as: listings.records(|_| true).iter().map(GapId::of_subject).collect(),
                 remedy: None,
                 since: None,
+                caused: None,
                 id,
             })
         });
@@ -112,34 +127,39 @@ impl Survey<'_> {
     }
 
     /// Who sanctions a subject now, and who only from a later day.
-    fn sanctioned(&self, group: &Group) -> String {
+    fn sanctioned(&self, group: &Listings<'_>) -> String {
         let begins = |p: &Profile| p.listed_on().filter(|day| self.is_live(p) && day.is_after(self.now));
         let by = |records: &[SourceRecord]| {
             let members: Vec<String> = self.members_of(records).iter().map(ToString::to_string).collect();
             if members.is_empty() { String::new() } else { format!(" by {}", members.join(", ")) }
         };
-        let now = records(group, |p| self.is_live(p) && begins(p).is_none());
+        let now = group.records(|p| self.is_live(p) && begins(p).is_none());
         let now = (!now.is_empty()).then(|| format!("sanctioned{}", by(&now)));
-        let later = group.profiles().iter().filter_map(|p| {
+        let later = group.profiles.iter().filter_map(|p| {
             let from = begins(p)?.in_words();
             Some(format!("to be sanctioned{} from {from}", by(std::slice::from_ref(p.record()))))
         });
         now.into_iter().chain(later).collect::<Vec<_>>().join(", ")
     }
 
-    fn missing_measure(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {
-        let has_measure = |member: MemberId| self.measure(entry, member).is_some();
-        let lists_it = |member: MemberId| records(group, |p| self.is_live(p) && self.is_of(p, member));
+    /// The records that a member's measure would stand on, and whose they are.
+    fn own_records(
+        &self,
+        entry: &Entry,
+        group: &Listings<'_>,
+        contributor: &Contributor,
+    ) -> Option<(Vec<SourceRecord>, MemberId)> {
+        // A body that is a member itself attaches its own measure.
+        let is_member = |body: &MemberId| self.members.iter().any(|other| other.member == *body);
+        let bodies = contributor.implements.iter().copied();
+        let bodies = bodies.filter(|body| !is_member(body) && self.measure(entry, *body).is_none());
+        let records_of = |whose| (group.records(|p| self.is_live(p) && self.is_of(p, whose)), whose);
+        std::iter::once(contributor.member).chain(bodies).map(records_of).find(|(records, _)| !records.is_empty())
+    }
+
+    fn missing_measure(&self, entry: &Entry, group: &Listings<'_>, contributor: &Contributor) -> Option<Gap> {
         let member = contributor.member;
-        let own = lists_it(member);
-        let (records, whose) = if own.is_empty() {
-            // A body that is a member itself attaches its own measure.
-            let is_member = |body: &MemberId| self.members.iter().any(|other| other.member == *body);
-            let bodies = contributor.implements.iter().copied().filter(|body| !is_member(body) && !has_measure(*body));
-            bodies.map(|body| (lists_it(body), body)).find(|(records, _)| !records.is_empty())?
-        } else {
-            (own, member)
-        };
+        let (records, whose) = self.own_records(entry, group, contributor)?;
         let carried_out =
             if whose == member { String::new() } else { format!(", which carries out {whose}'s measures") };
         let names_nothing = |measure: &AttachedMeasure| {
@@ -151,16 +171,27 @@ impl Survey<'_> {
         } else {
             format!("no measure of {member}{carried_out}, although {whose} lists it")
         };
-        Some(about(entry, group, GapKind::MissingMeasure, member, records, what))
+        let gap = about(entry, group, GapKind::MissingMeasure, member, records, what);
+        let Some(ended) = entry.last_end(member, self.now) else { return Some(gap) };
+        let is_later = |p: &Profile| p.listed_on().is_some_and(|day| ended.is_earlier(day));
+        let listed_again = group.records(|p| gap.records.contains(p.record()) && is_later(p));
+        if !listed_again.is_empty() {
+            return Some(Gap { records: listed_again, ..gap });
+        }
+        let what = format!("{}; its measure ended on {ended}, and the list has no later day", gap.what);
+        Some(Gap { what, remedy: Some(Remedy::Reconsider), since: Some(ended), ..gap })
     }
 
-    fn delisted_at_source(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {
+    fn delisted_at_source(&self, entry: &Entry, group: &Listings<'_>, contributor: &Contributor) -> Option<Gap> {
         let member = contributor.member;
         let standing = self.measure(entry, member)?;
         let is_own = |list: &Slug| {
             self.whose.get(list).is_some_and(|whose| *whose == member || contributor.implements.contains(whose))
         };
-        let own = || group.profiles().iter().filter(|p| is_own(&p.record().list));
+        let unended = entry.unended().filter(|it| it.member == member).map(|it| &it.measure);
+        let unended = Vec::from_iter(unended.filter(|it| !it.standing(None, self.now).is_over()));
+        let can_bear = |p: &Profile| unended.iter().any(|measure| p.can_bear(measure));
+        let own = || group.profiles.iter().copied().filter(|p| is_own(&p.record().list) && can_bear(p));
         if own().any(|p| self.is_live(p)) {
             return None;
         }
@@ -177,8 +208,6 @@ impl Survey<'_> {
         let was_on = |list: &Slug| closed.is_some() || own().any(|p| p.record().list == *list);
         let is_partial = lists.any(|list| self.partial.contains(list) && was_on(list));
         let last = last.unwrap_or(PartialDate::of_day(self.now));
-        let unended = entry.unended().filter(|it| it.member == member).map(|it| &it.measure);
-        let unended = Vec::from_iter(unended.filter(|it| !it.standing(None, self.now).is_over()));
         let later = unended.iter().map(|it| it.from).filter(|from| last.is_earlier(*from)).max();
         // Of several measures, only a person can tell which ones stood on the list.
         let is_clear = later.is_none() && unended.len() == 1;
@@ -205,15 +234,21 @@ impl Survey<'_> {
         self.groups.of(&SourceRecord::of_entry(&entry.id)).map_or("", Group::name)
     }
 
+    /// Its proposer, or all members if that no longer takes part.
+    fn keepers_of(&self, entry: &Entry) -> BTreeSet<MemberId> {
+        let all = BTreeSet::from_iter(self.members.iter().map(|it| it.member));
+        if all.contains(&entry.proposer) { BTreeSet::from([entry.proposer]) } else { all }
+    }
+
     fn is_live(&self, profile: &Profile) -> bool {
         profile.is_on_its_list() && !self.retired.contains(&profile.record().list)
     }
 
     /// The lists that had the subject of an entry and have removed it. Lists on which a member's measure is based are left out, because
     /// `measures` contains these gaps.
-    fn dropped_by_lists(&self, entry: &Entry, group: &Group, measures: &[Gap]) -> Vec<Gap> {
+    fn dropped_by_lists(&self, entry: &Entry, group: &Listings<'_>, measures: &[Gap]) -> Vec<Gap> {
         let mut dropped: BTreeMap<&Slug, (bool, Option<PartialDate>, Vec<SourceRecord>)> = BTreeMap::new();
-        for profile in group.profiles().iter().filter(|profile| profile.record().entry().is_none()) {
+        for profile in &group.profiles {
             let (is_there, last, records) = dropped.entry(&profile.record().list).or_default();
             *is_there |= profile.is_on_its_list();
             *last = (*last).max(profile.delisted_on());
@@ -222,18 +257,23 @@ impl Survey<'_> {
         let is_told =
             |records: &[SourceRecord]| measures.iter().any(|gap| records.iter().any(|r| gap.records.contains(r)));
         let gone = dropped.into_iter().filter(|(_, (is_there, _, records))| !is_there && !is_told(records));
-        // Members knew about removals that happened before they decided.
-        let gone = gone.filter(|(_, (_, last, _))| last.is_some_and(|last| !last.is_before(entry.listed_at)));
+        // Members knew about removals that happened before they decided, unless their text still names the record.
+        let own = SourceRecord::of_entry(&entry.id);
+        let text = self.groups.of(&own).and_then(|group| group.profiles().iter().find(|it| *it.record() == own));
+        let is_named = |record: &SourceRecord| text.is_some_and(|text| text.refers_to(record));
+        let gone = gone.filter(|(_, (_, last, records))| {
+            last.is_some_and(|last| !last.is_before(entry.listed_at)) || records.iter().any(is_named)
+        });
         let gap = |(list, last, records): (&Slug, Option<PartialDate>, Vec<SourceRecord>)| {
             let id = GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]);
             let what = format!("{list} has it no more since {}", last?);
             Some(Gap {
                 records,
                 // The member that proposed the entry must decide whether it can stay.
-                members: BTreeSet::from([entry.proposer]),
+                members: self.keepers_of(entry),
                 remedy: Some(Remedy::Review),
                 since: last,
-                ..Gap::of_entry(GapKind::DelistedAtSource, id, &entry.id, group.name(), what)
+                ..Gap::of_entry(GapKind::DelistedAtSource, id, &entry.id, group.name, what)
             })
         };
         gone.filter_map(|(list, (_, last, records))| gap((list, last, records))).collect()
@@ -269,6 +309,7 @@ impl Survey<'_> {
             known_as: BTreeSet::new(),
             remedy: None,
             since: None,
+            caused: None,
             id: GapId::of(GapKind::NoContribution, &[member.as_str()]),
         })
     }
@@ -290,21 +331,15 @@ impl Survey<'_> {
     }
 }
 
-/// The records of a subject that are on official lists and match a condition.
-fn records(group: &Group, is_so: impl Fn(&Profile) -> bool) -> Vec<SourceRecord> {
-    let official = group.profiles().iter().filter(|profile| profile.record().entry().is_none());
-    official.filter(|profile| is_so(profile)).map(|profile| profile.record().clone()).collect()
-}
-
 /// A gap that a member must close for an entry.
 fn about(
     entry: &Entry,
-    group: &Group,
+    group: &Listings<'_>,
     kind: GapKind,
     member: MemberId,
     records: Vec<SourceRecord>,
     what: String,
 ) -> Gap {
     let id = GapId::of(kind, &[&entry.id.to_string(), member.as_str()]);
-    Gap { records, members: BTreeSet::from([member]), ..Gap::of_entry(kind, id, &entry.id, group.name(), what) }
+    Gap { records, members: BTreeSet::from([member]), ..Gap::of_entry(kind, id, &entry.id, group.name, what) }
 }

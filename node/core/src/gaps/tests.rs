@@ -2,6 +2,7 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 
+use super::detail::missing_details;
 use super::*;
 use crate::canonical::{self, Hex32};
 use crate::designation::Designation;
@@ -64,12 +65,21 @@ impl World {
         let entries: Vec<&Entry> = self.entries.iter().map(|(entry, _)| entry).collect();
         let (members, now) = (self.members.as_slice(), instant(NOW));
         let (retired, partial) = (&BTreeSet::new(), &BTreeSet::new());
-        let survey =
-            Survey { groups: &groups, scope: &scope, entries: &entries, members, whose: &whose, retired, partial, now };
+        let survey = Survey {
+            groups: &groups,
+            scope: &scope,
+            entries: &entries,
+            former: &[],
+            members,
+            whose: &whose,
+            retired,
+            partial,
+            now,
+        };
         let mut gaps = survey.gaps();
         for (entry, part) in &self.entries {
             let designations = self.of(&groups, &SourceRecord::of_entry(&entry.id));
-            gaps.extend(missing_details(&entry.id, part, &designations, &whose));
+            gaps.extend(missing_details(&entry.id, part, &unchanged(&designations), &whose, &Removed::default()));
         }
         Report::new(gaps, dismissed)
     }
@@ -100,6 +110,12 @@ impl World {
         let attached = AttachedMeasure { member: by, measure: measure("m-1"), attached_at: instant(NOW), ended: None };
         entry.measures.push(attached);
     }
+}
+
+fn unchanged(designations: &[Designation]) -> Vec<History> {
+    let text =
+        |it: &Designation| RecordText { designation: it.clone(), day: "2026".parse().unwrap(), imported: instant(NOW) };
+    designations.iter().filter_map(|it| History::new(vec![text(it)], true)).collect()
 }
 
 /// Completes a draft, as its author would.
@@ -402,7 +418,7 @@ proptest! {
         let amended = amend(&entry, &part, &designations, &BTreeSet::new());
         let amended = PublicPart::from_json(&canonical::to_vec(&amended)).unwrap();
         prop_assert!(amended.check_case().is_ok());
-        prop_assert_eq!(missing_details(&entry, &amended, &designations, &whose()), []);
+        prop_assert_eq!(missing_details(&entry, &amended, &unchanged(&designations), &whose(), &Removed::default()), []);
         prop_assert_eq!(&amend(&entry, &amended, &designations, &BTreeSet::new()), &amended);
         // What was there is still there, and what was missing has been added. This computes it in the simplest way.
         prop_assert!(part.subject.names.iter().all(|name| amended.subject.names.contains(name)));

@@ -5,6 +5,7 @@ use serde::Serialize;
 use crate::canonical;
 use crate::designation::Designation;
 use crate::gaps::compared::Compared;
+use crate::gaps::fact::{Fact, Stated};
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
 use crate::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
@@ -15,6 +16,8 @@ pub(super) struct Found {
     pub(super) detail: MissingDetail,
     /// The text for comparisons.
     pub(super) key: String,
+    /// What an entry would say with it.
+    pub(super) facts: Vec<Fact>,
     /// The records that have it.
     pub(super) records: Vec<SourceRecord>,
 }
@@ -72,7 +75,7 @@ impl<'a> Union<'a> {
     }
 
     /// Notes the missing details of a sort, and adds those that are wanted.
-    fn ask<T: Compared + Clone + Serialize, R: Ord>(
+    fn ask<T: Compared + Stated + Clone + Serialize, R: Ord>(
         &mut self,
         present: &mut Vec<T>,
         of: impl Fn(&Subject) -> Vec<T>,
@@ -81,7 +84,7 @@ impl<'a> Union<'a> {
         let (is_wanted, mut found) = (self.is_wanted, Vec::new());
         self.add(present, of, T::key, rank, T::covers, |item, records| {
             let (detail, key) = item.described();
-            found.push(Found { detail, key, records });
+            found.push(Found { detail, key, facts: vec![item.fact()], records });
             found.last().is_some_and(is_wanted)
         });
         self.found.append(&mut found);

@@ -17,7 +17,7 @@ const REMOVALS_MAX: usize = 50;
 
 /// The details that a live record had and has no more. `histories` are those of all records of the entry's subject.
 /// `unread` are the lists whose last import could not read everything.
-pub fn withdrawn_details(
+pub(super) fn withdrawn_details(
     entry: &EntryId,
     part: &PublicPart,
     histories: &[History],
@@ -81,15 +81,18 @@ impl Search<'_> {
         }
         let keys = |text: &RecordText| Vec::from_iter(of(&text.designation.subject).iter().map(T::key));
         let had = |it: &History| Vec::from_iter(it.earlier.iter().flat_map(keys));
-        let changed = Vec::from_iter(changed.into_iter().map(|it| (it.record(), had(it), keys(&it.last))));
+        let changed = Vec::from_iter(changed.into_iter().map(|it| (it, had(it), keys(&it.last))));
         let last = Vec::from_iter(self.histories.iter().map(|it| (it.record(), keys(&it.last))));
         let gap = |detail: &T| {
             let key = detail.key();
             let has = |keys: &[T::Key]| keys.iter().any(|known| T::covers(known, &key));
             let by = changed.iter().filter(|(_, before, now)| has(before) && !has(now));
-            let by = Vec::from_iter(by.map(|(record, ..)| (*record).clone()));
+            let by = Vec::from_iter(by.map(|(history, ..)| *history));
+            let has_it = |it: &Designation| of(&it.subject).iter().any(|known| T::covers(&known.key(), &key));
+            let caused = by.iter().map(|history| history.since(has_it).imported).max()?;
+            let by = by.iter().map(|history| history.record().clone()).collect();
             let keeping = last.iter().filter(|(_, keys)| has(keys)).map(|(record, _)| *record);
-            (!by.is_empty()).then(|| self.gap(detail, by, &Vec::from_iter(keeping)))
+            Some(Gap { caused: Some(caused), ..self.gap(detail, by, &Vec::from_iter(keeping)) })
         };
         of(self.subject).iter().filter_map(gap).collect()
     }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
-use crate::list::command::{BallotId, Ground, Measure};
+use crate::list::command::{BallotId, Ground, Measure, MeasureStanding};
 use crate::list::entry_id::EntryId;
 use crate::member::MemberId;
 use crate::record::RecordId;
@@ -94,6 +94,16 @@ impl Entry {
     /// Whether it has had a measure, and at an instant none is in force or begins later.
     pub fn has_no_measure_left(&self, at: Timestamp) -> bool {
         !self.measures.is_empty() && self.measures.iter().all(|it| it.measure.standing(it.ended, at).is_over())
+    }
+
+    /// The last day on which a measure of a member has ended, as of an instant.
+    pub fn last_end(&self, member: MemberId, at: Timestamp) -> Option<PartialDate> {
+        let own = self.measures.iter().filter(|it| it.member == member);
+        own.filter_map(|it| match it.measure.standing(it.ended, at) {
+            MeasureStanding::Over(day) => Some(day),
+            _ => None,
+        })
+        .max()
     }
 
     /// Whether it had measures and all of them have ended. Those of `except` do not count: otherwise a member could attach a measure and

@@ -2,33 +2,70 @@
 
 use serde_json::Value;
 
+use crate::network::Network;
 use crate::proposal::PublicPart;
-use crate::subject::Subject;
+use crate::subject::{Link, Subject};
 
 /// How many parts are named.
 const PARTS_MAX: usize = 100;
 /// How much of a part is quoted.
 const PART_MAX_CHARS: usize = 60;
+/// A beginning of this length that stays is not quoted as lost.
+const KEPT_MIN_BYTES: usize = 20;
 
 impl PublicPart {
     /// The parts that are lost if this text is erased, and the entry keeps that one or none.
-    pub fn lost_by_erasure(&self, kept: Option<&Self>) -> Vec<String> {
-        self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())))
+    pub fn lost_by_erasure(&self, kept: Option<&Self>, network: &Network) -> Vec<String> {
+        self.lost_in(kept.unwrap_or(&Self::new(Subject::new(self.subject.kind), String::new())), network)
     }
 
     /// The first names, numbers, paragraphs and other parts of this text that `new` lacks, then `…` if there are more.
-    /// A part to which `new` only adds something is not lost.
-    pub fn lost_in(&self, new: &Self) -> Vec<String> {
+    /// A part to which `new` only adds something is not lost, and nor is a link that only gets its entry's number.
+    pub fn lost_in(&self, new: &Self, network: &Network) -> Vec<String> {
         let mut lost = Vec::new();
-        collect(&tree(self), &tree(new), &mut lost);
+        let mut old = self.clone();
+        let kept = Vec::from_iter(new.subject.links.iter().map(|link| numbered(link, network)));
+        old.subject.links.retain(|link| !kept.contains(&numbered(link, network)));
+        collect(&tree(&old), &tree(new), &mut lost);
         let paragraphs = self.statements().flat_map(|text| text.split("\n\n")).map(str::trim);
-        lost.extend(paragraphs.filter(|old| !new.statements().any(|new| new.contains(old))).map(quoted));
+        lost.extend(paragraphs.flat_map(|old| lost_passages(old, new)));
         if lost.len() > PARTS_MAX {
             lost.truncate(PARTS_MAX);
             lost.push("…".to_owned());
         }
         lost
     }
+}
+
+fn numbered(link: &Link, network: &Network) -> Vec<Link> {
+    let mut links = vec![link.clone()];
+    network.number(&mut links);
+    links
+}
+
+/// The runs of a paragraph's sentences that `new` lacks, each from the first word that differs.
+fn lost_passages(paragraph: &str, new: &PublicPart) -> Vec<String> {
+    let is_in_new = |words: &str| new.statements().any(|new| new.contains(words));
+    if is_in_new(paragraph) {
+        return Vec::new();
+    }
+    let words = Vec::from_iter(paragraph.split_inclusive(|c: char| c.is_whitespace() || c == '。'));
+    let sentences = words.split_inclusive(|word| word.trim_end_matches(' ').ends_with(['.', '!', '?', '\n', '。']));
+    let sentences = Vec::from_iter(sentences.map(<[_]>::concat).map(|it| (is_in_new(it.trim()), it)));
+    let lost = sentences.chunk_by(|a, b| a.0 == b.0).filter(|run| run.iter().all(|(is_kept, _)| !is_kept));
+    lost.map(|run| {
+        let run = String::from_iter(run.iter().map(|(_, sentence)| sentence.as_str()));
+        let run = run.trim();
+        let ends = Vec::from_iter(run.match_indices(' ').map(|(at, _)| at));
+        let count = ends.partition_point(|end| run.get(..*end).is_some_and(is_in_new));
+        let kept = ends.get(..count).and_then(<[_]>::last).copied();
+        // A few words occur in any text by chance.
+        match kept.filter(|kept| *kept >= KEPT_MIN_BYTES).and_then(|kept| run.get(kept..)) {
+            Some(rest) => format!("…{}", quoted(rest)),
+            None => quoted(run),
+        }
+    })
+    .collect()
 }
 
 /// Everything but the statement of case and its translations.
@@ -83,6 +120,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::network::{LinkedText, Standing};
 
     fn part(aliases: &[&str], address: &Value, statement: &str) -> PublicPart {
         let aliases = aliases.iter().map(|alias| json!({ "full": alias, "kind": "alias" }));
@@ -93,15 +131,38 @@ mod tests {
 
     #[test]
     fn what_is_removed_or_replaced_is_lost_and_what_is_moved_or_extended_is_not() {
+        let none = Network::default();
         let old = part(&["Ali", "Doranek"], &json!([{ "city": "Homs" }]), "First.\n\nSecond.");
         let address = json!([{ "city": "Homs", "country": "SY" }]);
         let longer = part(&["Doranek", "Halvesti", "Ali"], &address, "First. And more.\n\nThird.\n\nSecond.");
-        assert_eq!(old.lost_in(&longer), [""; 0]);
-        let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."));
+        assert_eq!(old.lost_in(&longer, &none), [""; 0]);
+        let mut lost = old.lost_in(&part(&["Aliyev"], &json!([]), "First."), &none);
         lost.sort();
         assert_eq!(lost, ["Ali", "Doranek", "Homs", "Second."]);
+        let kept = "It supplied the centre with valves and pumps";
+        let long = part(&[], &json!([]), &format!("{kept} for years. It hid them. It paid Dravenne. It is closed."));
+        let lost_in = |statement: &str| long.lost_in(&part(&[], &json!([]), statement), &none);
+        assert_eq!(lost_in(&format!("{kept} for years. It is closed.")), ["It hid them. It paid Dravenne."]);
+        assert_eq!(lost_in(&format!("{kept}. It hid them. It is closed.")), ["… for years.", "It paid Dravenne."]);
         let aliases = Vec::from_iter((0..=PARTS_MAX).map(|number| number.to_string()));
-        let many = part(&Vec::from_iter(aliases.iter().map(String::as_str)), &json!([]), "First.").lost_in(&old);
+        let many = part(&Vec::from_iter(aliases.iter().map(String::as_str)), &json!([]), "First.").lost_in(&old, &none);
         assert_eq!(many[PARTS_MAX..], ["…"]);
+    }
+
+    #[test]
+    fn a_link_that_gets_its_number_is_kept_and_one_that_gives_way_to_another_is_lost() {
+        let linking = |link: Value| {
+            let mut text = part(&[], &json!([]), "First.");
+            text.subject.links = vec![serde_json::from_value(link).unwrap()];
+            text
+        };
+        let named = |id| linking(json!({"relation": "part_of", "name": "Centre", "record": {"list": "us", "id": id}}));
+        let mut centre = Subject::new(crate::subject::SubjectKind::Organization);
+        centre.source_records = vec!["us:1".parse().unwrap()];
+        let network = Network::new([("CW-2026-0002".parse().unwrap(), Standing::Listed, LinkedText::of(&centre))]);
+        let mut numbered = named("1");
+        assert!(network.number(&mut numbered.subject.links));
+        assert_eq!(named("1").lost_in(&numbered, &network), [""; 0]);
+        assert_eq!(named("2").lost_in(&numbered, &network), ["Centre"]);
     }
 }

@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use crate::designation::Designation;
 use crate::edtf::{DateRange, PartialDate};
-use crate::list::EntryId;
+use crate::list::{EntryId, Measure};
 use crate::phrases::{Phrase, SearchableTexts};
 use crate::proposal::PublicPart;
 use crate::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::same_subject::name::ComparedName;
-use crate::subject::{CountryCode, Programme, SourceRecord, Subject, SubjectKind};
+use crate::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};
 use crate::timestamp::Timestamp;
 
 /// Clones share their data, so the same records can be grouped several times.
@@ -55,6 +55,8 @@ pub struct Fields {
     links: Vec<SourceRecord>,
     programmes: Vec<Programme>,
     legal_basis: Vec<String>,
+    /// What it imposes, if it is known to freeze no assets.
+    without_freeze: Option<Vec<Slug>>,
     /// Its names, positions, notes and reasons.
     texts: SearchableTexts,
     listed_on: Option<PartialDate>,
@@ -67,7 +69,9 @@ impl Profile {
     pub fn of(designation: &Designation) -> Self {
         let mut profile = Self::new(designation.record.clone(), &designation.subject, &designation.reasons);
         profile.legal_basis = designation.legal_basis.clone();
-        (profile.listed_on, profile.delisted_on) = (designation.listed_on, designation.delisted_on);
+        profile.without_freeze = designation.freezes_nothing().then(|| designation.imposes.clone());
+        profile.listed_on = designation.listed_on;
+        profile.delisted_on = designation.delisted_on;
         profile
     }
 
@@ -84,6 +88,17 @@ impl Profile {
     /// The profile of an entry whose subject is put together from several texts.
     pub fn of_subject(entry: &EntryId, subject: &Subject) -> Self {
         Self::new(SourceRecord::of_entry(entry), subject, &[])
+    }
+
+    /// Whether it says that this record is about the same subject.
+    pub(crate) fn refers_to(&self, record: &SourceRecord) -> bool {
+        self.references.contains(record)
+    }
+
+    /// Whether a measure can stand on this record. One that freezes nothing keeps no freeze alive.
+    pub(crate) fn can_bear(&self, measure: &Measure) -> bool {
+        let stated = self.without_freeze.as_ref().filter(|_| measure.imposes.iter().any(Measure::is_freeze));
+        stated.is_none_or(|stated| stated.iter().any(|imposed| measure.imposes.contains(imposed)))
     }
 
     /// The same data as another record.
@@ -115,6 +130,7 @@ impl Profile {
             links: subject.links.iter().filter_map(|link| link.record.clone()).collect(),
             programmes: subject.programmes.clone(),
             legal_basis: Vec::new(),
+            without_freeze: None,
             texts: SearchableTexts::new(names.chain(&subject.positions).chain(&subject.notes).chain(reasons)),
             listed_on: None,
             delisted_on: None,

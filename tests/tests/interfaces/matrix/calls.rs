@@ -276,6 +276,7 @@ impl Caller<'_> {
             }
             .encode_to_vec(),
             "GapService/ListDismissedGaps" => v1::ListDismissedGapsRequest::default().encode_to_vec(),
+            "GapService/CompareMeasures" => v1::CompareMeasuresRequest::default().encode_to_vec(),
             "GapService/GetScope" => v1::GetScopeRequest::default().encode_to_vec(),
             "GapService/ApplyScope" => {
                 v1::ApplyScopeRequest { document: b"{}".to_vec(), replaces: 0, ..Default::default() }.encode_to_vec()

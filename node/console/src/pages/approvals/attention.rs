@@ -37,6 +37,9 @@ texts! { struct Words {
     instead: "{}, where the list gives {}", "{}, alors que la liste indique {}";
     delisted: "The states seem to have delisted this subject", "Semble avoir déjà fait l’objet d’une radiation";
     removes: "Removes something from the entry", "Supprime des éléments de l’inscription";
+    restores: "Brings back what an earlier amendment removed", "Rétablit ce qu’une modification antérieure a supprimé";
+    ended_before: "Your state had ended its measure, and this one begins before that day",
+        "Votre État avait levé sa mesure, et celle-ci débute avant cette date";
     amended: "The entry was amended after this was drafted", "L’inscription a été modifiée depuis ce projet";
     since: "Added since: {}. Removed since: {}.", "Ajouts : {}. Suppressions : {}.";
     nothing: "nothing", "néant";
@@ -159,6 +162,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::Replaces { .. }) => words.replaces,
         Some(Attention::DelistedBefore { .. }) => words.delisted,
         Some(Attention::Removes { .. }) => words.removes,
+        Some(Attention::Restores { .. }) => words.restores,
+        Some(Attention::EndedBefore { .. }) => words.ended_before,
         Some(Attention::AmendedSince { .. }) => words.amended,
         Some(Attention::OtherBallotOpen { .. }) => words.other_ballot,
         Some(Attention::NamesSubject) => words.names_subject,
@@ -217,7 +222,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
         Some(Attention::DelistedBefore { entry, ground }) => {
             Cell::link(format!("{entry} ({})", language.term("ground", ground.as_str())), format!("/list/{entry}"))
         }
-        Some(Attention::Removes { removed, .. }) => removed.join(" – ").into(),
+        Some(Attention::Removes { removed: parts, .. } | Attention::Restores { restored: parts, .. }) => {
+            parts.join(" – ").into()
+        }
+        Some(Attention::EndedBefore { ended }) => language.date(*ended).into(),
         Some(Attention::AmendedSince { entry, added, removed }) => {
             Cell::link(fill(Words::of(language).since, &[&parts(added), &parts(removed)]), format!("/list/{entry}"))
         }

@@ -64,6 +64,8 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
         GapStep::End => vec![batch(Batch::End)],
         GapStep::EndChosen => vec![form(words.end, "end")],
         GapStep::Review => vec![form(words.review, "review"), form(words.delist, "delist")],
+        GapStep::Reconsider if gap.kind == Some(GapKind::MissingMeasure) => vec![form(words.attach, "measure")],
+        GapStep::Rewrite if gap.kind == Some(GapKind::ChangedAtSource) => vec![amend(), form(words.delist, "delist")],
         GapStep::Rewrite => vec![amend()],
         GapStep::Merge => Vec::from_iter(gap.other_entry().map(|it| form(words.merge, &format!("merge?with={it}")))),
         GapStep::Read if gap.entry.is_some() => vec![amend(), form(words.delist, "delist")],

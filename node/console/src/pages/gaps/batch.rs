@@ -29,15 +29,16 @@ texts! { pub(super) struct Words {
         "dès leur approbation par un collègue, les mesures sont publiées et demeurent dans l’historique de chaque \
         inscription.";
     replace: "Replace measures", "Remplacer des mesures";
-    replace_intro: "Your state’s official list now has these subjects under another programme.",
-        "Ces personnes ou entités relèvent désormais d’un autre régime sur la liste officielle de votre État.";
+    replace_intro: "Your state’s official list gives another programme, legal act, date or sanction for these subjects.",
+        "La liste officielle de votre État indique un autre régime, acte, date ou type de sanction pour ces personnes \
+        ou entités.";
     replace_sentence: "a colleague receives two requests. The first adds the new measures, and the second then ends \
         the old ones. Both are published.",
         "un collègue reçoit deux demandes. La première ajoute les nouvelles mesures, puis la seconde lève les \
         anciennes. Toutes deux sont publiées.";
     end: "End measures", "Lever des mesures";
-    end_intro: "Your state’s official list no longer has these subjects, but their entries still show its measures.",
-        "Ces personnes ou entités ne figurent plus sur la liste officielle de votre État, mais leurs inscriptions \
+    end_intro: "Your state’s official list no longer sanctions these subjects so, but their entries still show its measures.",
+        "Ces personnes ou entités ne sont plus ainsi sanctionnées selon la liste officielle de votre État, mais leurs inscriptions \
         mentionnent encore ses mesures.";
     ended: "Date on which they ended (optional)", "Date de leur levée (facultatif)";
     ended_hint: "For example, 3 February 2026. Without it, each ends on the date in its row: that of the list, or \

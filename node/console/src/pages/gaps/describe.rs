@@ -30,6 +30,13 @@ texts! { pub(super) struct Words {
     withdrawn: "Detail withdrawn by an official list", "Élément retiré par une liste officielle";
     moved: "Moved to another programme", "Transfert vers un autre régime";
     no_measure: "All measures have ended", "Toutes les mesures ont pris fin";
+    differing: "Measure differs from your list", "Mesure différente de votre liste";
+    changed: "Changed on an official list", "Modification sur une liste officielle";
+    was_removed: "An amendment may have removed this on purpose. Bring it back only if that no longer stands.",
+        "Une modification a pu supprimer cet élément à dessein. Ne le rétablissez que si elle n’est plus justifiée.";
+    was_ended: "The state ended its measure on {}, and its list gives no later date.",
+        "L’État a levé sa mesure le {}, et sa liste n’indique aucune date postérieure.";
+    reconsider: "Check the earlier decision", "Décision antérieure à vérifier";
     unknown: "Unknown to this version", "Inconnu de cette version";
     delisted_before: "Delisted before", "Radiation antérieure";
     new_grounds: "The states seem to have delisted this subject. Propose it again only on new grounds.",
@@ -99,6 +106,8 @@ pub(super) fn kind(language: Language, kind: Option<GapKind>) -> &'static str {
         GapKind::NewAtSource => words.new_at_source,
         GapKind::MovedProgramme => words.moved,
         GapKind::NoMeasureLeft => words.no_measure,
+        GapKind::DifferingMeasure => words.differing,
+        GapKind::ChangedAtSource => words.changed,
     })
 }
 
@@ -108,6 +117,7 @@ pub(super) fn step(language: Language, step: GapStep) -> Cell {
         GapStep::DecideMatch => words.decide_match,
         GapStep::Draft => words.draft,
         GapStep::DraftAgain => words.draft_again,
+        GapStep::Reconsider => words.reconsider,
         GapStep::Amend => words.amend,
         GapStep::Rewrite => words.rewrite,
         GapStep::Attach => words.attach,
@@ -129,7 +139,14 @@ pub(super) fn what(language: Language, gap: &Gap) -> Cell {
     let note = match gap.kind {
         Some(GapKind::DelistedBefore) => format!("{} {}", words.new_grounds, language.in_english(&gap.what.english)),
         // Only the node's sentence says what is against removing the detail.
-        Some(GapKind::WithdrawnDetail) if gap.remedy.is_none() => language.in_english(&gap.what.english),
+        Some(GapKind::WithdrawnDetail) if gap.remedy != Some(Remedy::Remove) => language.in_english(&gap.what.english),
+        Some(GapKind::DifferingMeasure | GapKind::ChangedAtSource) => language.in_english(&gap.what.english),
+        Some(GapKind::MissingDetail) if gap.remedy.is_some() => {
+            format!("{} – {}", detail(language, gap), words.was_removed)
+        }
+        Some(GapKind::MissingMeasure) if gap.remedy.is_some() => {
+            fill(words.was_ended, &[&gap.since.map(|day| language.date(day)).unwrap_or_default()])
+        }
         Some(GapKind::MissingEntry) if gap.members.is_empty() => words.by_lists.to_owned(),
         Some(GapKind::MissingEntry | GapKind::MissingMeasure) => {
             fill(words.by, &[&language.the_states(gap.members.iter().map(|member| member.as_str()))])

@@ -8,7 +8,7 @@ use comity_client::answer::ScopeVersion;
 use comity_core::Role;
 
 use super::found::{self, KIND};
-use super::{actions, describe, dismissed};
+use super::{actions, describe, dismissed, measures};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
@@ -69,6 +69,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Group { kind: describe::kind(language, kind), count, step: describe::step(language, step), actions }
     });
     let mut neighbours = neighbours(visit);
+    neighbours.push(Cell::link(measures::title(language), measures::PATH));
     neighbours.push(Cell::link(dismissed::title(language), dismissed::PATH));
     neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, GAPS_PATH)));
     let page = List {

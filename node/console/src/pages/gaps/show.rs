@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::GapStep;
 use comity_client::answer::{Gap, GapDrafts, GapFilter, NewDraft};
+use comity_core::gaps::GapKind;
 
 use super::{actions, describe, drafts, found};
 use crate::case::source_record;
@@ -74,6 +75,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Fact::several(labels.next, [describe::step(language, step)]),
     ];
     let confirm = Confirm::new(language, words.sentence, words.begin);
+    let drafts_text = matches!(step, GapStep::Draft | GapStep::DraftAgain | GapStep::Amend | GapStep::Reconsider)
+        && gap.kind != Some(GapKind::MissingMeasure);
     let page = Show {
         words,
         about: about.into_iter().flatten().collect(),
@@ -83,8 +86,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             .iter()
             .map(|it| (source_record(language, &it.record), designation_facts(language, it)))
             .collect(),
-        ask: matches!(step, GapStep::Draft | GapStep::DraftAgain | GapStep::Amend)
-            .then(|| CompleteForm::new(visit.form(), vec![drafts::tier_field(visit)], confirm)),
+        ask: drafts_text.then(|| CompleteForm::new(visit.form(), vec![drafts::tier_field(visit)], confirm)),
     };
     let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))

@@ -1,8 +1,10 @@
 //! Proposes to erase the earlier texts of an entry.
 
-use comity_client::answer::ListStatus;
+use comity_client::answer::{Entry, ListStatus};
 use comity_core::Role;
 use comity_core::list::{EntryId, EntryTexts, Motion};
+use comity_core::network::{LinkedText, Network, Standing};
+use comity_core::subject::Link;
 
 use super::entry::{breadcrumbs, entry_of, name};
 use super::{delist, history};
@@ -34,6 +36,15 @@ texts! { struct Words {
         "Les textes ne peuvent être effacés qu’après l’adoption de la version 4 des règles par les États.";
 } }
 
+/// The entries that this one links to, so that an earlier link to one of their records is known to stay.
+async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<Network, Problem> {
+    let links = entry.text().map(|text| text.subject.links).unwrap_or_default();
+    let ids = Vec::from_iter(links.iter().filter_map(Link::number));
+    let linked = Entry::with_texts(visit.node(), &ids).await?;
+    let part = |it: &Entry| Some((it.id.clone(), Standing::Listed, LinkedText::of(&it.text().ok()?.subject)));
+    Ok(Network::new(linked.iter().filter_map(part)))
+}
+
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), delist::Words::of(visit.language));
     if visit.person.role != Role::Operator {
@@ -44,8 +55,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let texts = EntryTexts::of(leaves.iter().map(|leaf| &leaf.publication));
     let most = texts.superseded() + usize::from(!entry.is_listed() && entry.merged_into.is_none());
     let offered = (1_usize..).zip(leaves.iter().filter(|leaf| leaf.sets_text())).take(most).skip(texts.erased);
+    let network = linked_entries(visit, &entry).await?;
     let choices = Vec::from_iter(offered.filter_map(|(number, leaf)| {
-        let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_ref()).join(" – ");
+        let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_ref(), &network).join(" – ");
         let adopted = language.time(Some(leaf.publication.list_time.to_jiff()));
         let choice = Choice::new(number.to_string(), fill(words.text, &[&number.to_string(), &adopted]));
         Some(match lost.as_str() {

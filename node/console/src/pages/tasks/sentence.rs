@@ -277,6 +277,8 @@ impl Describing<'_> {
             GapKind::WithdrawnDetail => (words.withdrawn, words.withdrawn_many),
             GapKind::NewAtSource => (words.new_at_source, words.new_at_source_many),
             GapKind::MovedProgramme => (words.moved, words.moved_many),
+            GapKind::DifferingMeasure => (words.differing, words.differing_many),
+            GapKind::ChangedAtSource => (words.changed, words.changed_many),
             GapKind::NoMeasureLeft => (words.no_measure, words.no_measure_many),
             GapKind::MixedEntry => (words.mixed, words.mixed_many),
             GapKind::IgnoredMatch => (words.ignored_match, words.ignored_match_many),

@@ -119,6 +119,14 @@ texts! { pub(super) struct Words {
         "{} relève désormais d’un autre programme : remplacez la mesure de votre État";
     moved_many: "Replace your state’s measures on {} entries: their programme has changed",
         "Remplacer les mesures de votre État au titre de {} inscriptions : leur programme a changé";
+    differing: "Your state’s measure on {} differs from its official list: correct it",
+        "La mesure de votre État visant {} diffère de sa liste officielle : corrigez-la";
+    differing_many: "Correct your state’s measures that differ from its official list ({})",
+        "Corriger les mesures de votre État qui diffèrent de sa liste officielle ({})";
+    changed: "An official list has changed what it says about {}: check the entry",
+        "Une liste officielle a modifié ses informations sur {} : vérifiez l’inscription";
+    changed_many: "Changes on official lists ({}): check the entries",
+        "Modifications sur des listes officielles ({}) : vérifiez les inscriptions";
     no_measure: "No measure is left on {}: review the entry, or propose its delisting",
         "Plus aucune mesure ne vise {} : réexaminez l’inscription, ou proposez sa radiation";
     no_measure_many: "Review or delist {} entries that have no measure left",

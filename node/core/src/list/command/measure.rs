@@ -181,6 +181,10 @@ impl Measure {
         Self::KINDS.contains(&imposed.as_str())
     }
 
+    pub(crate) fn is_freeze(imposed: &Slug) -> bool {
+        imposed.as_str() == "asset_freeze"
+    }
+
     /// Whether the measure is in force at an instant. `ended` is the day on which its member ended it.
     pub fn standing(&self, ended: Option<PartialDate>, at: Timestamp) -> MeasureStanding {
         MeasureStanding::of(&self.imposes, self.from, self.until, ended, at)

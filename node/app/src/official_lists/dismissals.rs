@@ -1,0 +1,81 @@
+//! Which dismissals of gaps still count.
+//!
+//! INVARIANT: a dismissal covers what was seen. It lapses if the gap's cause was imported later.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::Timestamp;
+use comity_core::designation::Designation;
+use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
+use comity_core::subject::SourceRecord;
+
+use crate::error::{AppError, InternalError};
+use crate::official_lists::OfficialLists;
+use crate::official_lists::subjects::Subjects;
+
+impl OfficialLists {
+    /// Finds out when the cause was imported, for the gaps that are about whether a list has a subject. That needs the
+    /// store, so it is done only for those that a dismissal or a review may have closed.
+    pub(super) async fn date_causes(
+        &self,
+        subjects: &Subjects,
+        gaps: &mut [Gap],
+        dismissed: &BTreeMap<GapId, Timestamp>,
+    ) -> Result<(), AppError> {
+        use GapKind::{ChangedAtSource, DelistedAtSource, DelistedBefore, MissingMeasure};
+        for gap in gaps.iter_mut().filter(|gap| dismissed.contains_key(&gap.id) || gap.remedy == Some(Remedy::Review)) {
+            // A dismissed missing entry never lapses: it may keep an innocent person from being drafted again.
+            if gap.caused.is_none()
+                && matches!(gap.kind, ChangedAtSource | DelistedAtSource | DelistedBefore | MissingMeasure)
+            {
+                for record in &gap.records {
+                    gap.caused = gap.caused.max(self.listing_changed(subjects, record, gap.kind).await?);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// When a record last came onto its list or left it. For a delisted subject, new grounds count as well.
+    async fn listing_changed(
+        &self,
+        subjects: &Subjects,
+        record: &SourceRecord,
+        kind: GapKind,
+    ) -> Result<Option<Timestamp>, AppError> {
+        let versions = self.store.official_lists().versions(record).await.map_err(InternalError::Store)?;
+        let same_state = versions.chunk_by(|a, b| a.is_there == b.is_there).next();
+        let came_or_left = same_state.and_then(<[_]>::last).map(|version| version.snapshot.at);
+        let listing = |it: &Designation| {
+            let grounds =
+                (kind == GapKind::DelistedBefore).then(|| (it.subject.programmes.clone(), it.reasons.clone()));
+            (it.delisted_on, it.listed_on.filter(|_| kind != GapKind::DelistedAtSource), grounds)
+        };
+        let history = self.history_of(subjects, record, true).await?;
+        Ok(came_or_left.max(history.map(|history| history.since(listing).imported)))
+    }
+
+    /// Without those whose cause came later, or that are about a record whose id was given to another subject since.
+    pub(super) async fn still_dismissed(
+        &self,
+        gaps: &[Gap],
+        dismissed: &BTreeMap<GapId, Timestamp>,
+    ) -> Result<BTreeSet<GapId>, AppError> {
+        let newest = self.newest_snapshots().await?;
+        let mut valid: BTreeSet<GapId> = dismissed.keys().copied().collect();
+        for gap in gaps {
+            if dismissed.get(&gap.id).zip(gap.caused).is_some_and(|(at, caused)| *at < caused) {
+                valid.remove(&gap.id);
+            }
+            for id in gap.known_as.iter().chain([&gap.id]) {
+                let Some(at) = dismissed.get(id) else { continue };
+                for record in &gap.records {
+                    if self.is_id_reused(record, *at, &newest).await? {
+                        valid.remove(id);
+                    }
+                }
+            }
+        }
+        Ok(valid)
+    }
+}

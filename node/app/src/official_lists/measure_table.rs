@@ -1,0 +1,67 @@
+//! Puts each measure of this member beside what its list says today.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::SpiffeId;
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure};
+use comity_core::list::{EntryId, Measure};
+
+use crate::boxed::boxed;
+use crate::error::AppError;
+use crate::official_lists::OfficialLists;
+
+/// A measure that is not over.
+#[derive(Debug, Clone)]
+pub struct ComparedMeasure {
+    pub entry: EntryId,
+    /// Empty if the entry's text is erased.
+    pub subject: String,
+    pub measure: Measure,
+    /// `None` if no list of this member has the subject.
+    pub listed: Option<ListedMeasure>,
+    /// The gap that is about it, and whether that is dismissed.
+    pub gap: Option<(GapId, bool)>,
+}
+
+impl OfficialLists {
+    /// In the order of the entries.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn compare_measures(&self, person: &SpiffeId) -> Result<Vec<ComparedMeasure>, AppError> {
+        let surveyed = self.survey(person).await?;
+        let own = self.members.member();
+        let bases = BTreeMap::from_iter(surveyed.own_measures.iter().map(|basis| (basis.entry.as_ref(), basis)));
+        let open = surveyed.report.gaps.iter().map(|gap| (gap, false));
+        let mut gaps = BTreeMap::<_, Vec<_>>::new();
+        for (gap, is_dismissed) in open.chain(surveyed.report.dismissed.iter().map(|gap| (gap, true))) {
+            gaps.entry(gap.entry.as_ref()).or_default().push((gap, is_dismissed));
+        }
+        let mut table = Vec::new();
+        for view in surveyed.subjects.entries.iter().chain(&surveyed.former) {
+            let entry = &view.entry;
+            let records = bases.get(&Some(&entry.id)).map_or(&[][..], |basis| &basis.records);
+            let sources = self.sources(&surveyed.subjects, records).await?;
+            let measures = entry.unended().filter(|it| it.member == own).map(|it| &it.measure);
+            for measure in measures.filter(|it| !it.standing(None, comity_system::now()).is_over()) {
+                let is_about_it = |gap: &Gap| match gap.kind {
+                    GapKind::DifferingMeasure => gap.id == GapId::of_differing(&entry.id, &measure.id),
+                    GapKind::MovedProgramme => gap.members.contains(&own),
+                    GapKind::DelistedAtSource => records.is_empty() && gap.members.contains(&own),
+                    _ => false,
+                };
+                let gap = gaps.get(&Some(&entry.id)).into_iter().flatten().find(|(gap, _)| is_about_it(gap));
+                table.push(ComparedMeasure {
+                    entry: entry.id.clone(),
+                    subject: view.public_part.as_ref().map_or("", |part| part.subject.primary_name()).to_owned(),
+                    measure: measure.clone(),
+                    listed: ListedMeasure::of_measure(measure, &sources, &BTreeSet::new(), &GivenParts::default()),
+                    gap: gap.map(|(gap, is_dismissed)| (gap.id, *is_dismissed)),
+                });
+            }
+        }
+        table.sort_by(|a, b| (&a.entry, &a.measure.id).cmp(&(&b.entry, &b.measure.id)));
+        Ok(table)
+    }
+}

@@ -1,0 +1,75 @@
+//! Remembers what amendments have removed from an entry, so that routine does not bring it back.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+use crate::canonical::Hex32;
+use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
+use crate::network::Network;
+use crate::proposal::PublicPart;
+
+/// How many restored parts a warning names.
+const RESTORED_MAX: usize = 50;
+
+/// What an earlier text of an entry had, and a later one lacks.
+///
+/// INVARIANT: it has only keyed digests, because it outlives a text that the members have erased.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RemovedDigests {
+    key: Hex32,
+    digests: BTreeSet<Hex32>,
+}
+
+/// What all amendments of one entry have removed.
+#[derive(Debug, Clone, Default)]
+pub struct Removed {
+    pub from_texts: Vec<RemovedDigests>,
+    /// Whether a text was erased that this node has never compared. Then anything may have been removed.
+    pub is_incomplete: bool,
+}
+
+impl RemovedDigests {
+    /// `key` must be random if the result is stored.
+    pub fn of(earlier: &PublicPart, later: &PublicPart, network: &Network, key: Hex32) -> Self {
+        let kept = Facts::of_entry(later, network);
+        let removed = Facts::of_entry(earlier, network).all.into_iter().filter(|fact| !kept.has(fact));
+        Self { key, digests: removed.map(|fact| digest(key, &fact)).collect() }
+    }
+}
+
+fn digest(key: Hex32, fact: &Fact) -> Hex32 {
+    Hex32(crate::sha256(&[key.0.as_slice(), fact.identity().as_bytes()].concat()))
+}
+
+impl Removed {
+    pub(super) fn has(&self, fact: &Fact) -> bool {
+        self.from_texts.iter().any(|removed| removed.digests.contains(&digest(removed.key, fact)))
+    }
+
+    /// The first parts of a new text that an amendment has removed before, in words.
+    pub fn restored_by(&self, new: &PublicPart, present: &PublicPart, network: &Network) -> Vec<String> {
+        let present = Facts::of_entry(present, network);
+        let restored = Facts::of_entry(new, network).all.into_iter().filter(|it| self.has(it) && !present.has(it));
+        restored.map(|fact| fact.text).take(RESTORED_MAX).collect()
+    }
+
+    /// Takes out of a drafted amendment what was removed before, and is added without a gap of its own.
+    pub fn keep_out(&self, drafted: &mut PublicPart, present: &PublicPart, network: &Network) {
+        let present = Facts::of_entry(present, network);
+        let may_stay = |fact: Fact| present.has(&fact) || !(self.is_incomplete || self.has(&fact));
+        let subject = &mut drafted.subject;
+        subject.birth_places.retain(|place| may_stay(Fact::of_text(Field::BirthPlace, place)));
+        subject.positions.retain(|text| Fact::of_prose(Field::Position, text).all(may_stay));
+        subject.contacts.retain(|contact| may_stay(Fact::of_contact(contact)));
+        subject.programmes.retain(|programme| may_stay(Fact::of_programme(programme)));
+        subject.links.retain(|link| may_stay(Fact::of_link(link)));
+        subject.source_records.retain(|record| may_stay(Fact::of_text(Field::Reference, &record.to_string())));
+        subject.gender.take_if(|gender| !may_stay(Fact::of_gender(gender)));
+        for (label, value) in subject.craft.iter_mut().flat_map(parts_of_craft) {
+            value.take_if(|value| !may_stay(Fact::of_craft(label, value)));
+        }
+        subject.craft.take_if(|craft| *craft == Default::default());
+    }
+}
