@@ -32,7 +32,7 @@ pub(crate) enum DossierCommand {
     Make {
         /// The entry
         entry: EntryId,
-        /// The authority that gets it
+        /// The authority that gets it. It stays in the access log, so name no person
         #[arg(long = "for", value_name = "AUTHORITY")]
         authority: String,
         /// The authority's reference

@@ -4,6 +4,7 @@ use rustc_hash::FxHashMap;
 
 use crate::letters::{Letters, Script, Token, tokens};
 use crate::name::{Class, Name, Places, Term, merged};
+use crate::number;
 use crate::search::NameSearch;
 use crate::word::Word;
 
@@ -11,6 +12,10 @@ use crate::word::Word;
 const OTHER_WORDS_MAX: usize = 3;
 /// A name with so many letters is also found with a case ending.
 const STEM_MIN_CHARS: usize = 5;
+/// Shorter words are often within an address by chance.
+const IN_ADDRESS_MIN_CHARS: usize = 4;
+/// An account number is written in up to so many groups.
+const GROUPS_MAX: usize = 9;
 
 /// How much of a name a text has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -40,6 +45,15 @@ impl ProseSearch {
         if has_literally(&text.to_lowercase(), &self.search.lower_case) {
             return Some(Fit::Whole);
         }
+        if has_number(text, &self.search.number) {
+            return Some(Fit::Whole);
+        }
+        let addresses = text.split_whitespace().filter(|word| word.contains('@'));
+        let in_addresses = addresses.filter_map(|address| fit_of_address(address, &self.search.lower_case)).max();
+        in_addresses.max(self.fit_of_words(text))
+    }
+
+    fn fit_of_words(&mut self, text: &str) -> Option<Fit> {
         let (name, words) = (self.search.as_person()?, merged(tokens(text), Class::Person));
         let mut spelled = |words: &[Token]| {
             let script = words.first().map_or(Script::Latin, |word| word.script);
@@ -76,6 +90,31 @@ fn spelled_by(name: &Name, (letters, script, is_joined): &(Letters, Script, bool
     found.fold(0, |places, term| places | term.places) & name.needed
 }
 
+/// Whether a text has a number, however that is divided into groups. `sought` is [plain](number::plain).
+fn has_number(text: &str, sought: &str) -> bool {
+    if sought.len() < number::MIN_CHARS || !sought.contains(|c: char| c.is_ascii_digit()) {
+        return false;
+    }
+    let groups = Vec::from_iter(text.split(|c: char| !c.is_alphanumeric()).filter(|group| !group.is_empty()));
+    (1..=GROUPS_MAX).any(|count| groups.windows(count).any(|run| number::plain(&run.concat()) == sought))
+}
+
+/// An e-mail address has the words of a name without spaces, or only the initial of one.
+fn fit_of_address(address: &str, name: &str) -> Option<Fit> {
+    let letters = Vec::from_iter(tokens(address).into_iter().flat_map(|word| word.letters));
+    let has = |part: &[u8]| !part.is_empty() && letters.windows(part.len()).any(|run| run == part);
+    let words = Vec::from_iter(tokens(name).into_iter().map(|word| word.letters));
+    let long = Vec::from_iter(words.iter().filter(|word| word.len() >= IN_ADDRESS_MIN_CHARS && has(word)));
+    if !long.is_empty() && words.iter().all(|word| has(word)) {
+        return Some(Fit::Whole);
+    }
+    let has_initial = |word: &&Letters| {
+        let mut initials = words.iter().filter(|other| other != word).filter_map(|other| other.get(..1));
+        initials.any(|initial| has(&[initial, word.as_slice()].concat()))
+    };
+    long.iter().any(has_initial).then_some(Fit::Partial)
+}
+
 /// Both are in lower case. Scripts without case write prefixes, or all words, without a space.
 fn has_literally(text: &str, name: &str) -> bool {
     text.match_indices(name).any(|(at, _)| {
@@ -105,6 +144,13 @@ mod tests {
             ("Ri Jong Chol", "Lee Jongchol", whole),
             ("王伟", "证人看到王伟离开", whole),
             ("N0123456", "passport N0123456", whole),
+            ("N012345678", "passport N 012-345-678", whole),
+            ("N 012 345 678", "no.N012345678", whole),
+            ("N012345678", "passport N 012-345-6789", None),
+            ("Ghassan Abbas", "write to drghassanabbas71@example.org", whole),
+            ("Abbas", "gabbas@example.org", whole),
+            ("Ghassan Abbas", "gabbas@example.org", Some(Fit::Partial)),
+            ("Ghassan Abbas", "tabbas@example.org", None),
             ("Ghassan Yusuf Abbas", "Ghassan Abbas", Some(Fit::Partial)),
             ("Ghassan Abbas", "Ghassan was never seen in the same town as Abbas", None),
             ("Ghassan Abbas", "Tariq Abbas", None),

@@ -15,7 +15,7 @@ use crate::respelling::typed_name;
 #[derive(Debug, Clone)]
 pub struct NameSearch {
     pub(crate) lower_case: String,
-    number: String,
+    pub(crate) number: String,
     /// Read as a name of each class.
     names: Vec<Name>,
     /// The same for the text before a date of birth.

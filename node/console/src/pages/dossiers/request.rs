@@ -27,6 +27,8 @@ texts! { struct Words {
         vous avez accès, ainsi que les attaques auxquelles elles renvoient. Les documents des partenaires en sont \
         exclus.";
     no_authority: "Enter the authority that gets the dossier.", "Indiquez l’autorité destinataire du dossier.";
+    authority_hint: "This stays in the access log for ever. Name an office, and no person.",
+        "Cette mention reste définitivement au journal des accès. Indiquez un service, et non une personne.";
     no_case: "Enter the authority’s reference for the case.", "Saisissez la référence de la procédure.";
     use_hint: "Records that may never be used in court stay out of a dossier for proceedings.",
         "Les pièces dont l’usage en justice est interdit sont exclues d’un dossier destiné à une procédure.";
@@ -81,7 +83,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let uses = IntendedUse::ALL.map(|it| Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str()))));
     let items = [
-        Some(visit.field("authority", labels.authority).into()),
+        Some(visit.field("authority", labels.authority).hint(words.authority_hint).into()),
         Some(visit.field("case", labels.case).into()),
         Some(visit.choices("intended_use", labels.intended_use, uses.into()).hint(words.use_hint).into()),
         ticks("add", words.add, "", &others),
