@@ -32,8 +32,8 @@ pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
                 if *count > first.len() { "; …" } else { "" }
             ),
             ApprovalWarning::StillNamed(entries) => format!(
-                "warning: these entries also name the subject, and the annulment does not change them: {}. Their proposers will get \
-                 a task to amend them",
+                "warning: these entries also name the subject, and the annulment does not change them: {}. The \
+                 proposers of listed entries will get a task to remove the name",
                 Vec::from_iter(entries.iter().map(ToString::to_string)).join(", ")
             ),
             ApprovalWarning::Superseded => {

@@ -34,6 +34,9 @@ fn page(style: &Style, found: &Holdings) -> String {
         page.field("title", one_line(&it.title.english));
         page.field("marking", &it.banner);
         page.field(if it.is_partial { "partly in" } else { "found in" }, it.fields.join(", "));
+        if it.is_only_in_history() {
+            page.field("note", "a single version cannot be erased, only the whole record");
+        }
     }
     let is_damaged = found.not_searched.iter().any(|it| it.code == Some(NotSearched::Damaged));
     page.heading(&match (found.total, found.holdings.len() as u64) {

@@ -25,6 +25,7 @@ use comity_core::genesis::Genesis;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::network::Network;
 use comity_core::proposal::PublicPart;
+use comity_core::same_subject::NamedEntries;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
 use comity_store::NationalStore;
@@ -206,7 +207,7 @@ impl AgreedList {
     /// The list's storage cannot be read.
     #[boxed]
     pub async fn network(&self) -> Result<std::sync::Arc<Network>, AppError> {
-        Ok(self.network.get(&self.consensus).await?.0)
+        Ok(self.network.get(&self.consensus).await?.network)
     }
 
     /// The attacks that listed entries name.
@@ -215,7 +216,11 @@ impl AgreedList {
     /// The list's storage cannot be read.
     #[boxed]
     pub async fn attacks(&self) -> Result<std::sync::Arc<KnownAttacks>, AppError> {
-        Ok(self.network.get(&self.consensus).await?.1)
+        Ok(self.network.get(&self.consensus).await?.attacks)
+    }
+
+    pub(crate) async fn named_entries(&self) -> Result<std::sync::Arc<NamedEntries>, AppError> {
+        Ok(self.network.get(&self.consensus).await?.named)
     }
 
     #[boxed]

@@ -11,6 +11,7 @@ mod concurrent;
 pub(crate) mod consequences;
 mod duplicates;
 pub(crate) mod entry_attention;
+pub(crate) mod erased;
 mod keys;
 mod left_out;
 pub(crate) mod listed_already;
@@ -35,6 +36,7 @@ mod silence;
 pub(crate) mod tabling;
 mod votes;
 mod waiting_measures;
+pub(crate) mod wording;
 
 use comity_consensus::{Consensus, MissingSegment};
 use comity_core::list::{Ballot, PublicText, Refusal};

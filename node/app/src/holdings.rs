@@ -1,8 +1,10 @@
 //! One search for a name in everything that this member holds.
 
+mod filed;
+
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::Title;
+use comity_core::document::{LinkTarget, Title};
 use comity_core::holdings::{Ended, Place, Searched};
 use comity_core::list::{BallotState, EntryStatus};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
@@ -10,6 +12,7 @@ use comity_names::{Fit, NameSearch, ProseSearch};
 use serde_json::Value;
 use tokio::sync::mpsc;
 
+use crate::ballots::wording::reasons;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::node::Node;
@@ -18,6 +21,8 @@ use crate::node::Node;
 const AT_ONCE: usize = 200;
 /// Fields whose values are fixed words or random ids.
 const CODES: [&str; 7] = ["kind", "quality", "script", "language", "scheme", "tier", "version"];
+/// The fields of a subject that say who it is.
+const OF_SUBJECT: [&str; 2] = ["names", "identifiers"];
 pub(crate) const EARLIER_VERSION: &str = "earlier_version";
 
 /// Something that has the name.
@@ -51,8 +56,28 @@ pub struct Holdings {
 /// Something with the texts of it that the reader may read.
 pub(crate) struct Candidate {
     holding: Holding,
-    /// Each with its field, and with its marking if that is not the record's.
-    texts: Vec<(String, String, Option<Marking>)>,
+    texts: Vec<Text>,
+    /// What other records link to, if it has a subject.
+    pub(crate) target: Option<LinkTarget>,
+    /// What it links to, or answers.
+    pub(crate) filed_under: Vec<LinkTarget>,
+}
+
+struct Text {
+    field: String,
+    text: String,
+    /// If it is not the record's.
+    marking: Option<Marking>,
+    /// Whether it is a name or a number of the subject.
+    is_of_subject: bool,
+}
+
+/// A candidate after the comparison. Its holding has no field if it lacks the name.
+struct Compared {
+    holding: Holding,
+    /// If the name is that of its subject.
+    subject: Option<(LinkTarget, Fit)>,
+    filed_under: Vec<LinkTarget>,
 }
 
 /// Takes candidates to the thread that compares them.
@@ -72,13 +97,13 @@ impl Holding {
 
 impl Candidate {
     pub(crate) fn new(holding: Holding) -> Self {
-        Self { holding, texts: Vec::new() }
+        Self { holding, texts: Vec::new(), target: None, filed_under: Vec::new() }
     }
 
     pub(crate) fn add(&mut self, field: &str, text: String, marking: Option<&Marking>) {
         // INVARIANT: an id is not searched, because it may be that of a record which is hidden from the reader.
         if text.parse::<RecordId>().is_err() {
-            self.texts.push((field.to_owned(), text, marking.cloned()));
+            self.texts.push(Text { field: field.to_owned(), text, marking: marking.cloned(), is_of_subject: false });
         }
     }
 
@@ -95,26 +120,35 @@ impl Candidate {
             Value::Object(members) => {
                 for (name, value) in members.into_iter().filter(|(name, _)| !CODES.contains(&name.as_str())) {
                     let field = field.or((!value.is_object()).then_some(&name));
+                    let before = self.texts.len();
                     self.add_value(value, field, marking);
+                    if OF_SUBJECT.contains(&name.as_str()) {
+                        self.texts.iter_mut().skip(before).for_each(|text| text.is_of_subject = true);
+                    }
                 }
             }
             _ => {}
         }
     }
 
-    fn compare(self, search: &mut ProseSearch) -> Option<Holding> {
-        let (mut holding, mut seen) = (self.holding, BTreeSet::new());
-        for (field, text, marking) in &self.texts {
-            let is_unchanged = !seen.insert(text) && field == EARLIER_VERSION;
+    /// `None` if it neither has the name nor links to anything.
+    fn compare(self, search: &mut ProseSearch) -> Option<Compared> {
+        let mut holding = self.holding;
+        let mut seen = BTreeSet::new();
+        let mut fit_of_subject = None;
+        for Text { field, text, marking, is_of_subject } in &self.texts {
+            let is_unchanged = !seen.insert((text, is_of_subject)) && field == EARLIER_VERSION;
             if !is_unchanged && let Some(fit) = search.fit(text) {
                 holding.fit = holding.fit.max(fit);
                 holding.fields.insert(field.clone());
+                fit_of_subject = fit_of_subject.max(is_of_subject.then_some(fit));
                 if let (Some((_, all)), Some(marking)) = (&mut holding.record, marking) {
                     *all = all.combine(marking);
                 }
             }
         }
-        (!holding.fields.is_empty()).then_some(holding)
+        let is_wanted = !holding.fields.is_empty() || !self.filed_under.is_empty();
+        is_wanted.then(|| Compared { holding, subject: self.target.zip(fit_of_subject), filed_under: self.filed_under })
     }
 }
 
@@ -144,7 +178,8 @@ impl Node {
         drop(candidates);
         let (mut found, official) = self.official_lists.holdings(name).await?;
         searched.push(official);
-        found.extend(compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?);
+        let compared = compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
+        found.extend(self.with_filed_records(person, compared).await?);
         found.sort_by_cached_key(Holding::key);
         Ok(Holdings { found, searched })
     }
@@ -152,11 +187,9 @@ impl Node {
     async fn send_texts_of_list(&self, candidates: &Candidates) -> Result<[Searched; 2], AppError> {
         let mut entries = BTreeMap::new();
         for view in self.agreed_list.entries(None, true, usize::MAX).await? {
-            // Nothing may tie a name to the number of an annulled entry.
-            if self.agreed_list.consensus().read(|list| list.is_annulled(&view.entry.id)) {
-                continue;
-            }
-            let name = view.public_part.as_ref().map_or("", |part| part.subject.primary_name());
+            // An annulled entry has only its measures left.
+            let is_annulled = self.agreed_list.consensus().read(|list| list.is_annulled(&view.entry.id));
+            let name = view.public_part.as_ref().filter(|_| !is_annulled).map_or("", |it| it.subject.primary_name());
             let ended = match view.entry.status {
                 EntryStatus::Listed => None,
                 EntryStatus::Delisted { .. } => Some(Ended::Delisted),
@@ -164,7 +197,10 @@ impl Node {
             };
             let holding = Holding::new(Place::Entry, view.entry.id.to_string(), name);
             let mut entry = Candidate::new(Holding { ended, ..holding });
-            entry.add_json(&view.text, None, None);
+            entry.target = Some(LinkTarget::Entry(view.entry.id.clone()));
+            if !is_annulled {
+                entry.add_json(&view.text, None, None);
+            }
             entry.add_json(&canonical::to_vec(&view.entry.measures), Some("measures"), None);
             entries.insert(view.entry.id, entry);
         }
@@ -173,7 +209,7 @@ impl Node {
             let ballots = self.ballots.ballots(false, below, AT_ONCE).await?;
             let Some(last) = ballots.last() else { break };
             below = Some(last.ballot.leaf);
-            for view in ballots.iter().filter(|view| !view.is_annulled) {
+            for view in &ballots {
                 let (ballot, motion) = (&view.ballot, &view.ballot.motion);
                 let entry = match &ballot.state {
                     BallotState::Adopted(new) => new.as_ref().or(motion.entry()).and_then(|id| entries.get_mut(id)),
@@ -182,9 +218,12 @@ impl Node {
                 let field =
                     if motion.has_subject() { entry.is_some().then_some(EARLIER_VERSION) } else { Some("statement") };
                 let mut alone = Candidate::new(Holding::new(Place::Ballot, ballot.id.to_string(), &view.subject));
+                alone.target = ballot.proposal().map(LinkTarget::Record);
                 let candidate = entry.unwrap_or(&mut alone);
-                candidate.add_json(&view.text, field, None);
-                for reason in ballot.votes.values().filter_map(|vote| vote.reason.clone()) {
+                if !(view.is_annulled && motion.has_subject()) {
+                    candidate.add_json(&view.text, field, None);
+                }
+                for reason in reasons(ballot) {
                     candidate.add("votes", reason, None);
                 }
                 candidates.send(alone).await?;

@@ -2,6 +2,7 @@
 
 mod answering;
 pub(crate) mod erasure;
+mod hidden_dossiers;
 mod holds;
 mod lost;
 pub(crate) mod take_back;
@@ -88,6 +89,11 @@ pub struct RecallView {
     pub dossiers: Vec<Addressee>,
 }
 
+/// INVARIANT: stored summaries have these words, and [`Recalls::remove_hidden_dossiers`] looks for them.
+fn dossier_in_summary(to: &Addressee) -> String {
+    format!("the dossier for {to}, whom you must tell yourselves")
+}
+
 impl Recalls {
     pub(crate) fn new(
         members: Members,
@@ -130,14 +136,14 @@ impl Recalls {
             ensure_not_taken_back(&row)?;
         }
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
-        let dossiers = self.dossiers.addressees_of(record).await?;
+        let dossiers = self.dossiers.addressees_of(Some(author), record).await?.named;
         if parties.is_empty() && dossiers.is_empty() {
             return Err(self.records.nobody_to_recall_from(&row).await?);
         }
         let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
         let recall = Recall { marking, about: record, reason };
         Document::Recall(recall.clone()).check()?;
-        let outside = dossiers.iter().map(|to| format!("the dossier for {to}, whom you must tell yourselves"));
+        let outside = dossiers.iter().map(dossier_in_summary);
         let names: Vec<String> = parties.iter().map(ToString::to_string).chain(outside).collect();
         let summary = format!("recall {record} from {}", names.join(", "));
         let action = RecallAction::Recall {
@@ -186,7 +192,8 @@ impl Recalls {
         if !self.may_see_made(person, &found).await? {
             return Err(AppError::NotFound("recall"));
         }
-        Ok(RecallView { dossiers: self.dossiers.addressees_of(found.record).await?, ..self.view_of(found) })
+        let dossiers = self.dossiers.addressees_of(Some(person), found.record).await?.into_named();
+        Ok(RecallView { dossiers, ..self.view_of(found) })
     }
 
     /// Recalls of this member that a person may see, newest first, continuing after `after`.
@@ -212,11 +219,11 @@ impl Recalls {
                 }
             }
         }
-        let mut addressees =
-            self.dossiers.addressees(&views.iter().map(|view| view.recall.record).collect::<Vec<_>>()).await?;
-        views
-            .iter_mut()
-            .for_each(|view| view.dossiers.extend(addressees.remove(&view.recall.record).unwrap_or_default()));
+        let records = Vec::from_iter(views.iter().map(|view| view.recall.record));
+        let mut addressees = self.dossiers.addressees(Some(person), &records).await?;
+        for view in &mut views {
+            view.dossiers = addressees.remove(&view.recall.record).unwrap_or_default().into_named();
+        }
         Ok(views)
     }
 

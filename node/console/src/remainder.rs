@@ -21,7 +21,8 @@ texts! { pub(crate) struct Words {
     entry: "The text of the entry {} stays published.", "Le texte de l’inscription {} reste publié.";
     ballots: "Every state keeps its ballots, with their statements and the reasons for votes.",
         "Chaque État conserve ses scrutins, avec leurs exposés et les motifs des votes.";
-    record: "The record {}, which refers to it, stays.", "Le document {}, qui y renvoie, subsiste.";
+    record: "The record {}, which refers to it or to its entry, stays.",
+        "Le document {}, qui renvoie à lui ou à son inscription, subsiste.";
     other_sources: "Other records, official lists, exports and printouts with the same name stay.",
         "Les autres documents, listes officielles, exportations et impressions portant le même nom subsistent.";
     traces: "Its number, its marking, its entries in the access log and the reason for the erasure stay.",

@@ -10,7 +10,8 @@ crate::code::codes! {
     pub enum ErasureObstacle {
         #[error("ballot {:.10} on it is open: withdraw it, or wait for the decision", .ballot.to_string())]
         OpenBallot = "OPEN_BALLOT" { ballot: BallotId },
-        #[error("the listed entry {entry} rests on it: the members must delist that first")]
+        #[error("the listed entry {entry} rests on it: the members must first delist that, or replace and erase \
+                 this text")]
         ListedEntry = "LISTED_ENTRY" { entry: EntryId },
         /// It is evidence on a listed entry or an open ballot, or an incident of such evidence.
         #[error("it is evidence for {}: withdraw or recall it first", .entry.as_ref().map_or(
@@ -51,7 +52,7 @@ crate::code::codes! {
         Entry = "ENTRY" { entry: EntryId },
         #[error("its ballots in the members' log, with their statements and the reasons for votes")]
         Ballots = "BALLOTS",
-        #[error("the record {record}, which refers to it")]
+        #[error("the record {record}, which refers to it or to its entry")]
         Record = "RECORD" { record: RecordId },
         #[error("other records, official lists, exports and printouts that have the same name")]
         OtherSources = "OTHER_SOURCES",

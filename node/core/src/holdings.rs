@@ -41,7 +41,8 @@ crate::code::codes! {
         PartnerCopies = "PARTNER_COPIES" { count: u64 },
         #[error("entries ({count}), also delisted ones: every text of every version, and their measures")]
         Entries = "ENTRIES" { count: u64 },
-        #[error("ballots ({count}): the text or statement, and the reasons for the votes that count")]
+        #[error("ballots ({count}): the text or statement, and the reasons for holds, objections and the votes that \
+                 count")]
         Ballots = "BALLOTS" { count: u64 },
         #[error("records of official lists ({count}), also removed ones: names, aliases and numbers")]
         OfficialRecords = "OFFICIAL_RECORDS" { count: u64 },
@@ -54,7 +55,8 @@ crate::code::codes! {
     pub enum NotSearched {
         #[error("anything above your clearance")]
         AboveClearance = "ABOVE_CLEARANCE",
-        #[error("copies that are retained after a recall, or unconfirmed after a restore")]
+        #[error("copies that nobody can open: retained ones that were taken back or replaced, and unconfirmed ones \
+                 after a restore")]
         ClosedCopies = "CLOSED_COPIES",
         #[error("approvals, and the reasons for decisions on gaps and matches")]
         Decisions = "DECISIONS",

@@ -22,7 +22,7 @@ pub use self::contradiction::Contradiction;
 pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
-pub use self::mention::Mention;
+pub use self::mention::{Mention, NameDigests, NameForms, NamedEntries};
 pub use self::profile::Profile;
 
 impl Groups {

@@ -1,4 +1,4 @@
-//! The links and the attacks of all entries in memory, so that each text is read once.
+//! The links, attacks and names of all entries in memory, so that each text is read once.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -9,6 +9,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::{Entry, EntryStatus, ListState};
 use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::{IncidentMention, PublicPart};
+use comity_core::same_subject::{NameForms, NamedEntries};
 use tokio::sync::Mutex;
 
 use crate::error::InternalError;
@@ -23,18 +24,26 @@ struct Kept {
     /// The size of the public log that it is of. `None` if a text had not arrived.
     size: Option<u64>,
     texts: HashMap<Hex32, KeptText>,
-    network: Arc<Network>,
-    attacks: Arc<KnownAttacks>,
+    derived: Derived,
+}
+
+/// What follows from the last texts of all entries.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Derived {
+    pub(super) network: Arc<Network>,
+    pub(super) attacks: Arc<KnownAttacks>,
+    pub(super) named: Arc<NamedEntries>,
 }
 
 #[derive(Debug, Clone, Default)]
 struct KeptText {
     links: Arc<LinkedText>,
     incidents: Arc<[IncidentMention]>,
+    names: Arc<NameForms>,
 }
 
 impl KeptNetwork {
-    pub(super) async fn get(&self, consensus: &Consensus) -> Result<(Arc<Network>, Arc<KnownAttacks>), InternalError> {
+    pub(super) async fn get(&self, consensus: &Consensus) -> Result<Derived, InternalError> {
         let mut kept = self.0.lock().await;
         let newer = consensus.read(|list| {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
@@ -54,23 +63,28 @@ impl KeptNetwork {
                 for (digest, text) in consensus.public_texts(step).await.map_err(InternalError::List)? {
                     let text = PublicPart::from_json(&text.bytes).map(|part| KeptText {
                         links: LinkedText::of(&part.subject),
+                        names: Arc::new(NameForms::of(&part.subject)),
                         incidents: part.incidents.into(),
                     });
                     texts.insert(digest, text.unwrap_or_default());
                 }
             }
             let (mut linked, mut attacks) = (Vec::new(), KnownAttacks::default());
+            let mut named = NamedEntries::default();
             for (id, standing, digest) in entries {
                 let text = digest.and_then(|digest| texts.get(&digest)).cloned().unwrap_or_default();
                 if standing == Standing::Listed {
                     attacks.add(Some(&id), &text.incidents);
                 }
+                named.add(&id, &text.names);
                 linked.push((id, standing, text.links));
             }
             let size = missing.iter().all(|digest| texts.contains_key(digest)).then_some(size);
-            *kept = Kept { size, texts, network: Arc::new(Network::new(linked)), attacks: Arc::new(attacks) };
+            let derived =
+                Derived { network: Network::new(linked).into(), attacks: attacks.into(), named: named.into() };
+            *kept = Kept { size, texts, derived };
         }
-        Ok((Arc::clone(&kept.network), Arc::clone(&kept.attacks)))
+        Ok(kept.derived.clone())
     }
 }
 

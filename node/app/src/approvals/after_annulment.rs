@@ -1,35 +1,52 @@
-//! What a node does when an entry is annulled, beside erasing its texts.
+//! What a node does when an entry is annulled or another text is gone, beside erasing that.
 
 use std::time::Duration;
 
 use comity_core::list::{EntryId, PublicText};
 use tokio_util::sync::CancellationToken;
 
-use crate::approvals::annulled::summary_without_name;
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
+use crate::ballots::erased::count_erasures;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 const RETRY_AFTER: Duration = Duration::from_secs(30);
+/// The ballots of a set end together, and all approvals are read once for them.
+const GATHER_FOR: Duration = Duration::from_secs(2);
 
 impl Approvals {
-    /// Notes which entries still name each annulled subject, and removes its name from the stored approvals. It begins with the
-    /// approvals, for annulments that an older version applied.
+    /// Notes which entries still name each annulled subject, and removes the names of erased texts from the stored
+    /// approvals. It begins with the approvals, for what an older version applied.
     #[boxed]
     pub async fn follow_annulments(self, shutdown: CancellationToken) {
         let follow = async {
             let mut annulled = Vec::new();
             loop {
+                let erasures = self.agreed_list.consensus().read(count_erasures);
                 match self.after_annulments(&mut annulled).await {
-                    Ok(()) => annulled = self.agreed_list.consensus().take_annulled().await,
+                    Ok(()) => tokio::select! {
+                        biased;
+                        taken = self.agreed_list.consensus().take_annulled() => annulled = taken,
+                        () = self.more_erasures_than(erasures) => {}
+                    },
                     Err(error) => {
-                        tracing::error!(%error, "the name of an annulled entry was not looked for or removed yet");
+                        tracing::error!(%error, "the name from an erased text was not looked for or removed yet");
                         tokio::time::sleep(RETRY_AFTER).await;
                     }
                 }
             }
         };
         shutdown.run_until_cancelled(follow).await;
+    }
+
+    async fn more_erasures_than(&self, known: usize) {
+        let mut position = self.agreed_list.consensus().subscribe();
+        while self.agreed_list.consensus().read(count_erasures) == known {
+            if position.changed().await.is_err() {
+                std::future::pending::<()>().await;
+            }
+            tokio::time::sleep(GATHER_FOR).await;
+        }
     }
 
     /// Removes from `annulled` those that are done.
@@ -43,15 +60,16 @@ impl Approvals {
             }
             annulled.pop();
         }
-        let (list, stored, mut below) = (self.agreed_list.consensus(), self.store.approvals(), None);
-        if !list.read(|list| list.entries_after(None).any(|entry| !entry.is_listed() && list.is_annulled(&entry.id))) {
+        if self.agreed_list.consensus().read(count_erasures) == 0 {
             return Ok(());
         }
+        let stored = self.store.approvals();
+        let mut below = None;
         loop {
             let found = stored.list(None, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
             for approval in &found {
                 let action = read_action(approval)?;
-                if let Some(summary) = list.read(|list| summary_without_name(list, &action, &approval.summary)) {
+                if let Some(summary) = self.summary_without_name(&action, &approval.summary).await? {
                     stored.replace_summary(&approval.id, summary).await.map_err(InternalError::Store)?;
                 }
             }

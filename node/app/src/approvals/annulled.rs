@@ -1,9 +1,13 @@
-//! Removes the name of an annulled entry from the summaries of approvals. Released versions stored those as English texts.
+//! Removes a name from the summaries of approvals when its text is gone. Summaries are stored as English texts.
 
 use comity_core::action::{Action, CommandAction};
-use comity_core::list::{ListState, is_ballot_of_annulled, is_proposal_of_annulled};
+use comity_core::list::{Ballot, EntryId, ListState, is_ballot_of_annulled, is_proposal_of_annulled};
 
+use crate::approvals::Approvals;
+use crate::ballots::erased::has_lost_subject;
+use crate::ballots::subject_name;
 use crate::ballots::tabling::LISTED_ALREADY;
+use crate::error::AppError;
 
 /// Whether an action is about an annulled entry, or about one of its ballots or proposals.
 pub(super) fn is_about_annulled(list: &ListState, action: &Action) -> bool {
@@ -13,29 +17,78 @@ pub(super) fn is_about_annulled(list: &ListState, action: &Action) -> bool {
         || matches!(*about.records, [record] if is_proposal_of_annulled(list, record))
 }
 
-/// `None` if the summary has no such name.
-pub(super) fn summary_without_name(list: &ListState, action: &Action, summary: &str) -> Option<String> {
-    let Action::Command(command) = action else { return None };
-    let new = match command {
-        CommandAction::Table { proposal, .. } if is_about_annulled(list, action) => {
-            format!("table the public part of {proposal}, whose entry was annulled")
-        }
-        CommandAction::Table { .. } => {
-            let (own, others) = summary.split_once(LISTED_ALREADY)?;
-            let words: Vec<&str> = others.split(' ').collect();
-            let is_annulled = |pair: &[&str]| match pair {
-                ["ballot", digits] => {
-                    list.ballots_with_prefix(digits, 1).iter().any(|it| is_ballot_of_annulled(list, it))
-                }
-                _ => pair.iter().any(|word| word.parse().is_ok_and(|entry| list.is_annulled(&entry))),
+impl Approvals {
+    /// `None` if the summary has no such name. The name of an own proposal goes when that record is erased.
+    pub(super) async fn summary_without_name(
+        &self,
+        action: &Action,
+        summary: &str,
+    ) -> Result<Option<String>, AppError> {
+        let Action::Command(command) = action else { return Ok(None) };
+        let list = self.agreed_list.consensus();
+        let new = match command {
+            CommandAction::Table { proposal, .. } if list.read(|list| is_about_annulled(list, action)) => {
+                Some(format!("table the public part of {proposal}, whose entry was annulled"))
+            }
+            CommandAction::Table { .. } => match summary.split_once(LISTED_ALREADY) {
+                Some((own, others)) if self.warns_of_lost_name(others).await? => Some(own.to_owned()),
+                _ => None,
+            },
+            _ => match command.about().ballot.and_then(|id| list.read(|list| list.ballot(&id).cloned())) {
+                Some(ballot) => self.without_subject(&ballot, summary).await?,
+                None => None,
+            },
+        };
+        Ok(new.filter(|new| new != summary))
+    }
+
+    /// `others` is like `CW-2026-0001 (DOE, Ada), ballot 0123456789 (DOE, A.)`.
+    async fn warns_of_lost_name(&self, others: &str) -> Result<bool, AppError> {
+        let words = Vec::from_iter(others.split(' '));
+        for pair in words.windows(2) {
+            let is_lost = match pair {
+                ["ballot", digits] => self
+                    .agreed_list
+                    .consensus()
+                    .read(|list| list.ballots_with_prefix(digits, 1).iter().any(|it| has_lost_subject(list, it))),
+                [word, _] => match word.parse() {
+                    Ok(entry) => {
+                        self.has_lost_name(&entry, |name| others.contains(&format!("{entry} ({name})"))).await?
+                    }
+                    Err(_) => false,
+                },
+                _ => false,
             };
-            words.windows(2).any(is_annulled).then(|| own.to_owned())?
+            if is_lost {
+                return Ok(true);
+            }
         }
-        _ => {
-            let motion = &list.ballot(&command.about().ballot?).filter(|it| is_ballot_of_annulled(list, it))?.motion;
-            let (start, rest) = summary.split_once(&format!("{motion}, "))?;
-            format!("{start}{motion} (ballot {}", rest.rsplit_once(" (ballot ")?.1)
+        Ok(false)
+    }
+
+    /// The summary of an answer to a ballot has the name from the ballot's own text, or else from its entry's.
+    async fn without_subject(&self, ballot: &Ballot, summary: &str) -> Result<Option<String>, AppError> {
+        let motion = &ballot.motion;
+        let Some((start, rest)) = summary.split_once(&format!("{motion}, ")) else { return Ok(None) };
+        let Some((name, end)) = rest.rsplit_once(" (ballot ") else { return Ok(None) };
+        let is_lost = match motion.entry() {
+            Some(entry) if !motion.has_subject() => self.has_lost_name(entry, |present| present == name).await?,
+            _ => self.agreed_list.consensus().read(|list| has_lost_subject(list, ballot)),
+        };
+        Ok(is_lost.then(|| format!("{start}{motion} (ballot {end}")))
+    }
+
+    /// Whether a name that an entry once had may be from a text that is gone. `is_it` gets the entry's present name.
+    async fn has_lost_name(&self, entry: &EntryId, is_it: impl Fn(&str) -> bool) -> Result<bool, AppError> {
+        let (is_annulled, texts) =
+            self.agreed_list.consensus().read(|list| (list.is_annulled(entry), list.entry_texts(entry)));
+        match texts.digests.last() {
+            _ if is_annulled => Ok(true),
+            Some(_) if texts.are_all_erased() => Ok(true),
+            Some(present) if texts.erased > 0 => {
+                Ok(!is_it(&subject_name(&self.agreed_list.public_bytes(*present).await?)))
+            }
+            _ => Ok(false),
         }
-    };
-    Some(new).filter(|new| new != summary)
+    }
 }

@@ -134,11 +134,11 @@ impl Approvals {
             if shown.closed.is_some() && shown.approval.state != ApprovalState::Done {
                 details.parties.clear();
             } else {
-                details.dossiers = self.dossiers.addressees_of(recall.about).await?;
+                details.dossiers = self.dossiers.addressees_of(Some(person), recall.about).await?.into_named();
             }
         }
         if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
-            details.remains = self.recalls.remains(erasure.record).await?;
+            details.remains = self.recalls.remains(Some(person), erasure.record).await?;
             let obstacles = self.recalls.new_obstacles(erasure, UsesFor::Approver(person)).await?;
             if !obstacles.is_empty() {
                 details.changed_since = vec![erasure.record.to_string()];

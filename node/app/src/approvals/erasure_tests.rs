@@ -4,7 +4,7 @@ use comity_core::dossier::DossierChange;
 use comity_core::erasure::{ErasureObstacle, Remainder};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
-use comity_core::{RecordId, RecordKind};
+use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_names::NameSearch;
 use serde_json::json;
 
@@ -110,4 +110,61 @@ async fn a_hidden_approval_is_not_named_and_still_prevents_the_erasure() {
     let decided = format!("{:?}", node.approve_with(&erasure, Default::default()).await);
     assert!(decided.contains("was not erased") && !decided.contains(&hidden), "{decided}");
     assert_eq!(node.stored(id).await.document.title(), "A title");
+}
+
+#[tokio::test]
+async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
+    let (node, entry, _) = with_evidence().await;
+    let cutting =
+        json!({ "title": "A cutting", "marking": { "tier": "official" }, "material": "audio", "links": [entry] });
+    let cutting = cutting.to_string();
+    let record =
+        node.records.create_record(&operator(), RecordKind::Evidence, cutting.as_bytes(), None).await.unwrap().id;
+    approve(&node, &ask(&node, &entry).await.unwrap()).await.unwrap();
+    let people = br#"{"default":{"tier":"confidential"},"people":{"junior":{"tier":"official"}}}"#;
+    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+    let shown = async |who: &SpiffeId| {
+        let mut shown = vec![format!("{:?}", node.recalls.preview_erasure(who, record).await.unwrap())];
+        shown.push(format!("{:?}", node.recalls.recalls_made(who, None, 10).await.unwrap()));
+        for view in node.approvals.approvals(who, true, Some(&record.to_string()), "", 10).await.unwrap().0 {
+            let details = node.approvals.approval_details(who, &view, 1).await.unwrap();
+            shown.push(format!("{} {:?} {details:?}", view.approval.summary, view.approval.outcome));
+        }
+        shown.join(" ")
+    };
+    let junior = person("operator", "junior");
+    let is_hidden = async || {
+        let (low, high) = (shown(&junior).await, shown(&operator()).await);
+        assert!(!low.contains("prosecutor") && high.contains("prosecutor"), "{low}\n{high}");
+        low
+    };
+
+    assert!(!is_hidden().await.contains("NotRecalled"));
+    node.approve(node.recalls.ask_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
+    assert!(is_hidden().await.contains(&format!("recall {record} ")));
+    node.erase(record).await;
+    assert!(is_hidden().await.contains("is erased"));
+}
+
+#[tokio::test]
+async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays() {
+    let (node, author) = (TestNode::with_rules(4).await, operator());
+    let first = node.draft().await.id;
+    let entry = table(&node, first, None).await;
+    let tape = json!({ "title": "A tape", "marking": { "tier": "official" }, "material": "audio", "links": [first] });
+    let tape = node.records.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
+    let tape = tape.unwrap().id;
+    let second = node.draft().await.id;
+    node.edit(second, &proposal("A title").replace("DOE, Ada", "ROE, Eve")).await;
+    table(&node, second, Some(entry.clone())).await;
+    let in_use = [ErasureObstacle::ListedEntry { entry: entry.clone() }];
+    assert_eq!(obstacles(&node, first).await, in_use);
+
+    let motion = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&author, motion.as_bytes(), "Why.".into()).await.unwrap()).await;
+    node.erase(first).await;
+    assert_eq!(obstacles(&node, second).await, in_use);
+    assert_eq!(obstacles(&node, tape).await, [ErasureObstacle::EvidenceInUse { entry: Some(entry) }]);
+    let held = node.holdings(&author, NameSearch::new("Eve Roe").unwrap()).await.unwrap();
+    assert!(held.found.iter().any(|it| it.id == tape.to_string()), "{held:?}");
 }

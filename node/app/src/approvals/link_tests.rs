@@ -1,6 +1,7 @@
 //! Links to entries, and what an annulment leaves.
 
 use comity_core::action::Action;
+use comity_core::approval::Attention;
 use comity_core::list::{Choice, EntryId};
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
@@ -95,8 +96,12 @@ async fn entries_that_name_an_annulled_subject_wait_until_they_are_amended_or_re
     table(&node, draft(&node, "Milo Vek", "More.", to_orlo()).await, Some(by_link.clone())).await;
     assert_eq!(waiting().await, 2);
     table(&node, draft(&node, "Milo Vek", "More.", json!([])).await, Some(by_link)).await;
+    table(&node, draft(&node, "Rim", "Driver of ORLO, Anna.", json!([])).await, Some(in_prose.clone())).await;
     assert_eq!(waiting().await, 1);
-    node.approve(node.ballots.ask_review(&author, in_prose).await.unwrap()).await;
+    let review = node.ballots.ask_review(&author, in_prose).await.unwrap();
+    let cautions = node.ballots.cautions(&author, &review.action.commands()[0]).await.unwrap();
+    assert_eq!(cautions, [Attention::NamesAnnulled { entries: vec![orlo] }]);
+    node.approve(review).await;
     assert_eq!(waiting().await, 0);
 }
 
@@ -132,4 +137,47 @@ async fn a_text_that_was_replaced_before_the_annulment_is_to_be_erased_too() {
     node.approvals.after_annulments(&mut node.agreed_list.consensus().take_annulled().await).await.unwrap();
     assert_eq!(node.ballots.named_annulled_before().await.unwrap(), [(front, 1)].into());
     assert!(node.ballots.naming_annulled(true).await.unwrap().is_empty());
+}
+
+#[tokio::test]
+async fn stored_approvals_lose_the_name_of_a_ballot_that_failed() {
+    for is_withdrawn in [false, true] {
+        let (node, author) = (TestNode::with_rules(4).await, operator());
+        let ask = async |id| node.ballots.ask_table(&author, id, None, None).await.unwrap();
+        node.approve(ask(draft(&node, "Anna Orlo", "The case.", json!([])).await).await).await;
+        let twin = node.approvals.ask(ask(draft(&node, "Anna ORLO", "Again.", json!([])).await).await).await.unwrap();
+        assert!(twin.approval.summary.contains("Anna Orlo"), "{}", twin.approval.summary);
+        let ballot = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
+        let end = if is_withdrawn {
+            node.ballots.ask_withdraw(&author, &ballot).await
+        } else {
+            node.ballots.ask_vote(&author, &ballot, Choice::No, Some("Unproven.".into()), false).await
+        };
+        node.approve(end.unwrap()).await;
+
+        node.approvals.after_annulments(&mut Vec::new()).await.unwrap();
+        let stored = node.approvals.store.approvals().list(None, None, 100).await.unwrap();
+        let named = Vec::from_iter(stored.iter().map(|it| &it.summary).filter(|it| it.contains("Anna Orlo")));
+        // The own proposal has the name until it is erased.
+        assert!(matches!(*named, [own] if own.ends_with("(Anna Orlo), to list it")), "{named:?}");
+    }
+}
+
+#[tokio::test]
+async fn permanent_wording_is_checked_for_every_listed_name_and_is_named_at_an_annulment() {
+    let (node, author) = (TestNode::with_rules(4).await, operator());
+    let firm = table(&node, draft(&node, "Rim Sarvo", "Deputy of Anna Orlo.", json!([])).await, None).await;
+    let orlo = table(&node, draft(&node, "ORLO, Anna", "The case.", json!([])).await, None).await;
+    let delist = async |entry: &EntryId, ground: &str, statement: &str| {
+        let motion = json!({ "delist": { "entry": entry, "ground": ground } }).to_string();
+        let asked = node.ballots.ask_motion(&author, motion.as_bytes(), statement.into()).await.unwrap();
+        (node.ballots.cautions(&author, &asked.action.commands()[0]).await.unwrap(), asked)
+    };
+    let (cautions, asked) = delist(&firm, "other", "Anna Orlo has sold it.").await;
+    assert_eq!(cautions, [Attention::NamesOthers { entries: vec![orlo.clone()] }]);
+    adopt(&node, asked).await;
+
+    let (cautions, asked) = delist(&orlo, "mistaken_identity", "Another Mrs Orlo was meant.").await;
+    assert_eq!(cautions, [Attention::NameInWording { cases: vec![firm.to_string()] }, Attention::NamesSubject]);
+    assert_eq!(node.approvals.warnings(&asked.action).await.unwrap().still_named_in, [firm]);
 }

@@ -7,7 +7,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Undecided};
-use crate::approvals::{Approvals, ROWS_PER_PAGE, annulled};
+use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
@@ -23,12 +23,19 @@ impl Approvals {
     pub(super) async fn view_after_change(
         &self,
         person: &SpiffeId,
-        approval: Approval,
+        mut approval: Approval,
         whole: bool,
     ) -> Result<ApprovalView, AppError> {
-        let action = self.records.action_for(person, &approval).await?;
+        let action = self.read_for(person, &mut approval).await?;
         let basis = self.records.basis_of(&approval, &action).await?;
         self.view(approval, action, basis, whole.then_some(person)).await
+    }
+
+    /// The action as a person may know it. The approval's own texts lose what is hidden from them, too.
+    async fn read_for(&self, person: &SpiffeId, approval: &mut Approval) -> Result<Action, AppError> {
+        let action = self.records.action_for(person, approval).await?;
+        self.recalls.remove_hidden_dossiers(person, approval, &action).await?;
+        Ok(action)
     }
 
     /// Without a reader, it is as a list shows it.
@@ -39,9 +46,8 @@ impl Approvals {
         basis: Basis,
         reader: Option<&SpiffeId>,
     ) -> Result<ApprovalView, AppError> {
-        // The stored one is replaced a moment after an annulment.
-        let without_name =
-            self.agreed_list.consensus().read(|list| annulled::summary_without_name(list, &action, &approval.summary));
+        // The stored one is replaced a moment after its text is gone.
+        let without_name = self.summary_without_name(&action, &approval.summary).await?;
         approval.summary = without_name.unwrap_or(approval.summary);
         let signing = self.signing(&approval, &action, reader.is_some()).await?;
         let act = self.act(Shown::new(&approval, &action, &basis)).await?;
@@ -104,10 +110,10 @@ impl Approvals {
         loop {
             let found = self.store.approvals().list(state, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
             let last = found.len() < ROWS_PER_PAGE;
-            for approval in found {
+            for mut approval in found {
                 let position = approval.position;
                 below = Some(position);
-                let action = self.records.action_for(person, &approval).await?;
+                let action = self.read_for(person, &mut approval).await?;
                 if about.is_some_and(|id| approval.resource != id && !is_about(&action, id)) {
                     continue;
                 }
@@ -132,8 +138,9 @@ impl Approvals {
             let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
             let found = found.map_err(InternalError::Store)?;
             below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            for approval in found.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
-                let action = self.records.action_for(person, &approval).await?;
+            let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
+            for mut approval in found.into_iter().filter(is_undecided) {
+                let action = self.read_for(person, &mut approval).await?;
                 let basis = self.records.visible_basis(person, &approval, &action).await?;
                 undecided.extend(basis.map(|basis| Undecided { approval, action, basis }));
             }
@@ -155,8 +162,8 @@ impl Approvals {
     #[boxed]
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
-        let approval = found.ok_or(AppError::NotFound("approval"))?;
-        let action = self.records.action_for(person, &approval).await?;
+        let mut approval = found.ok_or(AppError::NotFound("approval"))?;
+        let action = self.read_for(person, &mut approval).await?;
         let basis = self.records.visible_basis(person, &approval, &action).await?;
         self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, Some(person)).await
     }

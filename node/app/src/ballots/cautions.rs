@@ -8,7 +8,7 @@ use comity_core::approval::Attention;
 use comity_core::attack::KnownAttacks;
 use comity_core::list::{Choice, Delisting, EntryId, Measure, Motion, origins};
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::{Mention, Profile};
+use comity_core::same_subject::Profile;
 
 use crate::ballots::listed_already::record;
 use crate::ballots::set_items::text_digests;
@@ -31,6 +31,11 @@ impl Ballots {
         let mut found = Vec::from_iter(tabled_by(action).and_then(|motion| self.other_ballot(&motion)));
         if let Some(motion) = self.supported_by(action) {
             found.extend(self.cautions_of_motion(&motion).await?);
+        }
+        if let CommandAction::Review { entry, .. } = action
+            && let Some(annulled) = self.naming_annulled(false).await?.remove(entry)
+        {
+            found.push(Attention::NamesAnnulled { entries: annulled.into_iter().collect() });
         }
         let part = if let CommandAction::Table { proposal, amends, .. } = action {
             if let Some(entry) = amends {
@@ -62,7 +67,7 @@ impl Ballots {
         Ok(found)
     }
 
-    /// The cautions of a raise of the rules, or of an erasure of texts.
+    /// The cautions of a raise of the rules, of an annulment, or of an erasure of texts.
     async fn cautions_of_motion(&self, motion: &Motion) -> Result<Vec<Attention>, AppError> {
         let mut found = [self.cautions_of_raise(motion), self.agreed_list.cautions_of_erasure(motion).await?].concat();
         if let Motion::EraseTexts { entry, count } = motion
@@ -71,6 +76,12 @@ impl Ballots {
             let merged = self.consensus.read(|list| origins(list, entry).0).into_iter().filter(|id| id != entry);
             let entries = Vec::from_iter(merged.chain(self.entries_that_name(entry).await?));
             found.extend((!entries.is_empty()).then_some(Attention::NameStays { entries }));
+            found.extend(self.wording_with_name(entry, false).await?);
+        }
+        if let Motion::Delist { entry, ground } = motion
+            && ground.annuls()
+        {
+            found.extend(self.wording_with_name(entry, true).await?);
         }
         Ok(found)
     }
@@ -93,8 +104,7 @@ impl Ballots {
             }
         }
         for ((action, part), found) in commands.iter().zip(&mut found) {
-            let is_named = part.zip(wording(action)).is_some_and(|(part, text)| Mention::is_named(&part.subject, text));
-            found.extend(is_named.then_some(Attention::NamesSubject));
+            found.extend(self.names_in_wording(action, *part).await?);
             if let CommandAction::Table { proposal, .. } = action
                 && part.is_some_and(|part| !part.translations.is_empty())
             {
@@ -199,17 +209,6 @@ impl Ballots {
             let same = own.find(|it| is_same(&it.measure, measure))?;
             Some(Attention::MeasureAttached { measure: same.measure.id.to_string() })
         })
-    }
-}
-
-/// The free text of a command, which nothing erases.
-fn wording(action: &CommandAction) -> Option<&str> {
-    match action {
-        CommandAction::Motion { statement, .. } => Some(statement),
-        CommandAction::Vote { reason, .. } => reason.as_deref(),
-        CommandAction::Hold { reason, .. } | CommandAction::Object { reason, .. } => Some(reason),
-        CommandAction::AttachMeasure { measure, .. } => Some(&measure.legal_act),
-        _ => None,
     }
 }
 

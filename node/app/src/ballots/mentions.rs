@@ -3,15 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{BallotState, Entry, EntryId, ListState, Motion, PublicText, Publication, PublishedEvent};
+use comity_core::list::{
+    Authority, BallotState, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent, origins,
+};
 use comity_core::proposal::PublicPart;
-use comity_core::same_subject::Mention;
+use comity_core::same_subject::{Mention, NameDigests};
 use comity_core::sha256;
 use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::fresh;
 use crate::records::notes::Note;
 
 const TEXTS_PER_STEP: usize = 200;
@@ -26,6 +29,24 @@ struct StillNamed {
     since: u64,
     /// For each entry, the digests of the passages with the name. Those passages were published.
     passages: BTreeMap<EntryId, BTreeSet<Hex32>>,
+    /// For the same entries, the words of the name in those passages. Notes before 0.6.0 have none.
+    #[serde(default)]
+    words: BTreeMap<EntryId, NameDigests>,
+}
+
+/// Where the texts of one entry have a name.
+struct Named {
+    passages: BTreeSet<Hex32>,
+    words: Option<NameDigests>,
+}
+
+impl StillNamed {
+    fn into_entries(mut self) -> impl Iterator<Item = (EntryId, Named)> {
+        self.passages.into_iter().map(move |(id, passages)| {
+            let words = self.words.remove(&id);
+            (id, Named { passages, words })
+        })
+    }
 }
 
 impl Note for StillNamed {
@@ -33,33 +54,46 @@ impl Note for StillNamed {
 }
 
 impl Ballots {
-    /// The listed entries that name the subject of this one, in a link or in prose.
-    pub(crate) async fn entries_that_name(&self, entry: &EntryId) -> Result<Vec<EntryId>, AppError> {
+    /// The names of an entry's subject in all its texts, and in those of the entries that were merged into it.
+    pub(super) async fn mention_of(&self, entry: &EntryId) -> Result<Mention, AppError> {
         let digests = self.consensus.read(|list| Vec::from_iter(list.texts_of(entry)));
         let texts = self.consensus.public_texts(&digests).await.map_err(InternalError::List)?;
-        let listed = |_: &ListState, entry: &Entry| Vec::from_iter(entry.is_listed().then_some(entry.public_part));
-        Ok(self.mentions(entry, &Vec::from_iter(texts.into_values()), listed).await?.into_keys().collect())
+        Ok(mention_in(entry, texts.values()))
+    }
+
+    /// The other entries, former ones too, that name the subject of this one in any text: in a link or in prose.
+    pub(crate) async fn entries_that_name(&self, entry: &EntryId) -> Result<Vec<EntryId>, AppError> {
+        let own = self.consensus.read(|list| origins(list, entry).0);
+        let named = self.mentions(&self.mention_of(entry).await?).await?;
+        Ok(named.into_keys().filter(|id| !own.contains(id)).collect())
     }
 
     /// `texts` are those that the annulment has erased.
     pub(crate) async fn note_mentions(&self, annulled: &EntryId, texts: &[PublicText]) -> Result<(), AppError> {
         let since = self.consensus.read(|list| list.entry(annulled)?.history.last().copied()).unwrap_or_default();
-        let passages = self.mentions(annulled, texts, |list, entry| list.entry_texts(&entry.id).digests).await?;
-        let note = StillNamed { annulled: annulled.clone(), since, passages };
+        let mut note =
+            StillNamed { annulled: annulled.clone(), since, passages: BTreeMap::new(), words: BTreeMap::new() };
+        for (id, Named { passages, words }) in self.mentions(&mention_in(annulled, texts.iter())).await? {
+            note.words.extend(words.map(|words| (id.clone(), words)));
+            note.passages.insert(id, passages);
+        }
         let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND, note)));
         self.records.add_notes(&self.members.node_id()?, notes).await
     }
 
-    /// The listed entries that still name the subjects of annulled ones, each with those. That ends when the passages are amended, or
-    /// when the entry is reviewed and kept, because somebody else was meant. `only_own` is for those that this member proposed.
+    /// The listed entries that still name the subjects of annulled ones, each with those. That ends when the name is
+    /// gone, or when the entry's proposer reviews and keeps it, because somebody else is meant.
+    /// `only_own` is for those that this member proposed.
     ///
     /// # Errors
     /// A store cannot be read.
     #[boxed]
     pub async fn naming_annulled(&self, only_own: bool) -> Result<BTreeMap<EntryId, BTreeSet<EntryId>>, AppError> {
         let mut found: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for StillNamed { annulled, since, passages } in self.records.notes(StillNamed::KIND, NOTES_MAX).await? {
-            for (id, passages) in passages {
+        for note in self.records.notes::<StillNamed>(StillNamed::KIND, NOTES_MAX).await? {
+            let annulled = note.annulled.clone();
+            let since = note.since;
+            for (id, named) in note.into_entries() {
                 let text = self.consensus.read(|list| {
                     let entry = list
                         .entry(&id)
@@ -67,10 +101,13 @@ impl Ballots {
                     let later =
                         entry.history.iter().filter(|leaf| **leaf > since).filter_map(|leaf| list.publication(*leaf));
                     let mut events = later.filter_map(|bytes| Publication::from_bytes(bytes).ok());
-                    (!events.any(|it| matches!(it.event, PublishedEvent::Reviewed { .. }))).then_some(entry.public_part)
+                    let is_kept = |it: Publication| {
+                        matches!((it.event, it.by), (PublishedEvent::Reviewed { .. }, Authority::Member(by)) if by.member == entry.proposer)
+                    };
+                    (!events.any(is_kept)).then_some(entry.public_part)
                 });
                 let Some(text) = text else { continue };
-                if self.has_any(text, &passages).await? {
+                if self.has_name(text, &named).await? {
                     found.entry(id).or_default().insert(annulled.clone());
                 }
             }
@@ -82,8 +119,8 @@ impl Ballots {
     /// and for which it could table the erasure now.
     pub(crate) async fn named_annulled_before(&self) -> Result<BTreeSet<(EntryId, usize)>, AppError> {
         let mut found = BTreeSet::new();
-        for StillNamed { passages, .. } in self.records.notes(StillNamed::KIND, NOTES_MAX).await? {
-            for (id, passages) in passages {
+        for note in self.records.notes::<StillNamed>(StillNamed::KIND, NOTES_MAX).await? {
+            for (id, named) in note.into_entries() {
                 let texts = self.consensus.read(|list| {
                     list.entry(&id).filter(|entry| entry.proposer == self.members.member())?;
                     let texts = list.entry_texts(&id);
@@ -96,7 +133,7 @@ impl Ballots {
                 let Some(texts) = texts else { continue };
                 let mut are_named = Vec::new();
                 for text in texts.digests.iter().skip(texts.erased) {
-                    are_named.push(self.has_any(*text, &passages).await?);
+                    are_named.push(self.has_name(*text, &named).await?);
                 }
                 let is_due = are_named.pop() == Some(false) && are_named.contains(&true);
                 found.extend(is_due.then_some((id, texts.superseded())));
@@ -105,25 +142,24 @@ impl Ballots {
         Ok(found)
     }
 
-    async fn has_any(&self, text: Hex32, passages: &BTreeSet<Hex32>) -> Result<bool, AppError> {
-        let part = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?);
-        Ok(part.iter().flat_map(Mention::passages).any(|passage| passages.contains(&digest(passage))))
+    async fn has_name(&self, text: Hex32, named: &Named) -> Result<bool, AppError> {
+        let Ok(part) = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?) else { return Ok(false) };
+        Ok(named.words.as_ref().is_some_and(|words| words.are_in(&part))
+            || Mention::passages(&part).any(|passage| named.passages.contains(&digest(passage))))
     }
 
-    /// `searched` are the texts of another entry in which the name is looked for.
-    async fn mentions(
-        &self,
-        of: &EntryId,
-        texts: &[PublicText],
-        searched: fn(&ListState, &Entry) -> Vec<Hex32>,
-    ) -> Result<BTreeMap<EntryId, BTreeSet<Hex32>>, AppError> {
-        let subjects =
-            Vec::from_iter(texts.iter().filter_map(|text| Some(PublicPart::from_json(&text.bytes).ok()?.subject)));
-        let (mention, mut found, mut after) = (Mention::of(of, &subjects), BTreeMap::new(), None);
+    /// Reads every text that is kept of every entry.
+    async fn mentions(&self, mention: &Mention) -> Result<BTreeMap<EntryId, Named>, AppError> {
+        let mut found = BTreeMap::new();
+        let mut after = None;
         loop {
             let step = self.consensus.read(|list| {
-                let others = list.entries_after(after.as_ref()).filter(|it| it.id != *of && !list.is_annulled(&it.id));
-                Vec::from_iter(others.take(TEXTS_PER_STEP).map(|entry| (entry.id.clone(), searched(list, entry))))
+                let kept = |entry: &Entry| {
+                    let texts = list.entry_texts(&entry.id);
+                    (entry.id.clone(), Vec::from_iter(texts.digests.into_iter().skip(texts.erased)))
+                };
+                let entries = list.entries_after(after.as_ref()).filter(|it| !list.is_annulled(&it.id));
+                Vec::from_iter(entries.take(TEXTS_PER_STEP).map(kept))
             });
             let Some((last, _)) = step.last() else { return Ok(found) };
             after = Some(last.clone());
@@ -133,11 +169,18 @@ impl Ballots {
                 let parts =
                     Vec::from_iter(digests.iter().filter_map(|it| PublicPart::from_json(&texts.get(it)?.bytes).ok()));
                 let passages = BTreeSet::from_iter(parts.iter().flat_map(|it| mention.in_text(it)).map(digest));
-                found.extend((!passages.is_empty()).then_some((id, passages)));
+                if !passages.is_empty() {
+                    found.insert(id, Named { passages, words: Some(mention.digests_in(&parts, fresh::salt()?)) });
+                }
                 tokio::task::yield_now().await;
             }
         }
     }
+}
+
+fn mention_in<'a>(entry: &EntryId, texts: impl Iterator<Item = &'a PublicText>) -> Mention {
+    let subjects = Vec::from_iter(texts.filter_map(|text| Some(PublicPart::from_json(&text.bytes).ok()?.subject)));
+    Mention::of(entry, &subjects)
 }
 
 fn digest(passage: &str) -> Hex32 {

@@ -52,6 +52,27 @@ pub struct DossierView {
     pub changes: Vec<ChangeView>,
 }
 
+/// The authorities and cases that got a record, as one reader may know them.
+#[derive(Debug, Default)]
+pub(crate) struct Addressees {
+    /// Of the dossiers that the reader may see.
+    pub(crate) named: BTreeSet<Addressee>,
+    /// Of those dossiers.
+    pub(crate) markings: Vec<Marking>,
+    hidden: Vec<Addressee>,
+}
+
+impl Addressees {
+    pub(crate) fn into_named(self) -> Vec<Addressee> {
+        self.named.into_iter().collect()
+    }
+
+    /// Those that must be removed from a stored text before the reader gets it.
+    pub(crate) fn to_remove(&self) -> impl Iterator<Item = &Addressee> {
+        self.hidden.iter().filter(|to| !self.named.contains(to))
+    }
+}
+
 /// A change of which the authority must be told.
 #[derive(Debug, Clone)]
 pub struct ChangeView {
@@ -224,22 +245,45 @@ impl Dossiers {
         }
     }
 
-    /// For each of these records, those for whom it was approved in a dossier.
+    /// For each of these records, those for whom it was approved in a dossier. Without a reader, none is hidden.
     pub(crate) async fn addressees(
         &self,
+        reader: Option<&SpiffeId>,
         records: &[RecordId],
-    ) -> Result<BTreeMap<RecordId, BTreeSet<Addressee>>, AppError> {
-        let mut found = BTreeMap::<_, BTreeSet<_>>::new();
-        for (_, selection) in self.approved_dossiers().await? {
-            for chosen in selection.exhibits.iter().filter(|it| records.contains(&it.record)) {
-                found.entry(chosen.record).or_default().insert(selection.to.clone());
+    ) -> Result<BTreeMap<RecordId, Addressees>, AppError> {
+        let mut found = BTreeMap::<_, Addressees>::new();
+        for (approval, selection) in self.approved_dossiers().await? {
+            let exhibits =
+                Vec::from_iter(selection.exhibits.iter().map(|it| it.record).filter(|it| records.contains(it)));
+            if exhibits.is_empty() {
+                continue;
+            }
+            let to = selection.to.clone();
+            let action = RecordAction::Dossier(Box::new(selection)).into();
+            let seen = match reader {
+                Some(reader) => self.records.visible_basis(reader, &approval, &action).await?.map(|it| it.marking()),
+                None => Some(None),
+            };
+            for record in exhibits {
+                let addressees = found.entry(record).or_default();
+                match &seen {
+                    Some(marking) => {
+                        addressees.named.insert(to.clone());
+                        addressees.markings.extend(marking.clone());
+                    }
+                    None => addressees.hidden.push(to.clone()),
+                }
             }
         }
         Ok(found)
     }
 
-    pub(crate) async fn addressees_of(&self, record: RecordId) -> Result<Vec<Addressee>, AppError> {
-        Ok(self.addressees(&[record]).await?.into_values().flatten().collect())
+    pub(crate) async fn addressees_of(
+        &self,
+        reader: Option<&SpiffeId>,
+        record: RecordId,
+    ) -> Result<Addressees, AppError> {
+        Ok(self.addressees(reader, &[record]).await?.remove(&record).unwrap_or_default())
     }
 }
 

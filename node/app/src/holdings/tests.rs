@@ -1,5 +1,6 @@
 use comity_core::Tier;
 use comity_core::conditions::ConditionChange;
+use comity_core::erasure::Remainder;
 use comity_core::testing::{member, proposal_id};
 use serde_json::json;
 
@@ -52,4 +53,23 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
     assert_eq!(found(&node, &senior, "Anna Orlo").await, ["own-record conditions earlier_version"]);
     assert_eq!(search(&node, &senior, "Anna Orlo").await.found.remove(0).record.unwrap().1.tier, Tier::Secret);
+}
+
+#[tokio::test]
+async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_its_prose() {
+    let (node, who) = (TestNode::with_rules(2).await, operator());
+    let id = node.draft().await.id;
+    node.edit(id, &proposal("A title").replace("The case.", "Deputy of Anna Orlo.")).await;
+    let entry = table(&node, id, None).await;
+    let file =
+        json!({ "title": "A medical file", "marking": { "tier": "official" }, "material": "audio", "links": [entry] });
+    let file = node.records.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    let has_file = async |name| found(&node, &who, name).await.contains(&"own-record filed_under".to_owned());
+    assert!(has_file("Ada Doe").await && !has_file("Anna Orlo").await);
+
+    let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
+    adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    assert!(has_file("Ada Doe").await);
+    let remains = node.recalls.preview_erasure(&who, id).await.unwrap().remains;
+    assert!(remains.contains(&Remainder::Record { record: file.id }), "{remains:?}");
 }

@@ -50,7 +50,9 @@ impl Recalls {
             obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(person)).await?;
         }
         let own = self.records.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
-        let (mut remains, mut marking) = (self.remains(id).await?, own.marking);
+        let mut remains = self.remains(Some(person), id).await?;
+        let dossiers = self.dossiers.addressees_of(Some(person), id).await?;
+        let mut marking = dossiers.markings.iter().fold(own.marking, |all, next| all.combine(next));
         for other in self.referring_to(person, id).await?.iter().take(RECORDS_MAX) {
             remains.push(Remainder::Record { record: other.id() });
             marking = marking.combine(other.marking());
@@ -110,7 +112,7 @@ impl Recalls {
             return Err(AppError::Precondition { reason: Reason::NotErasable, problem: problem.to_owned() });
         }
         let (record, eraser) = (erasure.record, self.store.eraser());
-        let mut remains = self.remains(record).await?;
+        let mut remains = self.remains(None, record).await?;
         eraser.erase(self.with_ballots(record), erasure.version, comity_system::now()).await?;
         // The node goes on trying, and warns its administrator.
         remains.extend((!eraser.empty_log().await.unwrap_or(false)).then_some(Remainder::WriteAheadLog));
@@ -125,7 +127,8 @@ impl Recalls {
     ) -> Result<Vec<ErasureObstacle>, AppError> {
         let mut obstacles = self.uses(row, whom).await?;
         let receivers = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
-        if row.recalled.is_none() && !(receivers.is_empty() && self.dossiers.addressees_of(row.id).await?.is_empty()) {
+        let authorities = self.dossiers.addressees_of(whom.reader(), row.id).await?.named;
+        if row.recalled.is_none() && !(receivers.is_empty() && authorities.is_empty()) {
             obstacles.push(ErasureObstacle::NotRecalled);
         }
         let silent = self.parties_of(row.id).await?.into_iter().filter(|it| it.answer.is_none()).map(|it| it.party);
@@ -134,8 +137,8 @@ impl Recalls {
         Ok(obstacles)
     }
 
-    /// What an erasure leaves, as everybody who is cleared for the record may know it.
-    pub(crate) async fn remains(&self, id: RecordId) -> Result<Vec<Remainder>, AppError> {
+    /// What an erasure leaves, as a reader may know it. Without a reader, it names every dossier.
+    pub(crate) async fn remains(&self, reader: Option<&SpiffeId>, id: RecordId) -> Result<Vec<Remainder>, AppError> {
         let (mut remains, mut days) = (Vec::new(), 0);
         let parties = self.parties_of(id).await?;
         if parties.is_empty() && self.is_erased(id).await? {
@@ -153,7 +156,8 @@ impl Recalls {
                 None => remains.push(Remainder::Unanswered { party }),
             }
         }
-        remains.extend(self.dossiers.addressees_of(id).await?.into_iter().map(|to| Remainder::Dossier { to }));
+        let authorities = self.dossiers.addressees_of(reader, id).await?.named;
+        remains.extend(authorities.into_iter().map(|to| Remainder::Dossier { to }));
         remains.extend((days > 0).then_some(Remainder::PartnersBackups { days }));
         remains.extend(self.entries_with_text(id).into_iter().map(|entry| Remainder::Entry { entry }));
         remains.extend((!self.with_ballots(id).ballots.is_empty()).then_some(Remainder::Ballots));

@@ -12,6 +12,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::StoredRecord;
 
+use crate::ballots::erased::is_erased_by_motion;
 use crate::dossiers::omissions::with_successors;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
@@ -30,7 +31,7 @@ pub(crate) enum UsesFor<'a> {
 }
 
 impl<'a> UsesFor<'a> {
-    const fn reader(self) -> Option<&'a SpiffeId> {
+    pub(super) const fn reader(self) -> Option<&'a SpiffeId> {
         match self {
             Self::Requester(person) | Self::Approver(person) => Some(person),
             Self::Node => None,
@@ -56,8 +57,7 @@ impl Recalls {
     /// The entries that have or had a proposal's text, unless the members have erased it.
     pub(crate) fn entries_with_text(&self, proposal: RecordId) -> BTreeSet<EntryId> {
         self.consensus.read(|list| {
-            let erased = list.erased_by_motion(0..list.public_log().size());
-            let kept = ballots_on(list, proposal).filter(|ballot| !erased.contains(&ballot.public_part));
+            let kept = ballots_on(list, proposal).filter(|ballot| !is_erased_by_motion(list, ballot));
             kept.filter_map(adopted_entry).filter(|it| !list.is_annulled(it)).cloned().collect()
         })
     }
@@ -68,7 +68,9 @@ impl Recalls {
             // A node that is behind does not know its own ballot yet.
             let unknown = row.ballot.filter(|ballot| list.ballot(ballot).is_none());
             let unknown = unknown.map(|ballot| ErasureObstacle::OpenBallot { ballot });
-            Vec::from_iter(use_by_list(list, &LinkTarget::Record(row.id)).or(unknown))
+            // A proposal whose text the members have erased is no longer needed. Evidence that links to it still is.
+            let mut with_text = ballots_on(list, row.id).filter(|ballot| !is_erased_by_motion(list, ballot));
+            Vec::from_iter(with_text.find_map(|ballot| use_by_ballot(list, ballot)).or(unknown))
         });
         uses.extend(self.whole_of(row).await?.map(|record| ErasureObstacle::PartOf { record }));
         if ensure_not_taken_back(row).is_ok() {
@@ -178,8 +180,12 @@ impl Recalls {
     }
 
     /// The own and received records that answer a record, link to it or release it, and that the person may see.
+    /// For the proposal of an annulled entry, also those that link to the entry: nothing else leads to them afterwards.
     pub(crate) async fn referring_to(&self, person: &SpiffeId, id: RecordId) -> Result<Vec<RecordView>, AppError> {
-        let related = self.records.related(person, &LinkTarget::Record(id), None).await?;
+        let mut related = self.records.related(person, &LinkTarget::Record(id), None).await?;
+        for entry in self.with_ballots(id).entries {
+            related.targets.extend(self.records.related(person, &LinkTarget::Entry(entry), None).await?.targets);
+        }
         let mut found = Vec::new();
         let refers = |view: &RecordView| match view.body() {
             Some(ReadBody::Grant(grant)) if grant.about == id => true,
@@ -197,16 +203,21 @@ impl Recalls {
 
 /// The listed entry that a link leads to, or the open ballot or listed entry of its proposal.
 fn use_by_list(list: &ListState, target: &LinkTarget) -> Option<ErasureObstacle> {
-    let listed = |entry: &EntryId| {
-        let entry = with_successors(list, entry).pop()?;
-        list.entry(&entry)?.is_listed().then_some(ErasureObstacle::ListedEntry { entry })
-    };
     match target {
-        LinkTarget::Entry(entry) => listed(entry),
-        LinkTarget::Record(proposal) => ballots_on(list, *proposal).find_map(|ballot| match ballot.state {
-            BallotState::Open => Some(ErasureObstacle::OpenBallot { ballot: ballot.id }),
-            _ => listed(adopted_entry(ballot)?),
-        }),
+        LinkTarget::Entry(entry) => use_by_entry(list, entry),
+        LinkTarget::Record(proposal) => ballots_on(list, *proposal).find_map(|ballot| use_by_ballot(list, ballot)),
+    }
+}
+
+fn use_by_entry(list: &ListState, entry: &EntryId) -> Option<ErasureObstacle> {
+    let entry = with_successors(list, entry).pop()?;
+    list.entry(&entry)?.is_listed().then_some(ErasureObstacle::ListedEntry { entry })
+}
+
+fn use_by_ballot(list: &ListState, ballot: &Ballot) -> Option<ErasureObstacle> {
+    match ballot.state {
+        BallotState::Open => Some(ErasureObstacle::OpenBallot { ballot: ballot.id }),
+        _ => use_by_entry(list, adopted_entry(ballot)?),
     }
 }
 

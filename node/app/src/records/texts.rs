@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::SpiffeId;
+use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::holdings::{Ended, Place, Searched};
+use comity_core::{RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
@@ -27,6 +28,8 @@ impl Records {
                 position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
                 for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
                     let mut candidate = Candidate::new(holding(view));
+                    candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
+                    candidate.filed_under = filed_under(view);
                     match view {
                         RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
                         RecordView::Received(copy) => {
@@ -69,6 +72,12 @@ impl Records {
         }
         Ok(())
     }
+}
+
+/// What a record links to, answers, or releases.
+fn filed_under(view: &RecordView) -> Vec<LinkTarget> {
+    let released = if let Some(ReadBody::Grant(grant)) = view.body() { Some(grant.about) } else { None };
+    view.about().into_iter().chain(released).map(LinkTarget::Record).chain(view.links()).collect()
 }
 
 fn holding(view: &RecordView) -> Holding {

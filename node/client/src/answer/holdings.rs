@@ -36,6 +36,13 @@ pub struct Holding {
     pub is_partial: bool,
 }
 
+impl Holding {
+    /// Whether it is an own record that has the name only in an earlier version. No single version can be erased.
+    pub fn is_only_in_history(&self) -> bool {
+        self.place == Place::OwnRecord && self.fields == ["earlier_version"]
+    }
+}
+
 impl Holdings {
     /// Finds up to `limit` holdings, those with the whole name first.
     pub async fn find(node: &Node, name: &str, limit: usize) -> Result<Self, CallError> {

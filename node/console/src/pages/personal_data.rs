@@ -51,6 +51,8 @@ texts! { struct Words {
     marking: "Marking", "Marquage";
     action: "Erasure", "Effacement";
     erase: "Erase", "Effacer";
+    whole_record: "A single version cannot be erased, only the whole record.",
+        "Une version ne peut pas être effacée seule : seul le document entier peut l’être.";
     own: "Your ministry’s record", "Document de votre ministère";
     copy: "A partner’s record", "Document d’un partenaire";
     entry: "Entry of the agreed list", "Inscription sur la liste commune";
@@ -69,14 +71,17 @@ texts! { struct Words {
         "Documents des partenaires ({}) : tous les textes qui vous ont été communiqués.";
     entries: "Entries ({}), also delisted ones: every text of every version, and their measures.",
         "Inscriptions ({}), même radiées : tous les textes de toutes les versions, et leurs mesures.";
-    ballots: "Ballots ({}): the text or statement, and the reasons for the votes that count.",
-        "Scrutins ({}) : le texte ou l’exposé, et les motifs des votes pris en compte.";
+    ballots: "Ballots ({}): the text or statement, and the reasons for holds, objections and the votes that count.",
+        "Scrutins ({}) : le texte ou l’exposé, et les motifs des mises en attente, des objections et des votes \
+        pris en compte.";
     official_records: "Records of official lists ({}), also removed ones: names, aliases and numbers.",
         "Fiches des listes officielles ({}), même retirées : noms, alias et numéros.";
     not_searched: "What was not searched", "Ce qui n’a pas été examiné";
     above: "Anything above your clearance.", "Tout ce qui dépasse votre habilitation.";
-    closed: "Copies that are retained after a recall, or unconfirmed after a restore.",
-        "Les copies conservées après un rappel, ou non confirmées après une restauration.";
+    closed: "Copies that nobody can open: retained ones that were taken back or replaced, and unconfirmed ones after \
+        a restore.",
+        "Les copies que personne ne peut ouvrir : celles conservées après une reprise ou un remplacement, et celles \
+        non confirmées après une restauration.";
     decisions: "Approvals, and the reasons for decisions on gaps and matches.",
         "Les demandes d’approbation, et les motifs des décisions sur les lacunes et les rapprochements.";
     official_texts: "The other fields and the earlier versions of official lists.",
@@ -169,10 +174,15 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
     });
     let title = Some(capitalised(&language.title(&found.title))).filter(|title| !title.is_empty());
     let title = Cell::link(title.as_deref().unwrap_or(place), to.unwrap_or_default());
+    let fields = Vec::from_iter(found.fields.iter().map(|field| language.term("field", field)));
     let mut row = vec![
         if found.place == Place::Ballot { title } else { title.note(id) },
         Cell::from(place).note(ended),
-        capitalised(&Vec::from_iter(found.fields.iter().map(|field| language.term("field", field))).join(", ")).into(),
+        Cell::from(capitalised(&fields.join(", "))).note(if found.is_only_in_history() {
+            words.whole_record
+        } else {
+            ""
+        }),
         if found.banner.is_empty() { Cell::default() } else { Cell::marking(&found.banner) },
     ];
     let erase = (found.place == Place::OwnRecord).then(|| Cell::link(words.erase, format!("/records/{id}/erase")));

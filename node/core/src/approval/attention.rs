@@ -68,9 +68,17 @@ crate::code::codes! {
             .ballot.to_string()
         )]
         OtherBallotOpen = "OTHER_BALLOT_OPEN" { ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
-        /// It is about a statement, a reason, or the legal act of a measure.
+        /// It is about a statement, a reason, or a measure.
         #[error("its wording has the subject's name, which would stay in the members' log even after an annulment")]
         NamesSubject = "NAMES_SUBJECT",
+        #[error(
+            "its wording names the subject of {}, and would stay in the members' log even after an annulment of that",
+            listed(.entries)
+        )]
+        NamesOthers = "NAMES_OTHERS" { entries: Vec<EntryId> },
+        /// For those who annul an entry, or erase its last text.
+        #[error("the name stays for ever in statements, reasons or measures on {}", listed(.cases))]
+        NameInWording = "NAME_IN_WORDING" { cases: Vec<String> },
         #[error("this member has the same measure on the entry already, as {measure}")]
         MeasureAttached = "MEASURE_ATTACHED" { measure: String },
         #[error("the same measure is also requested in {approval}")]
@@ -81,7 +89,11 @@ crate::code::codes! {
         OpenGaps = "OPEN_GAPS" { entry: EntryId, kinds: Vec<GapKind> },
         #[error("all measures on it have ended, and a review tells every member that it stays nevertheless")]
         NoMeasureLeft = "NO_MEASURE_LEFT",
-        #[error("it names the subject of an annulment ({}), and a review ends the task to amend it", listed(.entries))]
+        #[error(
+            "it names the subject of an annulment ({}). Its proposer's review says that somebody else is meant, and \
+             ends the task to amend it",
+            listed(.entries)
+        )]
         NamesAnnulled = "NAMES_ANNULLED" { entries: Vec<EntryId> },
         #[error("this member still has a measure on it ({legal_act}), which a delisting does not end")]
         OwnMeasure = "OWN_MEASURE" { legal_act: String },

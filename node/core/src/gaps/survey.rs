@@ -260,7 +260,7 @@ impl Survey<'_> {
         // Members knew about removals that happened before they decided, unless their text still names the record.
         let own = SourceRecord::of_entry(&entry.id);
         let text = self.groups.of(&own).and_then(|group| group.profiles().iter().find(|it| *it.record() == own));
-        let is_named = |record: &SourceRecord| text.is_some_and(|text| text.refers_to(record));
+        let is_named = |record: &SourceRecord| text.is_some_and(|text| text.references().contains(record));
         let gone = gone.filter(|(_, (_, last, records))| {
             last.is_some_and(|last| !last.is_before(entry.listed_at)) || records.iter().any(is_named)
         });

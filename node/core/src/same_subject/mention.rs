@@ -1,10 +1,14 @@
 //! Finds where the text of one entry names the subject of another.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
 
 use super::name::{COMMON_WORDS, PARTICLES, transliterated};
+use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
+use crate::sha256;
 use crate::subject::{Link, NameQuality, SourceRecord, Subject, SubjectKind};
 
 /// The names and records of one entry, in all its texts. Other spellings than these are not found.
@@ -13,6 +17,71 @@ pub struct Mention {
     /// The sorted words of each form of a name.
     names: BTreeSet<Vec<String>>,
     records: BTreeSet<SourceRecord>,
+}
+
+/// The forms in which prose names a subject.
+#[derive(Debug, Default)]
+pub struct NameForms(BTreeSet<Vec<String>>);
+
+/// Finds the entries whose subjects a text names, in a time that does not depend on their number.
+#[derive(Debug, Default)]
+pub struct NamedEntries {
+    /// By the sorted words of a form.
+    entries: BTreeMap<Vec<String>, BTreeSet<EntryId>>,
+    lengths: BTreeSet<usize>,
+}
+
+/// Recognises a name that is no longer known. Whoever has this can test a guess.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NameDigests {
+    key: Hex32,
+    /// Each with the number of its words.
+    digests: BTreeSet<(usize, Hex32)>,
+}
+
+impl NameForms {
+    pub fn of(subject: &Subject) -> Self {
+        Self(forms(subject))
+    }
+}
+
+impl NamedEntries {
+    pub fn add(&mut self, entry: &EntryId, forms: &NameForms) {
+        for form in &forms.0 {
+            self.lengths.insert(form.len());
+            self.entries.entry(form.clone()).or_default().insert(entry.clone());
+        }
+    }
+
+    /// The entries that a text names. A name that `own` has, too, is taken to be that of `own`.
+    pub fn in_text(&self, text: &str, own: Option<&Subject>) -> BTreeSet<EntryId> {
+        let words = words(text);
+        let own = own.map(forms).unwrap_or_default();
+        let runs = self.lengths.iter().flat_map(|length| words.windows(*length)).map(sorted);
+        runs.filter(|run| !own.contains(run)).filter_map(|run| self.entries.get(&run)).flatten().cloned().collect()
+    }
+}
+
+impl NameDigests {
+    /// Whether a text has one of the names, in any of its passages.
+    pub fn are_in(&self, part: &PublicPart) -> bool {
+        Mention::passages(part).map(words).any(|words| {
+            let is_there =
+                |(length, digest): &(usize, Hex32)| words.windows(*length).any(|run| keyed(self.key, run) == *digest);
+            self.digests.iter().filter(|(length, _)| *length > 0).any(is_there)
+        })
+    }
+}
+
+fn keyed(key: Hex32, run: &[String]) -> Hex32 {
+    Hex32(sha256(format!("{key} {}", sorted(run).join(" ")).as_bytes()))
+}
+
+fn sorted(run: &[String]) -> Vec<String> {
+    let mut words = run.to_vec();
+    words.sort_unstable();
+    words
 }
 
 impl Mention {
@@ -26,10 +95,38 @@ impl Mention {
     pub fn in_text<'a>(&self, part: &'a PublicPart) -> BTreeSet<&'a str> {
         let own = forms(&part.subject);
         let names: Vec<&Vec<String>> = self.names.difference(&own).collect();
+        Self::passages(part).filter(|passage| has_name(passage, &names)).chain(self.in_links(part)).collect()
+    }
+
+    /// The names under which a text links to one of the subject's records.
+    fn in_links<'a>(&self, part: &'a PublicPart) -> impl Iterator<Item = &'a str> {
         let has_record =
             |link: &&Link| link.has_name() && link.record.as_ref().is_some_and(|it| self.records.contains(it));
-        let links = part.subject.links.iter().filter(has_record).map(|link| link.name.as_str());
-        Self::passages(part).filter(|passage| has_name(passage, &names)).chain(links).collect()
+        part.subject.links.iter().filter(has_record).map(|link| link.name.as_str())
+    }
+
+    /// The digests of the words that name the subject in these texts. No other form of its name is among them.
+    pub fn digests_in(&self, parts: &[PublicPart], key: Hex32) -> NameDigests {
+        let mut found = BTreeSet::new();
+        for part in parts {
+            let own = forms(&part.subject);
+            let is_there = |name: &&Vec<String>| Self::passages(part).any(|passage| has_name(passage, &[name]));
+            found.extend(self.names.difference(&own).filter(is_there).cloned());
+            found.extend(self.in_links(part).map(|name| sorted(&words(name))).filter(|name| !own.contains(name)));
+        }
+        NameDigests { key, digests: found.iter().map(|name| (name.len(), keyed(key, name))).collect() }
+    }
+
+    /// Whether a statement, a reason or a measure has one of the names.
+    pub fn is_in_wording(&self, text: &str) -> bool {
+        has_name(text, &Vec::from_iter(&self.names))
+    }
+
+    /// Whether a text has the family name of a person. Beside that person's entry, it says who is meant.
+    pub fn has_family_name(subject: &Subject, text: &str) -> bool {
+        let names = subject.names.iter().filter(|name| name.quality != NameQuality::Weak);
+        let families = Vec::from_iter(names.map(|name| family_name(&name.full)).filter(|it| it.concat().len() > 2));
+        subject.kind == SubjectKind::Person && has_name(text, &Vec::from_iter(&families))
     }
 
     /// Whether a text has a name of the subject.
@@ -55,6 +152,20 @@ fn has_name(passage: &str, names: &[&Vec<String>]) -> bool {
         run.iter().all(|it| name.contains(it)) && name.iter().all(|it| run.contains(it))
     };
     names.iter().any(|name| words.windows(name.len()).any(|run| is_name(run, name)))
+}
+
+/// What stands before the comma, or in capitals among other words, or else last.
+fn family_name(full: &str) -> Vec<String> {
+    if let Some((family, _)) = full.split_once(',') {
+        return words(family);
+    }
+    let is_in_capitals =
+        |word: &&str| word.matches(char::is_uppercase).count() > 1 && !word.contains(char::is_lowercase);
+    let in_capitals = Vec::from_iter(full.split_whitespace().filter(is_in_capitals));
+    if !in_capitals.is_empty() && full.contains(char::is_lowercase) {
+        return words(&in_capitals.join(" "));
+    }
+    Vec::from_iter(words(full).pop())
 }
 
 /// A person is also named without middle names, and an organisation without its legal form or by the abbreviation in its brackets.
@@ -99,6 +210,26 @@ mod tests {
     fn part(kind: &str, name: &str, statement: &str) -> PublicPart {
         let subject = json!({ "kind": kind, "names": [{ "full": name, "kind": "primary" }] });
         serde_json::from_value(json!({ "subject": subject, "statement_of_case": statement })).unwrap()
+    }
+
+    #[test]
+    fn digests_find_the_name_that_was_there_whatever_else_changes() {
+        let mention = Mention::of(&"CW-2026-0001".parse().unwrap(), &[part("person", "ORLO, Anna Maria", "").subject]);
+        let digests = mention.digests_in(&[part("person", "Rim", "Deputy of Anna Orlo.")], Hex32([7; 32]));
+        assert_eq!(digests.digests.len(), 1);
+        for (prose, is_found) in [("Driver of ORLO, Anna.", true), ("Deputy of Anna Vek and Milo Orlo.", false)] {
+            assert_eq!(digests.are_in(&part("person", "Rim", prose)), is_found, "{prose}");
+        }
+    }
+
+    #[test]
+    fn a_family_name_is_known_in_each_order_of_a_name() {
+        for name in ["VAN ORLO, Anna", "ORLO Anna", "Anna ORLO", "Anna M. Orlo", "ANNA ORLO"] {
+            let subject = part("person", name, "").subject;
+            assert!(Mention::has_family_name(&subject, "Not Mrs van Orlo’s fault."), "{name}");
+            assert!(!Mention::has_family_name(&subject, "Anna Orlova was meant."), "{name}");
+        }
+        assert!(!Mention::has_family_name(&part("organization", "Tellban Pumps", "").subject, "It sold pumps."));
     }
 
     #[test]

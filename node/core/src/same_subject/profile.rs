@@ -90,11 +90,6 @@ impl Profile {
         Self::new(SourceRecord::of_entry(entry), subject, &[])
     }
 
-    /// Whether it says that this record is about the same subject.
-    pub(crate) fn refers_to(&self, record: &SourceRecord) -> bool {
-        self.references.contains(record)
-    }
-
     /// Whether a measure can stand on this record. One that freezes nothing keeps no freeze alive.
     pub(crate) fn can_bear(&self, measure: &Measure) -> bool {
         let stated = self.without_freeze.as_ref().filter(|_| measure.imposes.iter().any(Measure::is_freeze));

@@ -49,6 +49,10 @@ texts! { struct Words {
         "{}, à l’initiative de : {}. Répondez à ce scrutin pour en hâter la clôture, ou demandez-en le retrait.";
     names_subject: "Its wording has the subject’s name, which would stay on record even after an annulment",
         "Son libellé contient le nom, qui resterait consigné même après une annulation";
+    names_others: "Its wording names the subjects of other entries, and would stay on record even after their annulment",
+        "Son libellé nomme les sujets d’autres inscriptions, et resterait consigné même après leur annulation";
+    name_in_wording: "The name stays on record in statements, reasons or measures",
+        "Le nom reste consigné dans des exposés, des motifs ou des mesures";
     attached: "Your state already has the same measure", "Votre État a déjà pris la même mesure";
     requested: "The same measure has been requested twice", "La même mesure a été demandée deux fois";
     delisting_requested: "A request for its delisting has not been decided", "Une demande de radiation est en instance";
@@ -167,6 +171,8 @@ pub(in crate::pages) fn kind(language: Language, attention: &Coded<Attention>) -
         Some(Attention::AmendedSince { .. }) => words.amended,
         Some(Attention::OtherBallotOpen { .. }) => words.other_ballot,
         Some(Attention::NamesSubject) => words.names_subject,
+        Some(Attention::NamesOthers { .. }) => words.names_others,
+        Some(Attention::NameInWording { .. }) => words.name_in_wording,
         Some(Attention::MeasureAttached { .. }) => words.attached,
         Some(Attention::MeasureRequested { .. }) => words.requested,
         Some(Attention::DelistingRequested) => words.delisting_requested,
@@ -259,7 +265,10 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             let text = fill(Words::of(language).erased_text, &[&number.to_string(), &parts(lost)]);
             Cell::link(text, format!("/ballots/{ballot}"))
         }
-        Some(Attention::NameStays { entries }) => parts(&Vec::from_iter(entries.iter().map(EntryId::to_string))).into(),
+        Some(Attention::NameInWording { cases }) => parts(cases).into(),
+        Some(Attention::NameStays { entries } | Attention::NamesOthers { entries }) => {
+            parts(&Vec::from_iter(entries.iter().map(EntryId::to_string))).into()
+        }
         Some(Attention::UnknownEntry { entry }) => entry.to_string().into(),
         Some(Attention::LinkedBeforeListing { record, .. }) => {
             Cell::link(record.to_string(), format!("/evidence/{record}"))

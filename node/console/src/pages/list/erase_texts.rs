@@ -32,6 +32,9 @@ texts! { struct Words {
     none: "This entry has no earlier text. To remove something from its present text, have it amended first.",
         "Cette inscription n’a pas de texte antérieur. Pour retirer un élément de son texte actuel, faites-la \
         d’abord modifier.";
+    merged: "This entry was merged into another. Its last text cannot be erased: it stays in the published proof.",
+        "Cette inscription a été fusionnée avec une autre. Son dernier texte ne peut pas être effacé : il reste dans \
+        la preuve publiée.";
     needs_rules: "Texts can be erased once the states have adopted version 4 of the rules.",
         "Les textes ne peuvent être effacés qu’après l’adoption de la version 4 des règles par les États.";
 } }
@@ -66,9 +69,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             lost => choice.note(fill(words.lost, &[lost])),
         })
     }));
+    let merged = entry.merged_into.is_some().then_some(words.merged);
     let is_too_early = ListStatus::get(visit.node()).await?.rules_version < 4;
     if is_too_early || choices.is_empty() {
-        let why = if is_too_early { words.needs_rules } else { words.none };
+        let why = if is_too_early { words.needs_rules } else { merged.unwrap_or(words.none) };
         let page = PageContent { title, ..PageContent::default() };
         return Ok(page.breadcrumbs(breadcrumbs(language, &entry)).cautions([why.into()]));
     }
@@ -77,7 +81,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         visit.field("statement", words.statement).hint(words.statement_hint).rows(4).into(),
     ];
     let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, common.sentence, common.send));
-    let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro: words.intro.to_owned(), ask })?;
+    let intro = Vec::from_iter([words.intro].into_iter().chain(merged)).join(" ");
+    let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro, ask })?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 

@@ -39,8 +39,8 @@ texts! { struct Words {
         irrévocable.";
     ballot: "Withdraw its open ballot, or wait for the decision.",
         "Retirez le scrutin en cours, ou attendez la décision.";
-    entry: "Have the states delist {}, which rests on it.",
-        "Faites radier par les États l’inscription {}, qui repose sur lui.";
+    entry: "Have the states delist {}, which rests on it, or replace and erase this text.",
+        "Faites radier par les États l’inscription {}, qui repose sur lui, ou remplacer puis effacer ce texte.";
     for_entry: "Withdraw it: it is evidence for the listed entry {}.", "Retirez-le : il étaye l’inscription {}.";
     for_ballot: "Withdraw it: it is evidence for an open ballot.", "Retirez-le : il étaye un scrutin en cours.";
     approval: "Have the request {} decided or withdrawn.", "Faites trancher ou retirer la demande {}.";

@@ -1,0 +1,42 @@
+//! The approval of a recall or an erasure names dossiers. Its readers are cleared for its record, but not for those.
+
+use comity_core::SpiffeId;
+use comity_core::action::{Action, RecallAction};
+use comity_core::code::Code as _;
+use comity_core::erasure::Remainder;
+use comity_core::outcome::Outcome;
+use comity_store::approvals::{Approval, StoredOutcome};
+
+use crate::error::AppError;
+use crate::recalls::{Recalls, dossier_in_summary};
+
+impl Recalls {
+    /// Removes the dossiers that a reader may not see from the stored summary and outcome.
+    pub(crate) async fn remove_hidden_dossiers(
+        &self,
+        reader: &SpiffeId,
+        approval: &mut Approval,
+        action: &Action,
+    ) -> Result<(), AppError> {
+        let record = match action {
+            Action::Recall(RecallAction::Recall { recall, .. }) => recall.about,
+            Action::Recall(RecallAction::Erase(erasure)) => erasure.record,
+            _ => return Ok(()),
+        };
+        let addressees = self.dossiers.addressees_of(Some(reader), record).await?;
+        for words in addressees.to_remove().map(dossier_in_summary) {
+            for joined in [format!("{words}, "), format!(", {words}"), format!(" from {words}")] {
+                approval.summary = approval.summary.replace(&joined, "");
+            }
+        }
+        let outcome = approval.outcome.as_ref().and_then(|stored| Outcome::from_raw(stored.code.as_ref()?));
+        if let Some(Outcome::Erased { record, mut remains }) = outcome {
+            let count = remains.len();
+            remains.retain(|it| !matches!(it, Remainder::Dossier { to } if !addressees.named.contains(to)));
+            if remains.len() < count {
+                approval.outcome = Some(StoredOutcome::from(&Outcome::Erased { record, remains }));
+            }
+        }
+        Ok(())
+    }
+}
