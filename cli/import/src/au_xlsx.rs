@@ -14,7 +14,7 @@ use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, NO_SANCTION};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
 
@@ -359,8 +359,11 @@ impl Reader<'_> {
     /// The measures, from their columns.
     fn imposed(&mut self) -> Vec<Slug> {
         let mut imposed = Vec::new();
+        let mut are_all_denied = true;
         for (column, measure) in MEASURES {
-            for text in self.texts(column) {
+            let texts = self.texts(column);
+            are_all_denied &= !texts.is_empty() && texts.iter().all(|text| NO.contains(&word(text).as_str()));
+            for text in texts {
                 match word(&text).as_str() {
                     said if YES.contains(&said) => imposed.extend(measure.parse::<Slug>()),
                     said if NO.contains(&said) => {}
@@ -368,6 +371,7 @@ impl Reader<'_> {
                 }
             }
         }
+        imposed.extend(NO_SANCTION.parse::<Slug>().ok().filter(|_| are_all_denied));
         imposed
     }
 

@@ -84,7 +84,10 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
         note_decided(&node, &filter, &made, session).await;
     }
     for entry in &made.ambiguous {
-        session.output.note(&format!("not replaced: {entry} has several of this member's measures, or the new one would be invalid or begin in the future:  comity measure list {entry}"));
+        session.output.note(&format!(
+            "not replaced: {entry} has several of this member's measures whose gaps are not dismissed, or the new one \
+             would be invalid or begin in the future. Attach and end them one by one:  comity measure list {entry}"
+        ));
     }
     if options.replace {
         session.output.note("only measures on subjects in the imported lists of this member, or of bodies that it implements, were compared; replaced ones stay published as ended");

@@ -27,8 +27,8 @@ pub(super) struct FilterOptions {
     #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
     entry: Vec<EntryId>,
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution, review_due, mixed_entry,
-    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme or
-    /// no_measure_left; may be repeated
+    /// ignored_match, duplicate_entry, delisted_before, withdrawn_detail, new_at_source, moved_programme,
+    /// no_measure_left, changed_at_source or differing_measure; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
     /// Of subjects with this name or part of a name, in any script and spelling

@@ -18,14 +18,18 @@ pub(super) async fn entries(
     entries: Vec<EntryId>,
     session: &mut Session<'_>,
 ) -> Result<BTreeMap<EntryId, PartialDate>, Failure> {
-    let (kinds, members) = (vec![GapKind::DelistedAtSource], vec![node.member()]);
+    let (kinds, members) = (vec![GapKind::DelistedAtSource, GapKind::DifferingMeasure], vec![node.member()]);
     let found = Gaps::all(node, &GapFilter { kinds, members, entries, ..GapFilter::default() }).await;
     let refused = |error| Asked::about("gaps", "comity import lists").refused(error);
     let found = found.map_err(refused)?;
     let found = found.ok_or_else(|| Failure::error("gaps: the connection to the node was lost").next("comity gaps"))?;
     let steps = GapSteps::get(node).await.map_err(refused)?;
     let mut dropped = BTreeMap::new();
-    for gap in found.gaps.iter().filter(|gap| gap.remedy != Some(Remedy::Review)) {
+    let is_dropped = |gap: &&Gap| match gap.kind {
+        Some(GapKind::DifferingMeasure) => gap.remedy == Some(Remedy::EndMeasures),
+        _ => gap.remedy != Some(Remedy::Review),
+    };
+    for gap in found.gaps.iter().filter(is_dropped) {
         let Gap { id, entry: Some(entry), .. } = gap else { continue };
         let other = steps.still_listed_as(gap).next().map(|(_, other)| other);
         let why = match (gap.remedy, gap.since, other) {

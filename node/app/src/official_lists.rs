@@ -366,4 +366,6 @@ mod every_change_tests;
 #[cfg(test)]
 mod following_tests;
 #[cfg(test)]
+mod stated_sanctions_tests;
+#[cfg(test)]
 mod tests;

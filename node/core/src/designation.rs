@@ -12,6 +12,11 @@ use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 use crate::{Timestamp, canonical};
 
+/// What a record imposes whose list denies each sanction that it has a column for.
+pub const NO_SANCTION: &str = "no_sanction";
+/// OFAC's lists beside the SDN list.
+pub(crate) const NON_SDN: &str = "us-ofac-consolidated";
+
 /// A subject on an official list, as it was on one day.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -84,8 +89,13 @@ impl Designation {
         let authorities = Vec::from_iter(self.subject.programmes.iter().map(|programme| programme.authority.as_str()));
         let is_not_of_treasury =
             !authorities.is_empty() && authorities.iter().all(|it| ["US-BIS", "US-STATE"].contains(it));
-        let is_non_sdn = is_on("us-ofac-consolidated") && !is_on("us-ofac-sdn");
-        is_not_of_treasury || is_non_sdn || self.imposes.iter().any(Measure::is_kind)
+        let is_non_sdn = is_on(NON_SDN) && !is_on("us-ofac-sdn");
+        is_not_of_treasury || is_non_sdn || self.states_sanctions()
+    }
+
+    /// Whether it says which of the sanctions of a measure apply, even if none does.
+    pub(crate) fn states_sanctions(&self) -> bool {
+        self.imposes.iter().any(|imposed| Measure::is_kind(imposed) || imposed.as_str() == NO_SANCTION)
     }
 
     /// Its number, as its authority cites it. Canada cites a place in a schedule, and the ids of its records are comity's own.

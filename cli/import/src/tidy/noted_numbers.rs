@@ -97,6 +97,10 @@ fn find(text: &str) -> Vec<Identifier> {
                 continue;
             };
             at += count;
+            // `Reg 204/2011` is a regulation.
+            if before.last().is_some_and(|word| bare(word).eq_ignore_ascii_case("reg")) && value.contains('/') {
+                continue;
+            }
             last_kind = label.kind.or(last_kind);
             let behind = words.get(at).filter(|next| next.starts_with('('));
             let country = label.country.or_else(|| countries::of_people(bare(behind?)));
@@ -222,6 +226,7 @@ mod tests {
         for (text, expected) in [
             ("Director; Passport information: N007104455", "passport N007104455"),
             ("under sanctions law; Passport information - 13AF00606 (France)", "passport 13AF00606 FR"),
+            ("Listed by the UN. (Article 5(4) of Reg 204/2011 applies)", ""),
             ("SWIFT/BIC code: SORVRUMM", "swift_bic SORVRUMM"),
             ("A bank. SWIFT: SORVRUMM001. It pays.", "swift_bic SORVRUMM001"),
             ("Company identification number: 1027700000005;http://example.org/", "registration_number 1027700000005"),

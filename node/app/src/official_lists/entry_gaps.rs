@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::designation::Designation;
 use comity_core::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed};
 use comity_core::list::{Entry, EntryStatus};
 use comity_core::proposal::PublicPart;
@@ -49,11 +50,11 @@ impl OfficialLists {
                 true => self.agreed_list.removed_from(&entry.id, part, &network).await?,
                 false => Removed::default(),
             };
-            let tabled = self.consensus.read(|list| Some(list.ballot(&entry.ballot)?.tabled_at));
+            let has_changed = histories.iter().any(History::has_changed);
             let sources = EntrySources {
                 entry,
                 part,
-                tabled: tabled.unwrap_or(entry.listed_at),
+                tabled: self.written_at(entry, has_changed).await?,
                 histories: &histories,
                 strangers: &self.strangers_of(subjects, part, &histories).await?,
                 bases: bases.get(&Some(&entry.id)).map_or(&[], Vec::as_slice),
@@ -67,6 +68,23 @@ impl OfficialLists {
             gaps.extend(sources.gaps());
         }
         Ok(gaps)
+    }
+
+    /// When an entry's text was tabled. Its proposer knows that it was drafted earlier, which matters if a record `has_changed`.
+    async fn written_at(&self, entry: &Entry, has_changed: bool) -> Result<Timestamp, AppError> {
+        let ballot = self.consensus.read(|list| list.ballot(&entry.ballot).map(|it| (it.tabled_at, it.proposal())));
+        let (tabled, proposal) = ballot.unwrap_or((entry.listed_at, None));
+        let Some(own) = proposal.filter(|it| has_changed && it.originator() == self.members.member()) else {
+            return Ok(tabled);
+        };
+        let draft = self.store.records().get(own).await.map_err(InternalError::Store)?;
+        Ok(draft.map_or(tabled, |draft| draft.created.min(tabled)))
+    }
+
+    /// What the lists state of the measures that stand on these records.
+    pub(super) fn stated_in(histories: &[History], records: &[SourceRecord]) -> Vec<Designation> {
+        let of = |record: &SourceRecord| histories.iter().find(|history| history.record() == record)?.stated();
+        records.iter().filter_map(of).collect()
     }
 
     /// What official lists have said of an entry's subject.

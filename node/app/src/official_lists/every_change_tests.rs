@@ -24,12 +24,12 @@ use crate::test_node::{TestNode, operator};
 
 const ACCUSATION: &str = "He personally ordered the attack";
 
-fn read<T: DeserializeOwned>(value: Value) -> T {
+pub(super) fn read<T: DeserializeOwned>(value: Value) -> T {
     serde_json::from_value(value).unwrap()
 }
 
 /// It names every field, so a new one must be given a value here, and then fails the test until it is compared.
-fn whole_record() -> Designation {
+pub(super) fn whole_record() -> Designation {
     let subject = Subject {
         kind: read(json!("vessel")),
         names: read(json!([
@@ -123,7 +123,7 @@ async fn import_of(node: &TestNode, state: &str, records: &[Designation]) {
     import.finish(documents.len() as u64, None, Default::default(), None).await.unwrap();
 }
 
-async fn import(node: &TestNode, record: &Designation) {
+pub(super) async fn import(node: &TestNode, record: &Designation) {
     import_of(node, "FR", std::slice::from_ref(record)).await;
 }
 
@@ -138,7 +138,7 @@ async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) 
 }
 
 /// A node whose entry was drafted from a state's record. It has a measure if that state is this member.
-async fn listed_by(state: &str, record: &Designation) -> (TestNode, EntryId) {
+pub(super) async fn listed_by(state: &str, record: &Designation) -> (TestNode, EntryId) {
     let node = TestNode::with_rules(4).await;
     import_of(&node, state, std::slice::from_ref(record)).await;
     let mut part = draft(std::slice::from_ref(record), official()).unwrap().public_part();
@@ -163,7 +163,7 @@ async fn amend(node: &TestNode, entry: &EntryId, change: impl FnOnce(&mut Public
     }
 }
 
-fn measures(node: &TestNode, entry: &EntryId) -> Vec<Measure> {
+pub(super) fn measures(node: &TestNode, entry: &EntryId) -> Vec<Measure> {
     let unended = |entry: &comity_core::list::Entry| entry.unended().map(|it| it.measure.clone()).collect();
     node.agreed_list.consensus().read(|list| unended(list.entry(entry).unwrap()))
 }
@@ -187,17 +187,17 @@ async fn carry_out(node: &TestNode, made: GapDrafts) {
 }
 
 /// Drafts, replaces and approves whatever a filter takes.
-async fn follow_routine(node: &TestNode) {
+pub(super) async fn follow_routine(node: &TestNode) {
     let together = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
     carry_out(node, drafted(node, &[], together).await).await;
     carry_out(node, drafted(node, &[], Drafting::Replace(GivenParts::default())).await).await;
 }
 
-async fn dismiss(node: &TestNode, gap: &Gap) {
+pub(super) async fn dismiss(node: &TestNode, gap: &Gap) {
     node.official_lists.judge_gaps(&operator(), &[gap.id], "Checked.".to_owned(), false).await.unwrap();
 }
 
-async fn tasks(node: &TestNode) -> Vec<Gap> {
+pub(super) async fn tasks(node: &TestNode) -> Vec<Gap> {
     node.official_lists.own_gaps(&operator(), Duration::from_secs(180)).await.unwrap().unwrap()
 }
 

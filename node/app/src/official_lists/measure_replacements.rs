@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{CommandAction, SetAction};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{Gap, GapKind, GivenParts, ListedMeasure, lost_programmes, moved_on};
+use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, ListedMeasure, lost_programmes, moved_on};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::{MemberId, SpiffeId};
 
@@ -43,10 +43,17 @@ fn wanted_bases<'a>(surveyed: &'a SurveyResult, filter: &GapFilter) -> Vec<&'a G
     surveyed.own_measures.iter().filter(|it| named.contains(&it.entry) || surveyed.is_wanted(filter, it)).collect()
 }
 
-/// The entries on which a person has dismissed the difference between this member's measure and its list.
-fn kept_on_purpose(surveyed: &SurveyResult, member: MemberId) -> BTreeSet<&EntryId> {
+/// The gaps with which a person has dismissed the difference between a measure of this member and its list.
+fn kept_on_purpose(surveyed: &SurveyResult, member: MemberId) -> Vec<&Gap> {
     let dismissed = surveyed.report.dismissed.iter().filter(|gap| is_replaced(gap) && gap.members.contains(&member));
-    dismissed.filter_map(|gap| gap.entry.as_ref()).collect()
+    dismissed.collect()
+}
+
+fn is_kept(dismissed: &[&Gap], entry: &EntryId, measure: &Measure) -> bool {
+    dismissed
+        .iter()
+        .filter(|gap| gap.entry.as_ref() == Some(entry))
+        .any(|gap| gap.kind == GapKind::MovedProgramme || gap.id == GapId::of_differing(entry, &measure.id))
 }
 
 const fn is_replaced(gap: &Gap) -> bool {
@@ -82,7 +89,9 @@ impl OfficialLists {
                 continue;
             }
             replaced.extend(unfinished.into_iter().map(|(old, by)| Replaced::new(&entry.id, old, by, moved(old))));
-            if kept.contains(&entry.id) {
+            let (dismissed, current): (Vec<_>, Vec<_>) =
+                current.into_iter().partition(|it| is_kept(&kept, &entry.id, it));
+            if current.is_empty() && !dismissed.is_empty() {
                 done.left += 1;
                 continue;
             }
@@ -91,7 +100,7 @@ impl OfficialLists {
                 done.ambiguous.extend((!current.is_empty()).then(|| entry.id.clone()));
                 continue;
             };
-            let sources = self.sources(&surveyed.subjects, &gap.records).await?;
+            let sources = Self::stated_in(&histories, &gap.records);
             let Some(listed) = ListedMeasure::of_measure(old, &sources, &filter.programmes, given) else { continue };
             let is_used =
                 |id: &MeasureId| ids.contains(id) || self.consensus.read(|list| list.is_measure_id_used(member, id));

@@ -42,7 +42,10 @@ impl OfficialLists {
         for view in surveyed.subjects.entries.iter().chain(&surveyed.former) {
             let entry = &view.entry;
             let records = bases.get(&Some(&entry.id)).map_or(&[][..], |basis| &basis.records);
-            let sources = self.sources(&surveyed.subjects, records).await?;
+            let sources = match view.public_part.as_ref().filter(|_| !records.is_empty()) {
+                Some(part) => Self::stated_in(&self.histories_of(&surveyed.subjects, entry, part).await?, records),
+                None => Vec::new(),
+            };
             let measures = entry.unended().filter(|it| it.member == own).map(|it| &it.measure);
             for measure in measures.filter(|it| !it.standing(None, comity_system::now()).is_over()) {
                 let is_about_it = |gap: &Gap| match gap.kind {

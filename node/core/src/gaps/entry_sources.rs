@@ -25,7 +25,7 @@ use crate::timestamp::Timestamp;
 pub struct EntrySources<'a> {
     pub entry: &'a Entry,
     pub part: &'a PublicPart,
-    /// When its present text was tabled.
+    /// When its present text was drafted, or else tabled. What a list said later may be missing from it.
     pub tabled: Timestamp,
     /// Of all records of its subject.
     pub histories: &'a [History],
@@ -70,7 +70,7 @@ impl EntrySources<'_> {
     /// A gap for each measure that a replacement would change. One that has lost its programme has another gap.
     fn differing_measures(&self, basis: &Gap) -> Vec<Gap> {
         let histories = Vec::from_iter(self.histories.iter().filter(|it| basis.records.contains(it.record())));
-        let sources = Vec::from_iter(histories.iter().filter_map(|it| it.live()).cloned());
+        let sources = Vec::from_iter(histories.iter().filter_map(|it| it.stated()));
         let stated =
             |it: &Designation| (it.legal_act(), it.first_listed_on(), it.imposes.clone(), it.freezes_nothing());
         let cause = histories.iter().map(|it| it.since(stated)).max_by_key(|text| text.imported);

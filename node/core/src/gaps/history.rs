@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use crate::designation::Designation;
+use crate::designation::{Designation, NON_SDN};
 use crate::edtf::PartialDate;
 use crate::same_subject::Profile;
 use crate::subject::SourceRecord;
@@ -46,10 +46,25 @@ impl History {
         self.is_live.then_some(&self.last.designation)
     }
 
+    /// The same, for a comparison with measures. OFAC's non-SDN list also has blocked parties, and only some of its
+    /// formats can say so. A text in another format leaves the sanctions as they were last stated.
+    pub fn stated(&self) -> Option<Designation> {
+        let mut live = self.live()?.clone();
+        if live.imposes.is_empty() && live.record.list.as_str() == NON_SDN {
+            let mut earlier = self.earlier.iter().rev().map(|text| &text.designation.imposes);
+            live.imposes = earlier.find(|imposes| !imposes.is_empty()).cloned().unwrap_or_default();
+        }
+        Some(live)
+    }
+
     /// The text since which the record has had its present value of something.
     pub fn since<T: PartialEq>(&self, value: impl Fn(&Designation) -> T) -> &RecordText {
         let now = value(&self.last.designation);
         self.earlier.iter().rev().take_while(|text| value(&text.designation) == now).last().unwrap_or(&self.last)
+    }
+
+    pub fn has_changed(&self) -> bool {
+        !self.earlier.is_empty() || self.of_other_subject.is_some()
     }
 
     pub fn record(&self) -> &SourceRecord {
@@ -58,5 +73,29 @@ impl History {
 
     pub(super) fn texts(&self) -> impl DoubleEndedIterator<Item = &RecordText> {
         self.earlier.iter().chain([&self.last])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    #[test]
+    fn only_the_non_sdn_list_keeps_the_sanctions_that_its_present_format_cannot_state() {
+        for (list, stated) in [(NON_SDN, json!(["asset_freeze"])), ("uk-sanctions", json!([]))] {
+            let text = |imposes: Value| {
+                let subject = json!({"kind": "organization", "names": [{"full": "TELLBAN", "kind": "primary"}]});
+                let designation = json!({"record": {"list": list, "id": "7"}, "subject": subject, "imposes": imposes});
+                RecordText {
+                    designation: serde_json::from_value(designation).unwrap(),
+                    day: "2026".parse().unwrap(),
+                    imported: "2026-01-01T00:00:00Z".parse().unwrap(),
+                }
+            };
+            let history = History::new(vec![text(json!(["asset_freeze"])), text(json!([]))], true).unwrap();
+            assert_eq!(json!(history.stated().unwrap().imposes), stated, "{list}");
+        }
     }
 }

@@ -118,7 +118,7 @@ impl ListedMeasure {
         let if_any = |kinds: Vec<Slug>| Some(kinds).filter(|kinds| !kinds.is_empty());
         let is_overruled = given.overwrite && !given.imposes.is_empty();
         let is_filled_in = listed.is_empty() && !given.imposes.is_empty();
-        let is_silent = |source: &Designation| !source.imposes.iter().any(Measure::is_kind);
+        let is_silent = |source: &Designation| !source.states_sanctions();
         let freezes_nothing = !is_overruled && sources.iter().all(Designation::freezes_nothing);
         let mut imposes = given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default();
         imposes.retain(|imposed| !(freezes_nothing && Measure::is_freeze(imposed)));
