@@ -99,6 +99,13 @@ pub(crate) fn warn(output: &mut Output, file: &Path, list: &VerifiedList) {
             Vec::from_iter(annulled).join(", ")
         ));
     }
+    if let Some(start) = list.unmet_start() {
+        output.note(&format!(
+            "warning: {file} does not continue your starting point with enough of its voters. It passes only because \
+             this machine has verified a longer list, which may be forged. Compare its digest with a second member. If \
+             they differ:  comity list forget --after {start}"
+        ));
+    }
     if let Some(older) = &list.older {
         output.note(&format!("warning: {file} is older: {older}. Its proof rests on {}", signers.share()));
     } else if signers.known_as == KnownAs::Founders {

@@ -28,6 +28,8 @@ pub(super) struct KnownVoters {
     unreached: BTreeSet<ListDigest>,
     /// The starting point, while the memory is newer.
     outdated_start: Option<ListDigest>,
+    /// The voters at that point, once the file is so long. If it has another history, none of them counts.
+    of_outdated_start: Option<VoterSet>,
     /// The remembered positions that a compared digest contradicts.
     overruled: Vec<ListDigest>,
     voters: VoterSet,
@@ -79,6 +81,7 @@ impl KnownVoters {
             unreached: known.memory.positions.keys().copied().chain(known.starting_point).collect(),
             known,
             outdated_start,
+            of_outdated_start: None,
             overruled: Vec::new(),
             voters: VoterSet::new(KnownAs::Founders, founders.voting()),
             of_start: None,
@@ -110,7 +113,7 @@ impl KnownVoters {
     }
 
     fn note_other_keys(&mut self, member: MemberId, from: u64) {
-        for voters in self.of_start.iter_mut().chain([&mut self.voters]) {
+        for voters in self.of_start.iter_mut().chain(&mut self.of_outdated_start).chain([&mut self.voters]) {
             voters.other_keys.entry(member).or_insert(from);
         }
     }
@@ -118,6 +121,10 @@ impl KnownVoters {
     /// To be called after each publication. At a position that the reader knows, its voters become the known ones.
     pub(super) fn reach(&mut self, log: &Frontier, roster: &PublicRoster) {
         let size = log.size();
+        if let Some(start) = self.outdated_start.filter(|start| start.size == size) {
+            let voters = if start.root == log.root() { roster.voting() } else { BTreeSet::new() };
+            self.of_outdated_start = Some(VoterSet::new(KnownAs::StartingPoint(size), voters));
+        }
         let lowest = ListDigest { size, root: Hex32([0; 32]) };
         let has_size =
             |digests: &BTreeSet<ListDigest>| digests.range(lowest..).next().is_some_and(|it| it.size == size);
@@ -179,6 +186,12 @@ impl KnownVoters {
             self.voters = voters;
             self.of_start = None;
         }
+    }
+
+    /// The starting point, if it is older than the memory and would refuse a list with these cosigners.
+    pub(super) fn unmet_start(&self, part: SignedPart, size: u64, cosigners: &[MemberId]) -> Option<ListDigest> {
+        let count = self.of_outdated_start.as_ref()?.count(part, size, cosigners, &[]);
+        self.outdated_start.filter(|_| !count.are_enough() && !matches!(self.voters.known_as, KnownAs::Compared(_)))
     }
 
     /// Whether a person has compared this digest.

@@ -133,6 +133,18 @@ fn a_later_starting_point_adds_its_voters_to_those_that_were_verified_or_compare
 }
 
 #[test]
+fn a_starting_point_that_comes_after_a_forgery_is_reported() {
+    let ([first, second, third], fork) = grown();
+    let forged = left_to(&second, &voters(&first)[..2]);
+    for (history, is_unmet) in [(&forged, true), (&fork(9), true), (&third, false)] {
+        let mut known = Known::FOUNDERS;
+        read_whole(&mut known, history).unwrap();
+        known.starting_point = Some(digest(&second));
+        assert_eq!(read_whole(&mut known, history).unwrap().unmet_start(), is_unmet.then(|| digest(&second)));
+    }
+}
+
+#[test]
 fn a_withholding_is_known_until_a_later_list_without_it_is_compared() {
     let ([first, _, third], _) = grown();
     let mut known = Known::FOUNDERS;

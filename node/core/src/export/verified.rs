@@ -72,6 +72,12 @@ impl VerifiedList {
         self.known_signers.counts().map(|signers| self.reached_by(signers, now)).min()?
     }
 
+    /// A starting point that no longer counts, and by which this list would be refused. A reader that got it only after
+    /// verifying a longer list may remember a forgery.
+    pub fn unmet_start(&self) -> Option<ListDigest> {
+        self.known.unmet_start(self.known_signers.part, self.size, &self.cosigners)
+    }
+
     /// The latest time that the needed number of these cosignatures reach.
     fn reached_by(&self, signers: &KnownSigners, now: Timestamp) -> Option<Timestamp> {
         let times = signers.cosigners.iter().filter_map(|member| self.times.get(member));
