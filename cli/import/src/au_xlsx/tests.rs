@@ -1,6 +1,6 @@
 //! Tests the special cases of Australia's list on invented records.
 
-use comity_core::designation::Designation;
+use comity_core::designation::{Designation, NO_SANCTION};
 use comity_core::subject::{NameKind, NameQuality};
 
 use crate::testing::{identifiers, import, shown};
@@ -133,7 +133,7 @@ fn measures_are_read_from_the_columns_of_2025() {
     let imposed: Vec<Vec<&str>> = all.iter().map(|d| d.imposes.iter().map(|slug| slug.as_str()).collect()).collect();
     assert_eq!(
         imposed,
-        [vec!["asset_freeze", "travel_ban"], vec!["maritime_restriction"], vec![], vec!["asset_freeze"]]
+        [vec!["asset_freeze", "travel_ban"], vec!["maritime_restriction"], vec![NO_SANCTION], vec!["asset_freeze"]]
     );
     assert_eq!(all[0].subject.names[1].quality, NameQuality::Weak);
     assert_eq!(all[0].amended_on.unwrap().to_string(), "2025-12-03");
