@@ -125,7 +125,7 @@ impl Tasks {
         incomplete.extend(is_stale.then_some(Incomplete::NoQuorum));
         items.retain(|item| filter.kind.as_ref().is_none_or(|kind| item.kind.word() == *kind));
         let (tasks, next) = shown::page(items, filter.kind.is_none() && !filter.ticked, after, size);
-        let tasks = self.views(tasks).await?;
+        let tasks = self.views(person, tasks).await?;
         incomplete.extend(self.records.misses_damaged(person).await?.then_some(Incomplete::Damaged));
         Ok(TaskPage { tasks, next, incomplete })
     }

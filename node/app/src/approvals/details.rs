@@ -140,7 +140,9 @@ impl Approvals {
         if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
             details.remains = self.recalls.remains(Some(person), erasure.record).await?;
             let obstacles = self.recalls.new_obstacles(erasure, UsesFor::Approver(person)).await?;
-            if !obstacles.is_empty() {
+            // What its requester cannot see may have been there before.
+            let known = self.recalls.new_obstacles(erasure, UsesFor::Approver(&shown.approval.author)).await?;
+            if obstacles.iter().any(|it| known.contains(it)) {
                 details.changed_since = vec![erasure.record.to_string()];
             }
         }

@@ -140,6 +140,15 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
     };
 
     assert!(!is_hidden().await.contains("NotRecalled"));
+    node.records.withdraw_record(&junior, record, None).await.unwrap();
+    let asked = node.recalls.ask_erasure(&junior, record, "A mistake.".into(), [].into()).await.unwrap();
+    let early = node.approvals.ask(asked).await.unwrap();
+    let cleared = node.approvals.approval(&operator(), &early.approval.id).await.unwrap();
+    assert!(
+        early.warnings.cautions.is_empty() && format!("{:?}", cleared.warnings.cautions).contains("recall it first")
+    );
+    assert!(early.banner().starts_with("OFFICIAL") && cleared.banner().starts_with("CONFIDENTIAL"));
+    node.approvals.withdraw(&junior, &early.approval.id).await.unwrap();
     node.approve(node.recalls.ask_recall(&operator(), record, "Forged.".into()).await.unwrap()).await;
     assert!(is_hidden().await.contains(&format!("recall {record} ")));
     node.erase(record).await;

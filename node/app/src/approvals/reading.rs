@@ -1,6 +1,6 @@
 //! Lists and shows the approvals that a person may see.
 
-use comity_core::action::{Action, CommandAction, PolicyAction, RecordAction};
+use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};
@@ -23,54 +23,52 @@ impl Approvals {
     pub(super) async fn view_after_change(
         &self,
         person: &SpiffeId,
-        mut approval: Approval,
+        approval: Approval,
         whole: bool,
     ) -> Result<ApprovalView, AppError> {
-        let action = self.read_for(person, &mut approval).await?;
+        let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.basis_of(&approval, &action).await?;
-        self.view(approval, action, basis, whole.then_some(person)).await
+        self.view(person, approval, action, basis, whole).await
     }
 
-    /// The action as a person may know it. The approval's own texts lose what is hidden from them, too.
-    async fn read_for(&self, person: &SpiffeId, approval: &mut Approval) -> Result<Action, AppError> {
-        let action = self.records.action_for(person, approval).await?;
-        self.recalls.remove_hidden_dossiers(person, approval, &action).await?;
-        Ok(action)
-    }
-
-    /// Without a reader, it is as a list shows it.
+    /// Unless it is `whole`, it is as a list shows it.
     async fn view(
         &self,
+        person: &SpiffeId,
         mut approval: Approval,
         action: Action,
         basis: Basis,
-        reader: Option<&SpiffeId>,
+        whole: bool,
     ) -> Result<ApprovalView, AppError> {
+        let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
         // The stored one is replaced a moment after its text is gone.
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
         approval.summary = without_name.unwrap_or(approval.summary);
-        let signing = self.signing(&approval, &action, reader.is_some()).await?;
+        let signing = self.signing(&approval, &action, whole).await?;
         let act = self.act(Shown::new(&approval, &action, &basis)).await?;
         let mut warnings = ApprovalWarnings::default();
-        if let Some(reader) = reader.filter(|_| basis.closed.is_none()) {
+        if whole && basis.closed.is_none() {
             warnings = self.warnings(&action).await?;
             warnings.cautions = match &action {
-                Action::Command(command) => self.ballots.cautions(reader, command).await?,
+                Action::Command(command) => self.ballots.cautions(person, command).await?,
                 Action::Record(RecordAction::Dossier(selection)) => {
                     self.dossiers.cautions_of_dossier(selection).await?
                 }
-                Action::Record(action) => self.records.cautions_of_share(reader, action).await?,
+                Action::Record(action) => self.records.cautions_of_share(person, action).await?,
+                Action::Recall(RecallAction::Erase(erasure)) => {
+                    self.recalls.cautions_of_erasure(person, erasure).await?
+                }
                 _ => Vec::new(),
             };
             if let Action::Record(action) = &action {
-                let (conditions, markings) = self.records.conditions_of(reader, action).await?;
+                let (conditions, markings) = self.records.conditions_of(person, action).await?;
                 warnings.markings = markings;
                 warnings.cautions =
                     [conditions, self.records.replaced_terms(action).await?, warnings.cautions].concat();
             }
             let (more, markings) = match &action {
-                Action::Policy(action) => self.records.conditions_of_policy(reader, action).await?,
-                _ => self.onward.grants_ended_by(reader, &action).await?,
+                Action::Policy(action) => self.records.conditions_of_policy(person, action).await?,
+                _ => self.onward.grants_ended_by(person, &action).await?,
             };
             warnings.cautions.extend(more);
             warnings.markings.extend(markings);
@@ -78,6 +76,7 @@ impl Approvals {
                 warnings.cautions.extend(self.upkeep.caution_of_release().await);
             }
         }
+        warnings.markings.extend(of_dossiers);
         let set = self.set_view(&approval, &action).await?;
         Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })
     }
@@ -110,15 +109,15 @@ impl Approvals {
         loop {
             let found = self.store.approvals().list(state, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
             let last = found.len() < ROWS_PER_PAGE;
-            for mut approval in found {
+            for approval in found {
                 let position = approval.position;
                 below = Some(position);
-                let action = self.read_for(person, &mut approval).await?;
+                let action = self.records.action_for(person, &approval).await?;
                 if about.is_some_and(|id| approval.resource != id && !is_about(&action, id)) {
                     continue;
                 }
                 let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
-                let view = self.view(approval, action, basis, None).await?;
+                let view = self.view(person, approval, action, basis, false).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
                 if views.len() >= size || items >= PAGE_MAX_ITEMS {
@@ -139,8 +138,8 @@ impl Approvals {
             let found = found.map_err(InternalError::Store)?;
             below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
             let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
-            for mut approval in found.into_iter().filter(is_undecided) {
-                let action = self.read_for(person, &mut approval).await?;
+            for approval in found.into_iter().filter(is_undecided) {
+                let action = self.records.action_for(person, &approval).await?;
                 let basis = self.records.visible_basis(person, &approval, &action).await?;
                 undecided.extend(basis.map(|basis| Undecided { approval, action, basis }));
             }
@@ -151,8 +150,8 @@ impl Approvals {
     }
 
     /// One of [`Self::undecided`], as a list shows it.
-    pub(crate) async fn view_in_list(&self, undecided: Undecided) -> Result<ApprovalView, AppError> {
-        self.view(undecided.approval, undecided.action, undecided.basis, None).await
+    pub(crate) async fn view_in_list(&self, person: &SpiffeId, undecided: Undecided) -> Result<ApprovalView, AppError> {
+        self.view(person, undecided.approval, undecided.action, undecided.basis, false).await
     }
 
     /// One approval.
@@ -162,10 +161,10 @@ impl Approvals {
     #[boxed]
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
-        let mut approval = found.ok_or(AppError::NotFound("approval"))?;
-        let action = self.read_for(person, &mut approval).await?;
+        let approval = found.ok_or(AppError::NotFound("approval"))?;
+        let action = self.records.action_for(person, &approval).await?;
         let basis = self.records.visible_basis(person, &approval, &action).await?;
-        self.view(approval, action, basis.ok_or(AppError::NotFound("approval"))?, Some(person)).await
+        self.view(person, approval, action, basis.ok_or(AppError::NotFound("approval"))?, true).await
     }
 
     /// What the rules would do now with the answer or motion of a pending approval.

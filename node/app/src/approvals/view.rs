@@ -102,7 +102,7 @@ pub struct ApprovalWarnings {
     pub still_named_in: Vec<EntryId>,
     /// For a single command or a share, as far as the reader may know them.
     pub cautions: Vec<Attention>,
-    /// Those of the providers' conditions and of the grants among the cautions.
+    /// Those of the providers' conditions and of the grants among the cautions, and of the dossiers that it names.
     pub markings: Vec<Marking>,
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Erasure, RecallAction};
+use comity_core::approval::Attention;
 use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, Remainder};
 use comity_core::outcome::Outcome;
@@ -102,6 +103,18 @@ impl Recalls {
             Some(row) => self.obstacles(&row, &erasure.overruled, whom).await,
             None => Ok(Vec::new()),
         }
+    }
+
+    /// What prevents a requested erasure. An approver may see more of that than its requester.
+    pub(crate) async fn cautions_of_erasure(
+        &self,
+        reader: &SpiffeId,
+        erasure: &Erasure,
+    ) -> Result<Vec<Attention>, AppError> {
+        let obstacles = self.new_obstacles(erasure, UsesFor::Approver(reader)).await?;
+        let caution =
+            |it: ErasureObstacle| Attention::CannotBeDone { reason: Reason::NotErasable, message: it.to_string() };
+        Ok(obstacles.into_iter().map(caution).collect())
     }
 
     pub(super) async fn erase(&self, erasure: &Erasure) -> Result<Outcome, AppError> {

@@ -1,27 +1,28 @@
 //! The approval of a recall or an erasure names dossiers. Its readers are cleared for its record, but not for those.
 
-use comity_core::SpiffeId;
 use comity_core::action::{Action, RecallAction};
 use comity_core::code::Code as _;
 use comity_core::erasure::Remainder;
 use comity_core::outcome::Outcome;
+use comity_core::{Marking, SpiffeId};
 use comity_store::approvals::{Approval, StoredOutcome};
 
 use crate::error::AppError;
 use crate::recalls::{Recalls, dossier_in_summary};
 
 impl Recalls {
-    /// Removes the dossiers that a reader may not see from the stored summary and outcome.
+    /// Removes the dossiers that a reader may not see from the stored summary and outcome. Returns the markings of the
+    /// others.
     pub(crate) async fn remove_hidden_dossiers(
         &self,
         reader: &SpiffeId,
         approval: &mut Approval,
         action: &Action,
-    ) -> Result<(), AppError> {
+    ) -> Result<Vec<Marking>, AppError> {
         let record = match action {
             Action::Recall(RecallAction::Recall { recall, .. }) => recall.about,
             Action::Recall(RecallAction::Erase(erasure)) => erasure.record,
-            _ => return Ok(()),
+            _ => return Ok(Vec::new()),
         };
         let addressees = self.dossiers.addressees_of(Some(reader), record).await?;
         for words in addressees.to_remove().map(dossier_in_summary) {
@@ -37,6 +38,6 @@ impl Recalls {
                 approval.outcome = Some(StoredOutcome::from(&Outcome::Erased { record, remains }));
             }
         }
-        Ok(())
+        Ok(addressees.markings)
     }
 }

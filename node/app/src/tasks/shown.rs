@@ -8,7 +8,7 @@ use comity_core::access::Touched;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::task::{Deadline, TaskKind};
-use comity_core::{Marking, Timestamp};
+use comity_core::{Marking, SpiffeId, Timestamp};
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
@@ -84,7 +84,7 @@ pub(super) fn page(
 }
 
 impl Rooms {
-    pub(super) async fn views(&self, tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
+    pub(super) async fn views(&self, person: &SpiffeId, tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
         let named = tasks.iter().flat_map(|items| items.iter().take(NAMED_MAX));
         let digests: Vec<Hex32> =
             named.filter_map(|item| if let Name::Subject(digest) = item.name { Some(digest) } else { None }).collect();
@@ -120,7 +120,7 @@ impl Rooms {
                         view.names.push(title);
                     }
                     Name::Approval(undecided) => {
-                        let approval = self.approvals.view_in_list(*undecided).await?;
+                        let approval = self.approvals.view_in_list(person, *undecided).await?;
                         view.touched.extend(approval.named_records());
                         view.approval = Some(approval);
                     }

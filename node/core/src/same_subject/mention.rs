@@ -74,6 +74,13 @@ impl NameDigests {
     }
 }
 
+/// Each word of a name beside the initial of another: `M. Karstovan`.
+fn with_initials(name: &[String]) -> impl Iterator<Item = Vec<String>> {
+    let pairs = name.iter().flat_map(|word| name.iter().map(move |other| (word, other)));
+    let pairs = pairs.filter(|(word, other)| word != other && word.len() > 2);
+    pairs.map(|(word, other)| vec![word.clone(), other.chars().take(1).collect()])
+}
+
 fn keyed(key: Hex32, run: &[String]) -> Hex32 {
     Hex32(sha256(format!("{key} {}", sorted(run).join(" ")).as_bytes()))
 }
@@ -105,7 +112,8 @@ impl Mention {
         part.subject.links.iter().filter(has_record).map(|link| link.name.as_str())
     }
 
-    /// The digests of the words that name the subject in these texts. No other form of its name is among them.
+    /// The digests of the words that name the subject in these texts, also with an initial. No other name of it is
+    /// among them.
     pub fn digests_in(&self, parts: &[PublicPart], key: Hex32) -> NameDigests {
         let mut found = BTreeSet::new();
         for part in parts {
@@ -114,7 +122,8 @@ impl Mention {
             found.extend(self.names.difference(&own).filter(is_there).cloned());
             found.extend(self.in_links(part).map(|name| sorted(&words(name))).filter(|name| !own.contains(name)));
         }
-        NameDigests { key, digests: found.iter().map(|name| (name.len(), keyed(key, name))).collect() }
+        let names = found.iter().flat_map(|name| with_initials(name).chain([name.clone()]));
+        NameDigests { key, digests: names.map(|name| (name.len(), keyed(key, &name))).collect() }
     }
 
     /// Whether a statement, a reason or a measure has one of the names.
@@ -216,8 +225,12 @@ mod tests {
     fn digests_find_the_name_that_was_there_whatever_else_changes() {
         let mention = Mention::of(&"CW-2026-0001".parse().unwrap(), &[part("person", "ORLO, Anna Maria", "").subject]);
         let digests = mention.digests_in(&[part("person", "Rim", "Deputy of Anna Orlo.")], Hex32([7; 32]));
-        assert_eq!(digests.digests.len(), 1);
-        for (prose, is_found) in [("Driver of ORLO, Anna.", true), ("Deputy of Anna Vek and Milo Orlo.", false)] {
+        for (prose, is_found) in [
+            ("Driver of ORLO, Anna.", true),
+            ("With A. Orlo.", true),
+            ("Maria Orlo.", false),
+            ("Deputy of Anna Vek and Milo Orlo.", false),
+        ] {
             assert_eq!(digests.are_in(&part("person", "Rim", prose)), is_found, "{prose}");
         }
     }
