@@ -102,7 +102,8 @@ impl Ballots {
                         entry.history.iter().filter(|leaf| **leaf > since).filter_map(|leaf| list.publication(*leaf));
                     let mut events = later.filter_map(|bytes| Publication::from_bytes(bytes).ok());
                     let is_kept = |it: Publication| {
-                        matches!((it.event, it.by), (PublishedEvent::Reviewed { .. }, Authority::Member(by)) if by.member == entry.proposer)
+                        matches!(it.event, PublishedEvent::Reviewed { .. })
+                            && matches!(it.by, Authority::Member(by) if by.member == entry.proposer)
                     };
                     (!events.any(is_kept)).then_some(entry.public_part)
                 });

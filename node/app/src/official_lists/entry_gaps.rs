@@ -70,7 +70,8 @@ impl OfficialLists {
         Ok(gaps)
     }
 
-    /// When an entry's text was tabled. Its proposer knows that it was drafted earlier, which matters if a record `has_changed`.
+    /// When an entry's text was tabled. Its proposer knows that it was drafted earlier, which matters if a record
+    /// `has_changed`.
     async fn written_at(&self, entry: &Entry, has_changed: bool) -> Result<Timestamp, AppError> {
         let ballot = self.consensus.read(|list| list.ballot(&entry.ballot).map(|it| (it.tabled_at, it.proposal())));
         let (tabled, proposal) = ballot.unwrap_or((entry.listed_at, None));
