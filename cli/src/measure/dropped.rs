@@ -18,7 +18,8 @@ pub(super) async fn entries(
     entries: Vec<EntryId>,
     session: &mut Session<'_>,
 ) -> Result<BTreeMap<EntryId, PartialDate>, Failure> {
-    let (kinds, members) = (vec![GapKind::DelistedAtSource, GapKind::DifferingMeasure], vec![node.member()]);
+    let kinds = vec![GapKind::DelistedAtSource, GapKind::DifferingMeasure];
+    let members = vec![node.member()];
     let found = Gaps::all(node, &GapFilter { kinds, members, entries, ..GapFilter::default() }).await;
     let refused = |error| Asked::about("gaps", "comity import lists").refused(error);
     let found = found.map_err(refused)?;

@@ -27,9 +27,9 @@ mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
-pub(crate) use case::entry_of_ballot;
 pub use case::{
-    CaseId, Delisting, InvalidCaseId, LaterAnnulment, is_ballot_of_annulled, is_proposal_of_annulled, origins,
+    CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, is_ballot_of_annulled, is_proposal_of_annulled,
+    origins,
 };
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{

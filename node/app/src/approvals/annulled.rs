@@ -80,8 +80,8 @@ impl Approvals {
 
     /// Whether a name that an entry once had may be from a text that is gone. `is_it` gets the entry's present name.
     async fn has_lost_name(&self, entry: &EntryId, is_it: impl Fn(&str) -> bool) -> Result<bool, AppError> {
-        let (is_annulled, texts) =
-            self.agreed_list.consensus().read(|list| (list.is_annulled(entry), list.entry_texts(entry)));
+        let is_annulled = self.agreed_list.consensus().read(|list| list.is_annulled(entry));
+        let texts = self.agreed_list.consensus().read(|list| list.entry_texts(entry));
         match texts.digests.last() {
             _ if is_annulled => Ok(true),
             Some(_) if texts.are_all_erased() => Ok(true),

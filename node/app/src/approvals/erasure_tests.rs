@@ -134,7 +134,8 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
     };
     let junior = person("operator", "junior");
     let is_hidden = async || {
-        let (low, high) = (shown(&junior).await, shown(&operator()).await);
+        let low = shown(&junior).await;
+        let high = shown(&operator()).await;
         assert!(!low.contains("prosecutor") && high.contains("prosecutor"), "{low}\n{high}");
         low
     };
@@ -157,7 +158,8 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
 
 #[tokio::test]
 async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays() {
-    let (node, author) = (TestNode::with_rules(4).await, operator());
+    let node = TestNode::with_rules(4).await;
+    let author = operator();
     let first = node.draft().await.id;
     let entry = table(&node, first, None).await;
     let tape = json!({ "title": "A tape", "marking": { "tier": "official" }, "material": "audio", "links": [first] });

@@ -142,7 +142,8 @@ async fn a_text_that_was_replaced_before_the_annulment_is_to_be_erased_too() {
 #[tokio::test]
 async fn stored_approvals_lose_the_name_of_a_ballot_that_failed() {
     for is_withdrawn in [false, true] {
-        let (node, author) = (TestNode::with_rules(4).await, operator());
+        let node = TestNode::with_rules(4).await;
+        let author = operator();
         let ask = async |id| node.ballots.ask_table(&author, id, None, None).await.unwrap();
         node.approve(ask(draft(&node, "Anna Orlo", "The case.", json!([])).await).await).await;
         let twin = node.approvals.ask(ask(draft(&node, "Anna ORLO", "Again.", json!([])).await).await).await.unwrap();
@@ -165,7 +166,8 @@ async fn stored_approvals_lose_the_name_of_a_ballot_that_failed() {
 
 #[tokio::test]
 async fn permanent_wording_is_checked_for_every_listed_name_and_is_named_at_an_annulment() {
-    let (node, author) = (TestNode::with_rules(4).await, operator());
+    let node = TestNode::with_rules(4).await;
+    let author = operator();
     let firm = table(&node, draft(&node, "Rim Sarvo", "Deputy of Anna Orlo.", json!([])).await, None).await;
     let orlo = table(&node, draft(&node, "ORLO, Anna", "The case.", json!([])).await, None).await;
     let delist = async |entry: &EntryId, ground: &str, statement: &str| {

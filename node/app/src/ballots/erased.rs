@@ -1,18 +1,10 @@
 //! Which ballots have lost their text.
 
-use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion, is_ballot_of_annulled};
-
-/// The entry that a ballot has listed, or is about.
-pub(crate) fn entry_of(ballot: &Ballot) -> Option<&EntryId> {
-    match &ballot.state {
-        BallotState::Adopted(Some(entry)) => Some(entry),
-        _ => ballot.motion.entry(),
-    }
-}
+use comity_core::list::{Ballot, BallotState, ListState, Motion, entry_of_ballot, is_ballot_of_annulled};
 
 /// Whether it gave an entry a text which the members have erased since.
 pub(crate) fn is_erased_by_motion(list: &ListState, ballot: &Ballot) -> bool {
-    let texts = entry_of(ballot).map(|entry| list.entry_texts(entry)).unwrap_or_default();
+    let texts = entry_of_ballot(ballot).map(|entry| list.entry_texts(entry)).unwrap_or_default();
     texts.digests.iter().take(texts.erased).any(|text| *text == ballot.public_part)
 }
 

@@ -4,11 +4,10 @@ use std::collections::BTreeSet;
 
 use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
-use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement};
+use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Mention;
 
-use crate::ballots::erased::entry_of;
 use crate::ballots::{Ballots, short};
 use crate::error::{AppError, InternalError};
 
@@ -80,7 +79,7 @@ fn reasons_and_measures(list: &ListState) -> Vec<(String, String)> {
 }
 
 fn case_of(ballot: &Ballot) -> String {
-    entry_of(ballot).map_or_else(|| short(&ballot.id.to_string()).to_owned(), ToString::to_string)
+    entry_of_ballot(ballot).map_or_else(|| short(&ballot.id.to_string()).to_owned(), ToString::to_string)
 }
 
 fn wording_of_command(action: &CommandAction) -> Vec<String> {

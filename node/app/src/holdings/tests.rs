@@ -57,7 +57,8 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
 
 #[tokio::test]
 async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_its_prose() {
-    let (node, who) = (TestNode::with_rules(2).await, operator());
+    let node = TestNode::with_rules(2).await;
+    let who = operator();
     let id = node.draft().await.id;
     node.edit(id, &proposal("A title").replace("The case.", "Deputy of Anna Orlo.")).await;
     let entry = table(&node, id, None).await;

@@ -153,7 +153,8 @@ pub fn is_proposal_of_annulled(list: &ListState, proposal: RecordId) -> bool {
     })
 }
 
-pub(crate) fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
+/// The entry that a ballot has listed, or is about.
+pub fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
     match &ballot.state {
         BallotState::Adopted(Some(entry)) => Some(entry),
         BallotState::Adopted(None) | BallotState::Open | BallotState::Rejected(_) | BallotState::Withdrawn => {
