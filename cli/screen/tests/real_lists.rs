@@ -141,6 +141,10 @@ fn listed_names_and_numbers_are_found_in_further_cells() {
                 add("one word", alone(format!("DONATION FOR {}", word.to_uppercase())));
             }
         }
+        if subject.kind == SubjectKind::Vessel {
+            add("ship's cargo", alone(format!("CARGO {name} VOYAGE 12")));
+            add("ship", alone(format!("INV 4471 {name} SPARE PARTS")));
+        }
         for number in subject.identifiers.iter().filter(|it| ["bic", "imo_number"].contains(&it.kind.as_str())) {
             add("number", alone(format!("PLS PAY REF {} INV 4471", number.value)));
         }
@@ -157,7 +161,16 @@ fn listed_names_and_numbers_are_found_in_further_cells() {
         }
     }
     let screening = Screening::new(vec![list], DEFAULT_MIN_SCORE, Timestamp::MAX);
-    let due = [("one word", 97), ("number", 99), ("whole", 100), ("two lines", 93), ("estate", 95), ("trust", 95)];
+    let due = [
+        ("one word", 97),
+        ("number", 99),
+        ("whole", 100),
+        ("two lines", 93),
+        ("estate", 95),
+        ("trust", 95),
+        ("ship's cargo", 95),
+        ("ship", 85),
+    ];
     let mut missed = Vec::new();
     for (group, percent) in due {
         let row = |(_, cells): &(String, [String; 2])| [&["Helga Brandt".to_owned()], &cells[..]].concat();

@@ -7,6 +7,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::comparison::{Comparison, Lacks};
+use crate::dictionary;
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::minor_words::{self, marks_a_name};
@@ -19,6 +20,8 @@ const STEP_WORDS: usize = 36;
 const NAME_WORDS_MAX: u32 = (WORDS_MAX - STEP_WORDS) as u32;
 /// A text of so many words is also compared as one name.
 pub(crate) const SHORT_TEXT_WORDS: usize = 6;
+/// A text of so many words may be no more than a person's name.
+const PERSON_WORDS: usize = 3;
 /// What the other words of the text take from the score.
 const OTHER_WORDS: u8 = 5;
 
@@ -162,6 +165,9 @@ impl Piece<'_> {
             return None;
         }
         let is_object = self.is_object(first, last);
+        let is_craft = listed.class == Class::Craft && self.sort != Sort::NameOfKind;
+        let is_rare_ship = is_craft && first == last && self.is_rare_and_alone(first);
+        let is_of_shipping = is_craft && self.beside(first, last).any(|word| minor_words::OF_SHIPPING.has(word));
         let run = self.runs.entry((first, last)).or_insert_with(|| Name::new(plain(words), listed.class));
         let comparison = Comparison::new(run, listed);
         let (cost, lacks) = comparison.cost_of_common_words()?;
@@ -183,6 +189,10 @@ impl Piece<'_> {
             (class, _) if !is_whole && (class != Class::Person || is_continued || may_be_one_name) => false,
             _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
+            // Even an ordinary word is a name in `CARGO HORIZON`. A number is none.
+            _ if is_of_shipping && cost == 0.0 && words.iter().any(|it| it.written.contains(char::is_alphabetic)) => {
+                true
+            }
             (class, ..=1) => {
                 // People write their family name in capitals, too.
                 let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
@@ -196,8 +206,8 @@ impl Piece<'_> {
                 // many listed names, as `IRGC` is.
                 let is_coined =
                     class == Class::Organization && listed.written.len() == 1 && !run.has_only_common_words();
-                let is_equal = self.sort != Sort::NameOfKind && cost == 0.0 && !words.iter().any(is_of_people);
-                let is_meant = is_equal && (is_coined || (is_object && has_rare_word(run)));
+                let is_rare = !words.iter().any(is_of_people) && (is_coined || (is_object && has_rare_word(run)));
+                let is_meant = self.sort != Sort::NameOfKind && cost == 0.0 && (is_rare || is_rare_ship);
                 let is_marked = is_in_capitals || before.into_iter().chain(words).any(marks_a_name);
                 let is_vague = self.sort == Sort::Text && !is_marked && comparison.is_only_a_similar_word();
                 !is_vague && is_name_alone(run, words, before, cost, is_in_capitals || is_proper_noun || is_meant)
@@ -222,6 +232,21 @@ impl Piece<'_> {
             run: run.text(run.all()),
             other_words,
         })
+    }
+
+    fn beside(&self, first: usize, last: usize) -> impl Iterator<Item = &Token> {
+        [first.checked_sub(1), Some(last + 1)].into_iter().flatten().filter_map(|at| self.words.get(at))
+    }
+
+    /// Whether a word is rare, and no part of the name of a person or a street.
+    fn is_rare_and_alone(&self, at: usize) -> bool {
+        let Some(word) = self.words.get(at) else { return false };
+        let is_one_name = self.words.len() <= PERSON_WORDS && !self.words.iter().any(is_of_sentences);
+        let continues = |next: &Token| {
+            let are_capitalised = Case::of(word) == Case::Title && Case::of(next) == Case::Title;
+            (are_capitalised || is_of_people(next)) && !is_of_sentences(next)
+        };
+        is_rare(word) && !is_one_name && !self.beside(at, at).any(continues)
     }
 
     /// Whether a run follows a preposition, in a text whose capitals say nothing: `FREIGHT FOR TERN IN MAY`. A usual
@@ -267,6 +292,16 @@ fn has_rare_word(name: &Name) -> bool {
 fn is_of_people(word: &Token) -> bool {
     let is_usual = word.letters.len() > 2 && Class::Person.counts().is_frequent(&word.letters);
     is_usual || matches!(word.script, Script::Han | Script::Hangul)
+}
+
+/// Whether it is a number or an English word.
+fn is_of_sentences(word: &Token) -> bool {
+    word.written.contains(char::is_numeric) || dictionary::is_english(&word.letters) || marks_a_name(word)
+}
+
+/// Whether it is known neither as a word, nor as a place or a part of people's names.
+fn is_rare(word: &Token) -> bool {
+    !(dictionary::is_english(&word.letters) || dictionary::is_proper_noun(&word.letters) || is_of_people(word))
 }
 
 /// Whether a word can be a part of a person's name, unlike `Trust` and `Erbengemeinschaft`.

@@ -12,6 +12,7 @@ mod birth;
 mod codes;
 mod comparison;
 mod customer;
+mod dictionary;
 mod distance;
 mod evidence;
 mod garbled;
@@ -50,5 +51,6 @@ pub use self::search::{Found, NameSearch};
 pub use self::verdict::{Finding, Hit, Namesake, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 
-/// Raise it with every change of a released matcher that can change a score, also of the files in `counts`.
+/// Raise it with every change of a released matcher that can change a score, also of the files in `counts`
+/// and `words`.
 pub const MATCHER_VERSION: u32 = 3;

@@ -28,6 +28,11 @@ const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le,
 
 const SHIP_PREFIXES: &str = "mv, mt, ms, ss, fv, my, sv, motor vessel, motor tanker, vessel, tanker, ship, the, no";
 
+/// What stands beside the name of a ship in payments.
+const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, bunker, bunkers, bunkering, demurrage, \
+    pilotage, towage, drydock, crew, aboard, onboard, imo, schiff, fracht, seefracht, ladung, navire, fret, cargaison, \
+    buque, flete";
+
 /// What stands beside the name of somebody who has died, or has a foundation.
 const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
@@ -41,6 +46,7 @@ const STATUS_WORDS: &str = "success, failure, alert, safe, clear, active, open, 
     mobile, north, south, east, west, central, global";
 
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
+pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
 pub(crate) static OF_SENTENCES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PREPOSITIONS]));
 pub(crate) static OF_STATUSES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[STATUS_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
