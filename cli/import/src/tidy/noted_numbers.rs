@@ -3,6 +3,8 @@
 //! The text stays as it is. A label counts only where it begins a statement, because a number within a sentence may be
 //! somebody else's: `whose brother has passport N0071`.
 
+use std::ops::Range;
+
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
@@ -16,7 +18,7 @@ const KINDS: &[(&str, &[&str])] = &[
     ("imo_number", &["imo"]),
     ("mmsi", &["mmsi"]),
     ("lei", &["lei", "legal entity identifier"]),
-    ("passport", &["passport"]),
+    ("passport", &["passport", "passports"]),
     ("vat_number", &["vat"]),
     ("tax_id", &["tax", "taxpayer", "inn", "tin", "fiscal code", "employer id", "employer identification"]),
     ("social_security_number", &["social security"]),
@@ -77,6 +79,7 @@ pub(crate) fn add_noted_numbers(designation: &mut Designation) {
 }
 
 /// The words before a number that say what it is.
+#[derive(Default)]
 struct Labelled {
     /// `None` if it only continues a list: `b) Libya number`.
     kind: Option<&'static str>,
@@ -85,14 +88,30 @@ struct Labelled {
 
 fn find(text: &str) -> Vec<Identifier> {
     let mut found = Vec::new();
+    let mut last_kind = None;
     for statement in text.split([';', '\n']) {
-        let words = Vec::from_iter(statement.split_inclusive([' ', ':']).map(str::trim).filter(|it| !it.is_empty()));
-        let mut last_kind = None;
+        let words = statement.split_inclusive([' ', ':', ',']).map(str::trim);
+        let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+        if words.is_empty() {
+            continue;
+        }
+        // An enumeration goes on in a statement that begins with a number.
+        let kind_before = last_kind.take();
+        let mut last_number: Option<Range<usize>> = None;
         let mut at = 0;
         while at < words.len() && found.len() < Subject::MAX_ITEMS {
             let (before, rest) = words.split_at(at);
-            let number = number_at(rest).and_then(|number| Some((number, label_before(before)?)));
-            let Some(((value, count), label)) = number else {
+            let number = number_at(rest).and_then(|(value, count)| {
+                let number = at..at + count;
+                let is_next = match &last_number {
+                    Some(last) => continues_enumeration(&words, last, &number),
+                    None => at == 0,
+                };
+                let next = Labelled { kind: kind_before.filter(|_| at == 0), country: None };
+                let label = label_before(before).or((is_next && !is_address(&words, &number)).then_some(next))?;
+                Some((value, count, label))
+            });
+            let Some((value, count, label)) = number else {
                 at += 1;
                 continue;
             };
@@ -101,6 +120,7 @@ fn find(text: &str) -> Vec<Identifier> {
             if before.last().is_some_and(|word| bare(word).eq_ignore_ascii_case("reg")) && value.contains('/') {
                 continue;
             }
+            last_number = Some(at - count..at);
             last_kind = label.kind.or(last_kind);
             let behind = words.get(at).filter(|next| next.starts_with('('));
             let country = label.country.or_else(|| countries::of_people(bare(behind?)));
@@ -108,8 +128,48 @@ fn find(text: &str) -> Vec<Identifier> {
             let kind = last_kind.filter(fits).and_then(|kind| kind.parse().ok());
             found.extend(kind.map(|kind| Identifier { kind, value, country, scheme: Some(NOTED_SCHEME.to_owned()) }));
         }
+        if statement.trim_end().ends_with(':') {
+            last_kind = label_before(&words).and_then(|label| label.kind);
+        }
     }
     found
+}
+
+/// Whether a number follows the last one as in `A (Syria, expired), B and C`.
+fn continues_enumeration(words: &[&str], last: &Range<usize>, number: &Range<usize>) -> bool {
+    let mut between = words.get(last.end..number.start).unwrap_or_default();
+    if between.first().is_some_and(|word| word.starts_with('(')) {
+        let Some(closing) = between.iter().position(|word| word.contains(')')) else { return false };
+        between = between.split_at(closing + 1).1;
+    }
+    let is_conjunction = |word: &&str| ["and", "or", "&", "/", ","].contains(word);
+    let is_alike = shape(words, last) == shape(words, number);
+    match between {
+        [] => is_alike || word_before(words, number.start).ends_with(','),
+        [word] => is_conjunction(word),
+        // `A issued in Homs and B`.
+        [.., word] => is_alike && is_conjunction(word),
+    }
+}
+
+/// For each character of a number, whether it is a digit.
+fn shape(words: &[&str], number: &Range<usize>) -> Vec<bool> {
+    let groups = words.get(number.clone()).unwrap_or_default().iter();
+    groups.flat_map(|word| code_in(word).chars()).map(char::is_numeric).collect()
+}
+
+/// `101000 Moscow` begins a postal address, and `+7 495` a telephone number.
+fn is_address(words: &[&str], number: &Range<usize>) -> bool {
+    let first = words.get(number.start).copied().unwrap_or_default();
+    let is_place = |next: &&str| next.starts_with(char::is_uppercase) && !is_label_word(next) && !has_digits(next);
+    let is_postcode = first.starts_with(char::is_numeric)
+        && word_before(words, number.end).ends_with(char::is_numeric)
+        && words.get(number.end).is_some_and(is_place);
+    is_postcode || first.starts_with('+')
+}
+
+fn word_before<'a>(words: &[&'a str], at: usize) -> &'a str {
+    words.get(..at).and_then(<[_]>::last).copied().unwrap_or_default()
 }
 
 /// The number with which these words begin, and how many words it has: `L 191609`, `96 03 464086`.
@@ -244,6 +304,21 @@ mod tests {
             ("British passport no.205000411 (issued", "passport 205000411 GB"),
             ("Date:27.07.1992 - Tax Registration Number: 7700000236.", "tax_id 7700000236"),
             ("National identification number 35202- 4100048-7", "national_id 35202 4100048-7"),
+            (
+                "Passport numbers: N0071044, N0071055 and 4400871.",
+                "passport N0071044, passport N0071055, passport 4400871",
+            ),
+            ("Passports: N0071044 (Syria) or R4400871 (Lebanon)", "passport N0071044 SY, passport R4400871 LB"),
+            ("Passport nos. N0071044 (expires 2016); R440087; Tel: 963114471", "passport N0071044, passport R440087"),
+            ("Passport numbers:\r\nN0071044\r\nN0071055\r\nTel:\r\n963114471", "passport N0071044, passport N0071055"),
+            ("Passport numbers: N0071044 N0071055", "passport N0071044, passport N0071055"),
+            ("Passport numbers: 656318471,778140644", "passport 656318471, passport 778140644"),
+            ("Passports: N0071044 issued in Homs and N0071055", "passport N0071044, passport N0071055"),
+            ("Passport: N0071044 listed under 13382 and 13662", "passport N0071044"),
+            ("Tax ID: 7700000122; 101000 Moscow; 4951002030", "tax_id 7700000122"),
+            ("Passport: 71 044 558", "passport 71 044 558"),
+            ("Tax ID: 7700000122, 101000 Moscow, 4951002030", "tax_id 7700000122"),
+            ("Tax ID: 7700000122, +74951002030", "tax_id 7700000122"),
             ("national_id: 2.81083E+11", ""),
             ("It owns the Silver Tern IMO 9074729", ""),
             ("whose brother has passport N0071044", ""),
