@@ -67,6 +67,25 @@ async fn a_dropped_subject_loses_its_measure_is_left_out_of_the_reviews_and_is_d
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_freeze_that_its_list_has_lifted_is_ended_like_a_dropped_one() {
+    let setup = &Setup::start(&["FR"], "unanimity").await;
+    let import = async |source: &str| {
+        let header = include_str!("../../../cli/import/samples/us-csl/consolidated.csv").lines().next().unwrap();
+        let rows = format!("{header}\n7,{source},7,Entity,CHEM,Zarvand Solvents{}\n", ",".repeat(23));
+        ok(setup, &format!("import us-csl {} --list own --member FR --force", setup.file("list.csv", &rows))).await;
+    };
+    import("Specially Designated Nationals (SDN) - Treasury Department").await;
+    ok(setup, "gaps include own:7 --reason ours").await;
+    draft_all(setup).await;
+    list_all(setup).await;
+    let drafted = ok(setup, "gaps draft --legal-act Act-1 --imposes asset_freeze --from 2017").await;
+    as_approver(setup, "yes", &drafted["approvals"][0]).await;
+    import("Sectoral Sanctions Identifications List (SSI) - Treasury Department").await;
+    let ended = approved(setup, "FR", "measure end --dropped").await;
+    assert_eq!(texts(&ended["items"], "id"), [&entry_of(setup, "Zarvand").await]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_filter_does_not_table_again_what_the_members_have_kept() {
     let setup = &Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     let entry = setup.listed("FR", &["DE", "FR"], "DOE, Ada").await;

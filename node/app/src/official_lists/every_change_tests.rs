@@ -9,7 +9,7 @@ use comity_core::list::{EntryId, Ground, Measure, Motion};
 use comity_core::proposal::{Involvement, Proposal, PublicPart};
 use comity_core::subject::Subject;
 use comity_core::testing::{member, tries};
-use comity_core::{Marking, RecordKind, Tier, canonical};
+use comity_core::{Marking, RecordId, RecordKind, Tier, canonical};
 use proptest::prelude::*;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -131,20 +131,27 @@ fn official() -> Marking {
     Marking::originator_only(Tier::Official)
 }
 
-async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) -> EntryId {
+async fn store_draft(node: &TestNode, part: PublicPart) -> RecordId {
     let document = canonical::to_vec(&Proposal::of_text(part, official()));
-    let created = node.records.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap();
-    table(node, created.id, amends).await
+    node.records.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap().id
+}
+
+async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) -> EntryId {
+    table(node, store_draft(node, part).await, amends).await
+}
+
+fn drafted_text(record: &Designation) -> PublicPart {
+    let mut part = draft(std::slice::from_ref(record), official()).unwrap().public_part();
+    part.statement_of_case = comity_core::gaps::with_statement(&part.statement_of_case, "We agree.");
+    part.involvement.insert(Involvement::Produces);
+    part
 }
 
 /// A node whose entry was drafted from a state's record. It has a measure if that state is this member.
 pub(super) async fn listed_by(state: &str, record: &Designation) -> (TestNode, EntryId) {
     let node = TestNode::with_rules(4).await;
     import_of(&node, state, std::slice::from_ref(record)).await;
-    let mut part = draft(std::slice::from_ref(record), official()).unwrap().public_part();
-    part.statement_of_case = comity_core::gaps::with_statement(&part.statement_of_case, "We agree.");
-    part.involvement.insert(Involvement::Produces);
-    let entry = table_text(&node, part, None).await;
+    let entry = table_text(&node, drafted_text(record), None).await;
     follow_routine(&node).await;
     assert_eq!(gaps(&node).await, []);
     (node, entry)
@@ -372,6 +379,36 @@ async fn what_was_removed_or_ended_returns_only_by_its_id_and_with_a_warning_eve
     record.listed_on = "2026-07-01".parse().ok();
     import(&node, &record).await;
     assert!(gaps(&node).await.iter().any(|gap| (gap.kind, gap.remedy) == (GapKind::MissingMeasure, None)));
+}
+
+#[tokio::test]
+async fn the_day_of_a_correction_holds_back_no_relisting() {
+    let mut record = whole_record();
+    let (node, entry) = listed_by("FR", &record).await;
+    record.imposes.remove(0);
+    import(&node, &record).await;
+    follow_routine(&node).await;
+    end_measures(&node, &entry).await;
+    follow_routine(&node).await;
+    assert_eq!(measures(&node, &entry), []);
+
+    record.listed_on = "2026-07-01".parse().ok();
+    import(&node, &record).await;
+    follow_routine(&node).await;
+    assert_eq!(measures(&node, &entry).pop().map(|it| it.from), record.listed_on);
+}
+
+#[tokio::test]
+async fn a_change_between_drafting_and_tabling_is_a_gap() {
+    let node = TestNode::with_rules(4).await;
+    let mut record = whole_record();
+    import_of(&node, "CH", std::slice::from_ref(&record)).await;
+    let id = store_draft(&node, drafted_text(&record)).await;
+    record.subject.notes.push("Deceased.".to_owned());
+    import_of(&node, "CH", &[record]).await;
+    table(&node, id, None).await;
+    let gap = only_gap(&node).await;
+    assert!(gap.what.contains("Deceased"), "{gap:?}");
 }
 
 #[derive(Debug, Clone)]

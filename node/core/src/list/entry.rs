@@ -96,14 +96,20 @@ impl Entry {
         !self.measures.is_empty() && self.measures.iter().all(|it| it.measure.standing(it.ended, at).is_over())
     }
 
-    /// The last day on which a measure of a member has ended, as of an instant.
+    /// The last day on which a member has ended a measure without replacing it, as of an instant.
     pub fn last_end(&self, member: MemberId, at: Timestamp) -> Option<PartialDate> {
-        let own = self.measures.iter().filter(|it| it.member == member);
-        own.filter_map(|it| match it.measure.standing(it.ended, at) {
-            MeasureStanding::Over(day) => Some(day),
-            _ => None,
-        })
-        .max()
+        let mut own = self.measures.iter().filter(|it| it.member == member);
+        let mut last = None;
+        while let Some(attached) = own.next() {
+            let MeasureStanding::Over(day) = attached.measure.standing(attached.ended, at) else { continue };
+            // A wrong measure ends on the day of its correction, which says nothing about the sanction.
+            let is_replaced =
+                !day.is_before(attached.attached_at) && own.clone().any(|later| !day.is_after(later.attached_at));
+            if !is_replaced {
+                last = last.max(Some(day));
+            }
+        }
+        last
     }
 
     /// Whether it had measures and all of them have ended. Those of `except` do not count: otherwise a member could attach a measure and
