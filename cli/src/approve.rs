@@ -248,8 +248,7 @@ async fn show(
             view.cautions.iter().filter(|it| warnings::is_condition(it)).for_each(|it| page.prose(&it.english));
         }
         status::show(&mut page, &view);
-        // The documents of a pending approval have their markings.
-        page.fields("marking", Some(&view.banner).filter(|banner| !is_pending && !banner.is_empty()));
+        page.fields("marking", Some(&view.banner).filter(|banner| !banner.is_empty()));
         if let Some(over) = &over {
             page.heading("Cannot be approved any more");
             page.prose(over);

@@ -94,7 +94,7 @@ pub(crate) enum RecallCommand {
     Retain {
         /// The partner's record
         record: RecordId,
-        /// The reason, which is sent to the record's originator
+        /// The reason, which is sent to the record's originator and cannot be erased; name no person in it
         #[arg(long, alias = "because", value_name = "TEXT")]
         reason: String,
     },
@@ -181,6 +181,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     page.heading(&format!("Recall of {}", recall.record));
     page.field("recall", recall.id.to_string());
     page.field("since", when::local(recall.start_time));
+    page.field("marking", &recall.banner);
     page.field("author", recall.author.to_string());
     page.field("reason", &recall.reason);
     page.fields("in a dossier for", recall.dossiers.iter().map(|to| format!("{to}: no node tells them, so you must")));

@@ -21,6 +21,10 @@ pub(crate) fn is_condition(caution: &Coded<Attention>) -> bool {
 }
 
 pub(super) fn warn(session: &mut Session<'_>, approval: &Approval) {
+    // A caution can name a dossier or a record with a higher marking than the action's own.
+    if !approval.cautions.is_empty() && !approval.banner.is_empty() {
+        session.output.note(&format!("marking: {}", one_line(&approval.banner)));
+    }
     caution(session, &approval.cautions);
     for warning in &approval.warnings {
         session.output.note(&match warning {

@@ -48,6 +48,7 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
         let next = first.code.as_ref().map(|obstacle| next_step(record, obstacle));
         return Err(next.into_iter().fold(failure.because(Reason::NotErasable), Failure::next));
     }
+    session.output.note(&format!("marking: {}", one_line(&preview.banner)));
     for remainder in &preview.remains {
         session.output.note(&format!("will remain: {}", one_line(&remainder.english)));
     }

@@ -16,6 +16,7 @@ mod set_signing;
 mod set_view;
 mod shown;
 mod signing;
+mod texts;
 mod to_sign;
 pub(crate) mod view;
 mod warnings;

@@ -1,14 +1,17 @@
 //! One search for a name in everything that this member holds.
 
 mod filed;
+mod records;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::document::{LinkTarget, Title};
-use comity_core::holdings::{Ended, Place, Searched};
+use comity_core::holdings::{Ended, Place, Searched, inventory};
 use comity_core::list::{BallotState, EntryStatus};
+use comity_core::subject::{NameKind, SubjectKind};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, canonical};
 use comity_names::{Fit, NameSearch, ProseSearch};
+use serde::Deserialize as _;
 use serde_json::Value;
 use tokio::sync::mpsc;
 
@@ -20,7 +23,7 @@ use crate::node::Node;
 /// So many are read at a time, and wait for the comparison.
 const AT_ONCE: usize = 200;
 /// Fields whose values are fixed words or random ids.
-const CODES: [&str; 7] = ["kind", "quality", "script", "language", "scheme", "tier", "version"];
+const CODES: [&str; 8] = ["quality", "script", "language", "tier", "version", "salt", "salts", "seed"];
 /// The fields of a subject that say who it is.
 const OF_SUBJECT: [&str; 2] = ["names", "identifiers"];
 pub(crate) const EARLIER_VERSION: &str = "earlier_version";
@@ -34,8 +37,10 @@ pub struct Holding {
     pub id: String,
     /// A record's title, or else the subject's name.
     pub title: Title,
-    /// For a record: its kind, and a marking that also covers the texts with the name.
-    pub record: Option<(RecordKind, Marking)>,
+    /// For a record.
+    pub kind: Option<RecordKind>,
+    /// For a record or an approval. It also covers the texts with the name.
+    pub marking: Option<Marking>,
     /// `None` while it is in use.
     pub ended: Option<Ended>,
     /// The fields that have the name.
@@ -86,7 +91,7 @@ pub(crate) struct Candidates(mpsc::Sender<Candidate>);
 impl Holding {
     pub(crate) fn new(place: Place, id: String, name: &str) -> Self {
         let title = Title::Text { text: name.to_owned() };
-        Self { place, id, title, record: None, ended: None, fields: BTreeSet::new(), fit: Fit::Partial }
+        Self { place, id, title, kind: None, marking: None, ended: None, fields: BTreeSet::new(), fit: Fit::Partial }
     }
 
     /// A unique key that sorts whole names first, and then by place.
@@ -118,7 +123,7 @@ impl Candidate {
             Value::String(text) => self.add(field.unwrap_or("text"), text, marking),
             Value::Array(items) => items.into_iter().for_each(|item| self.add_value(item, field, marking)),
             Value::Object(members) => {
-                for (name, value) in members.into_iter().filter(|(name, _)| !CODES.contains(&name.as_str())) {
+                for (name, value) in members.into_iter().filter(|(name, value)| !is_code(name, value)) {
                     let field = field.or((!value.is_object()).then_some(&name));
                     let before = self.texts.len();
                     self.add_value(value, field, marking);
@@ -129,6 +134,12 @@ impl Candidate {
             }
             _ => {}
         }
+    }
+
+    /// Adds the texts of another candidate for the same record.
+    pub(crate) fn absorb(&mut self, other: Self) {
+        self.texts.extend(other.texts);
+        self.filed_under.extend(other.filed_under);
     }
 
     /// `None` if it neither has the name nor links to anything.
@@ -142,7 +153,7 @@ impl Candidate {
                 holding.fit = holding.fit.max(fit);
                 holding.fields.insert(field.clone());
                 fit_of_subject = fit_of_subject.max(is_of_subject.then_some(fit));
-                if let (Some((_, all)), Some(marking)) = (&mut holding.record, marking) {
+                if let (Some(all), Some(marking)) = (&mut holding.marking, marking) {
                     *all = all.combine(marking);
                 }
             }
@@ -150,6 +161,12 @@ impl Candidate {
         let is_wanted = !holding.fields.is_empty() || !self.filed_under.is_empty();
         is_wanted.then(|| Compared { holding, subject: self.target.zip(fit_of_subject), filed_under: self.filed_under })
     }
+}
+
+/// Subjects and names have fixed kinds. The kind of anything else can be a word of one's own.
+fn is_code(field: &str, value: &Value) -> bool {
+    let is_fixed = || SubjectKind::deserialize(value).is_ok() || NameKind::deserialize(value).is_ok();
+    CODES.contains(&field) || (field == "kind" && is_fixed())
 }
 
 impl Candidates {
@@ -170,14 +187,26 @@ impl Node {
         let compared = tokio::task::spawn_blocking(move || {
             Vec::from_iter(std::iter::from_fn(|| receiver.blocking_recv()).filter_map(|it| it.compare(&mut search)))
         });
-        let petitioners = self.delistings.petitioners().await?;
-        let mut searched = Vec::from(self.records.send_texts(person, petitioners, &candidates).await?);
-        if self.agreed_list.ensure_holds_list().is_ok() {
-            searched.extend(self.send_texts_of_list(&candidates).await?);
+        let mut searched = Vec::new();
+        let mut found = Vec::new();
+        for place in inventory::searched() {
+            match place {
+                Place::OwnRecord => searched.push(self.send_own_records(person, &candidates).await?),
+                Place::PartnerCopy => searched.push(self.send_copies(person, &candidates).await?),
+                Place::Entry if self.agreed_list.ensure_holds_list().is_ok() => {
+                    searched.extend(self.send_texts_of_list(&candidates).await?);
+                }
+                // Ballots are read with the entries, and a recipient has neither.
+                Place::Entry | Place::Ballot | Place::Unknown => {}
+                Place::OfficialList => {
+                    let (holdings, official) = self.official_lists.holdings(name.clone()).await?;
+                    found.extend(holdings);
+                    searched.push(official);
+                }
+                Place::Approval => searched.push(self.approvals.send_texts(person, &candidates).await?),
+            }
         }
         drop(candidates);
-        let (mut found, official) = self.official_lists.holdings(name).await?;
-        searched.push(official);
         let compared = compared.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
         found.extend(self.with_filed_records(person, compared).await?);
         found.sort_by_cached_key(Holding::key);

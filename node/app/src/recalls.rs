@@ -29,6 +29,7 @@ use crate::access_log::AccessLog;
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
+use crate::dossiers::given::Addressees;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
@@ -87,6 +88,8 @@ pub struct RecallView {
     pub answers: Vec<Option<AnswerStatement>>,
     /// Those for whom the record was approved in a dossier. No node can tell them.
     pub dossiers: Vec<Addressee>,
+    /// It covers the recall and those dossiers.
+    pub marking: Marking,
 }
 
 /// INVARIANT: stored summaries have these words, and [`Recalls::remove_hidden_dossiers`] looks for them.
@@ -192,8 +195,10 @@ impl Recalls {
         if !self.may_see_made(person, &found).await? {
             return Err(AppError::NotFound("recall"));
         }
-        let dossiers = self.dossiers.addressees_of(Some(person), found.record).await?.into_named();
-        Ok(RecallView { dossiers, ..self.view_of(found) })
+        let dossiers = self.dossiers.addressees_of(Some(person), found.record).await?;
+        let mut view = self.view_of(found);
+        view.name_dossiers(dossiers);
+        Ok(view)
     }
 
     /// Recalls of this member that a person may see, newest first, continuing after `after`.
@@ -222,7 +227,7 @@ impl Recalls {
         let records = Vec::from_iter(views.iter().map(|view| view.recall.record));
         let mut addressees = self.dossiers.addressees(Some(person), &records).await?;
         for view in &mut views {
-            view.dossiers = addressees.remove(&view.recall.record).unwrap_or_default().into_named();
+            view.name_dossiers(addressees.remove(&view.recall.record).unwrap_or_default());
         }
         Ok(views)
     }
@@ -235,7 +240,7 @@ impl Recalls {
 
     fn view_of(&self, recall: StoredRecall) -> RecallView {
         let answers = recall.parties.iter().map(|party| party.envelope.as_deref().and_then(answer_statement)).collect();
-        RecallView { recall, answers, dossiers: Vec::new() }
+        RecallView { marking: recall.marking.clone(), recall, answers, dossiers: Vec::new() }
     }
 
     /// Changes when a recall was made.
@@ -447,6 +452,11 @@ impl From<RecallError> for AppError {
 }
 
 impl RecallView {
+    fn name_dossiers(&mut self, addressees: Addressees) {
+        self.marking = addressees.markings.iter().fold(self.marking.clone(), |all, next| all.combine(next));
+        self.dossiers = addressees.into_named();
+    }
+
     /// One party's status in a word: its answer, or whether it has fetched the recall.
     pub fn standing(&self, party: usize, now: Timestamp) -> &'static str {
         let Some(found) = self.recall.parties.get(party) else { return "" };

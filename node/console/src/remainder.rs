@@ -12,8 +12,8 @@ texts! { pub(crate) struct Words {
     retained: "A copy is retained by {}.", "Une copie est conservée par {}.";
     cannot_comply: "A copy exists that cannot be destroyed by {}.",
         "Il existe une copie qui ne peut pas être détruite par {}.";
-    unanswered: "A copy may still be held by {}: the recall has not been answered.",
-        "Une copie peut encore être détenue par {} : le rappel est resté sans réponse.";
+    unanswered: "A copy may still be held by {}: no reply to a recall has been received.",
+        "Une copie peut encore être détenue par {} : aucune réponse à un rappel n’a été reçue.";
     partners_backups: "Partners that destroyed it keep backups for up to {} days after their reply.",
         "Les partenaires qui l’ont détruit conservent des sauvegardes jusqu’à {} jours après leur réponse.";
     dossier: "It is in a dossier for {}. Inform that authority yourselves.",
@@ -21,10 +21,13 @@ texts! { pub(crate) struct Words {
     entry: "The text of the entry {} stays published.", "Le texte de l’inscription {} reste publié.";
     ballots: "Every state keeps its ballots, with their statements and the reasons for votes.",
         "Chaque État conserve ses scrutins, avec leurs exposés et les motifs des votes.";
-    record: "The record {}, which refers to it or to its entry, stays.",
-        "Le document {}, qui renvoie à lui ou à son inscription, subsiste.";
-    other_sources: "Other records, official lists, exports and printouts with the same name stay.",
-        "Les autres documents, listes officielles, exportations et impressions portant le même nom subsistent.";
+    record: "The record {}, which refers to it or to its entry, stays. A search for the name may no longer find it.",
+        "Le document {}, qui renvoie à lui ou à son inscription, subsiste. Une recherche par le nom risque de ne \
+        plus le trouver.";
+    other_sources: "Records that refer to it stay, and so do other records, official lists, exports and printouts \
+        with the same name.",
+        "Les documents qui y renvoient subsistent, ainsi que les autres documents, listes officielles, exportations \
+        et impressions portant le même nom.";
     traces: "Its number, its marking, its entries in the access log and the reason for the erasure stay.",
         "Son numéro, son marquage, ses entrées au journal des accès et le motif de l’effacement subsistent.";
     backups: "Your node’s backups keep it for up to {} days.",

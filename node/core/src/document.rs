@@ -7,7 +7,7 @@ mod evidence;
 mod evidence_sources;
 mod incident;
 mod inquiry;
-mod known_fields;
+pub mod known_fields;
 mod link_target;
 mod onward;
 mod opinion;

@@ -42,7 +42,7 @@ crate::code::codes! {
         Retained = "RETAINED" { party: MemberId },
         #[error("{party} cannot comply with the recall, so a copy exists")]
         CannotComply = "CANNOT_COMPLY" { party: MemberId },
-        #[error("{party} has not answered the recall, and may still have a copy")]
+        #[error("{party} has not answered a recall, and may still have a copy")]
         Unanswered = "UNANSWERED" { party: MemberId },
         #[error("the backups of partners that destroyed it, for up to {days} days after their answers")]
         PartnersBackups = "PARTNERS_BACKUPS" { days: u32 },
@@ -52,9 +52,10 @@ crate::code::codes! {
         Entry = "ENTRY" { entry: EntryId },
         #[error("its ballots in the members' log, with their statements and the reasons for votes")]
         Ballots = "BALLOTS",
-        #[error("the record {record}, which refers to it or to its entry")]
+        #[error("the record {record}, which refers to it or to its entry. A search for the name may no longer find it")]
         Record = "RECORD" { record: RecordId },
-        #[error("other records, official lists, exports and printouts that have the same name")]
+        #[error("the records that refer to it, which its preview still names, and other records, official lists, \
+                 exports and printouts that have the same name")]
         OtherSources = "OTHER_SOURCES",
         #[error("its id, its marking, its entries in the access log, and the reason for this erasure")]
         Traces = "TRACES",

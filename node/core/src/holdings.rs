@@ -1,5 +1,7 @@
 //! Where a member holds something on a person, and what a search for a name covers.
 
+pub mod inventory;
+
 crate::words! {
     /// The kind of thing in which a name was found.
     pub enum Place {
@@ -13,6 +15,8 @@ crate::words! {
         Ballot = "ballot",
         /// A record of an imported list.
         OfficialList = "official-list",
+        /// A request for a second person's approval, decided or not.
+        Approval = "approval",
     } else Unknown = "unknown"
 }
 
@@ -34,10 +38,10 @@ crate::code::codes! {
     /// What a search has read. The counts are of what the reader is cleared for.
     #[derive(thiserror::Error)]
     pub enum Searched {
-        #[error("own records ({count}): every text of every version, the conditions on evidence, and who wrote a \
-                 request for delisting")]
+        #[error("own records ({count}): every text of every version, the conditions on evidence, who wrote a \
+                 request for delisting, and the answers to recalls")]
         OwnRecords = "OWN_RECORDS" { count: u64 },
-        #[error("partners' copies ({count}): every text that was released")]
+        #[error("partners' copies ({count}): every text that was released, also in retained copies")]
         PartnerCopies = "PARTNER_COPIES" { count: u64 },
         #[error("entries ({count}), also delisted ones: every text of every version, and their measures")]
         Entries = "ENTRIES" { count: u64 },
@@ -46,6 +50,8 @@ crate::code::codes! {
         Ballots = "BALLOTS" { count: u64 },
         #[error("records of official lists ({count}), also removed ones: names, aliases and numbers")]
         OfficialRecords = "OFFICIAL_RECORDS" { count: u64 },
+        #[error("approvals ({count}), also decided ones: what was requested, and the reason for a refusal")]
+        Approvals = "APPROVALS" { count: u64 },
     }
 }
 
@@ -55,23 +61,25 @@ crate::code::codes! {
     pub enum NotSearched {
         #[error("anything above your clearance")]
         AboveClearance = "ABOVE_CLEARANCE",
-        #[error("copies that nobody can open: retained ones that were taken back or replaced, and unconfirmed ones \
-                 after a restore")]
+        #[error("copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore; \
+                 and the court and case of a partner's former consent")]
         ClosedCopies = "CLOSED_COPIES",
-        #[error("approvals, and the reasons for decisions on gaps and matches")]
+        #[error("the scope, and the reasons for decisions on gaps and matches")]
         Decisions = "DECISIONS",
         #[error("the other fields and the earlier versions of official lists")]
         OfficialTexts = "OFFICIAL_TEXTS",
         #[error("dossiers, exports and backups")]
         Files = "FILES",
+        #[error("policies, markings, groups of partners, the table of people, pinned keys, and approvals that your \
+                 role cannot read")]
+        Administration = "ADMINISTRATION",
+        #[error("the access log, which has each dossier's authority; and in the members' log, replaced votes and \
+                 refused commands")]
+        Logs = "LOGS",
+        #[error("the ids of requests and their stored answers, and digests of removed details and names")]
+        Bookkeeping = "BOOKKEEPING",
         /// Only for those who are cleared for it.
         #[error("what is DAMAGED on this node and cannot be read, so this answer may be incomplete")]
         Damaged = "DAMAGED",
     }
-}
-
-impl NotSearched {
-    /// INVARIANT: every search names all of these, so that none tells of something hidden.
-    pub const ALWAYS: [Self; 5] =
-        [Self::AboveClearance, Self::ClosedCopies, Self::Decisions, Self::OfficialTexts, Self::Files];
 }

@@ -9,7 +9,7 @@ pub(crate) mod unconfirmed;
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::view::{PageItem, SealedItem};
+use comity_core::view::{ItemDocument, PageItem, SealedItem};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
 
 pub use self::apply::{AppliedPage, CopyError, Progress, ReceivedItem, ReceivedPage};
@@ -166,6 +166,12 @@ impl Copies {
         .fetch_all(&mut self.database.read().await?)
         .await?;
         rows.iter().map(|row| Ok((columns::count(row, "page")?, read(row, &self.sealer)?))).collect()
+    }
+
+    /// The documents of a record's retained copies that were replaced or taken back.
+    #[boxed]
+    pub async fn closed_documents(&self, record: RecordId) -> Result<Vec<ItemDocument>, StoreError> {
+        replaced::closed_documents(&mut self.database.read().await?, &self.sealer, record).await
     }
 
     /// The consents to use in proceedings that replaced or deleted copies had, the oldest first.

@@ -18044,17 +18044,17 @@ pub struct SearchPersonResponse {
     /// The number of holdings on all pages.
     #[prost(uint64, tag = "3")]
     pub total: u64,
-    /// OWN_RECORDS, PARTNER_COPIES, ENTRIES, BALLOTS or OFFICIAL_RECORDS (count). The message names the fields.
+    /// OWN_RECORDS, PARTNER_COPIES, ENTRIES, BALLOTS, OFFICIAL_RECORDS or APPROVALS (count). The message names the fields.
     #[prost(message, repeated, tag = "4")]
     pub searched: ::prost::alloc::vec::Vec<Caution>,
-    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS and FILES; and DAMAGED if the caller may know of something corrupt.
+    /// ABOVE_CLEARANCE, CLOSED_COPIES, DECISIONS, OFFICIAL_TEXTS, FILES, ADMINISTRATION, LOGS and BOOKKEEPING; and DAMAGED if the caller may know of something corrupt.
     #[prost(message, repeated, tag = "5")]
     pub not_searched: ::prost::alloc::vec::Vec<Caution>,
 }
 /// Something that has a name which was searched for.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Holding {
-    /// own-record, partner-copy, entry, ballot or official-list.
+    /// own-record, partner-copy, entry, ballot, official-list or approval.
     #[prost(string, tag = "1")]
     pub place: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
@@ -18068,13 +18068,13 @@ pub struct Holding {
     /// The kind of a record's document, such as proposal or inquiry.
     #[prost(string, tag = "5")]
     pub kind: ::prost::alloc::string::String,
-    /// For a record: a marking that covers it and the texts with the name, in one line.
+    /// For a record or an approval: a marking that covers it and the texts with the name, in one line.
     #[prost(string, tag = "6")]
     pub banner: ::prost::alloc::string::String,
     /// withdrawn, recalled, delisted, merged, or empty.
     #[prost(string, tag = "7")]
     pub ended: ::prost::alloc::string::String,
-    /// The fields of its document that have the name, or earlier_version, conditions, petitioner, statement or votes.
+    /// The fields of its document that have the name, or earlier_version, conditions, petitioner, answers, retained_copy, filed_under, statement, votes, request or outcome.
     #[prost(string, repeated, tag = "8")]
     pub fields: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Only some words of the name were found.
@@ -18209,7 +18209,7 @@ pub mod personal_data_service_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Searches own records, partners' copies, entries, ballots and official lists for a name, within the caller's
+        /// Searches own records, partners' copies, entries, ballots, official lists and approvals for a name, within the caller's
         /// clearance. The access log gets the ids that are shown, and never the name.
         pub async fn search_person(
             &mut self,
@@ -18301,7 +18301,7 @@ pub mod personal_data_service_server {
     /// Generated trait containing gRPC methods that should be implemented for use with PersonalDataServiceServer.
     #[async_trait]
     pub trait PersonalDataService: std::marker::Send + std::marker::Sync + 'static {
-        /// Searches own records, partners' copies, entries, ballots and official lists for a name, within the caller's
+        /// Searches own records, partners' copies, entries, ballots, official lists and approvals for a name, within the caller's
         /// clearance. The access log gets the ids that are shown, and never the name.
         async fn search_person(
             &self,
@@ -20972,6 +20972,9 @@ pub struct Recall {
     /// GRANTED for each consent and onward grant of the record. Only from GetRecall.
     #[prost(message, repeated, tag = "8")]
     pub grants: ::prost::alloc::vec::Vec<Caution>,
+    /// A marking that covers the recall and its dossiers, in one line.
+    #[prost(string, tag = "9")]
+    pub banner: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DossierAddressee {

@@ -218,7 +218,7 @@ pub(crate) fn onward_release(view: OnwardView) -> v1::OnwardRelease {
 
 pub(crate) fn recall(view: RecallView, now: Timestamp) -> v1::Recall {
     let standings: Vec<&str> = (0..view.recall.parties.len()).map(|party| view.standing(party, now)).collect();
-    let RecallView { recall, answers, dossiers } = view;
+    let RecallView { recall, answers, dossiers, marking } = view;
     let parties = recall.parties.into_iter().zip(answers).zip(standings).map(|((party, said), standing)| {
         let (because, backup_days) = said.map(|said| (said.because, said.backup_days)).unwrap_or_default();
         v1::RecallParty {
@@ -237,6 +237,7 @@ pub(crate) fn recall(view: RecallView, now: Timestamp) -> v1::Recall {
         reason: recall.reason,
         author: recall.author.to_string(),
         start_time: time(recall.started),
+        banner: marking.to_string(),
         grants: Vec::new(),
         dossiers: dossiers
             .into_iter()

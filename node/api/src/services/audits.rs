@@ -68,11 +68,11 @@ fn words(filter: &v1::AccessRecordFilter) -> String {
     }
     let texts = [
         ("person", only_if(filter.who.parse::<SpiffeId>().is_ok(), &filter.who)),
-        ("role", &filter.role),
+        ("role", only_if(filter.role.parse::<Role>().is_ok(), &filter.role)),
         ("partner", only_if(filter.member.parse::<MemberId>().is_ok(), &filter.member)),
         ("record", only_if(is_id(&filter.resource), &filter.resource)),
         ("action", &filter.action),
-        ("outcome", &filter.outcome),
+        ("outcome", only_if(outcome(&filter.outcome).is_ok(), &filter.outcome)),
     ];
     let mut words: Vec<String> =
         texts.iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| format!("{name}={text}")).collect();

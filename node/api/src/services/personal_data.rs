@@ -3,7 +3,7 @@
 use comity_app::Holding;
 use comity_core::FieldProblem;
 use comity_core::access::Touched;
-use comity_core::holdings::{Ended, NotSearched};
+use comity_core::holdings::{Ended, NotSearched, inventory};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
 use comity_system::now;
@@ -34,7 +34,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
         let (page, next_page_token) = paging::page(held.found, wanted, Holding::key)?;
         scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));
-        let mut not_searched = Vec::from(NotSearched::ALWAYS);
+        let mut not_searched = inventory::not_searched();
         if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
             not_searched.insert(0, NotSearched::Damaged);
         }
@@ -76,14 +76,14 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
 }
 
 fn holding(found: Holding) -> v1::Holding {
-    let (kind, banner) = found.record.map(|(kind, marking)| (kind.to_string(), marking.to_string())).unzip();
+    let kind = found.kind.map(|kind| kind.to_string());
     v1::Holding {
         place: found.place.to_string(),
         id: found.id,
         title: found.title.to_string(),
         title_code: kind.is_some().then(|| convert::code(&found.title)),
         kind: kind.unwrap_or_default(),
-        banner: banner.unwrap_or_default(),
+        banner: found.marking.map(|marking| marking.to_string()).unwrap_or_default(),
         ended: found.ended.map_or("", Ended::as_str).to_owned(),
         fields: found.fields.into_iter().collect(),
         is_partial: found.fit == Fit::Partial,

@@ -139,6 +139,8 @@ impl Approvals {
         }
         if let (Action::Recall(RecallAction::Erase(erasure)), None) = (action, shown.closed) {
             details.remains = self.recalls.remains(Some(person), erasure.record).await?;
+            let others = self.recalls.remaining_records(person, erasure.record).await?;
+            details.remains.extend(others.into_iter().map(|(other, _)| other));
             let obstacles = self.recalls.new_obstacles(erasure, UsesFor::Approver(person)).await?;
             // What its requester cannot see may have been there before.
             let known = self.recalls.new_obstacles(erasure, UsesFor::Approver(&shown.approval.author)).await?;

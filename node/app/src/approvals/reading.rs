@@ -56,6 +56,8 @@ impl Approvals {
                 }
                 Action::Record(action) => self.records.cautions_of_share(person, action).await?,
                 Action::Recall(RecallAction::Erase(erasure)) => {
+                    let others = self.recalls.remaining_records(person, erasure.record).await?;
+                    warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
                     self.recalls.cautions_of_erasure(person, erasure).await?
                 }
                 _ => Vec::new(),

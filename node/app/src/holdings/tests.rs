@@ -32,7 +32,10 @@ async fn a_name_is_found_after_an_amendment_has_removed_it_and_after_a_delisting
     table(&node, node.draft().await.id, Some(entry.clone())).await;
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
     adopt(&node, node.ballots.ask_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap()).await;
-    assert_eq!(found(&node, &who, "Anna Orlo").await, [&records[..], &["entry earlier_version statement"]].concat());
+    assert_eq!(
+        found(&node, &who, "Anna Orlo").await,
+        [&records[..], &["entry earlier_version statement", "approval request"]].concat()
+    );
     assert_eq!(search(&node, &who, "Anna Orlo").await.found[2].ended, Some(Ended::Delisted));
 }
 
@@ -52,7 +55,7 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     assert_eq!(found(&node, &operator(), "tape").await, ["own-record title"]);
     assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
     assert_eq!(found(&node, &senior, "Anna Orlo").await, ["own-record conditions earlier_version"]);
-    assert_eq!(search(&node, &senior, "Anna Orlo").await.found.remove(0).record.unwrap().1.tier, Tier::Secret);
+    assert_eq!(search(&node, &senior, "Anna Orlo").await.found.remove(0).marking.unwrap().tier, Tier::Secret);
 }
 
 #[tokio::test]
@@ -73,4 +76,31 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     assert!(has_file("Ada Doe").await);
     let remains = node.recalls.preview_erasure(&who, id).await.unwrap().remains;
     assert!(remains.contains(&Remainder::Record { record: file.id }), "{remains:?}");
+}
+
+#[tokio::test]
+async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_without_a_title() {
+    let node = TestNode::new().await;
+    let senior = person("operator", "senior");
+    let people = json!({
+        "default": { "tier": "confidential" }, "people": { "desk-1": { "tier": "official" } },
+    });
+    node.approve(node.policies.ask_people(&policy_officer(), people.to_string().as_bytes(), None).await.unwrap()).await;
+    let before = search(&node, &operator(), "Anna Orlo").await.searched;
+    let copy = proposal_id(member("DE"), 1);
+    node.receive(copy, Some(&proposal("ORLO, Anna").replace("CA", "FR").replace("DE", "CA"))).await;
+    node.approve(node.recalls.ask_hold_copy(&senior, copy, Some("Anna Orlo sues.".into())).await.unwrap()).await;
+    let marking = json!({ "tier": "confidential" });
+    let file = json!({ "title": "A bank file", "marking": marking, "material": "audio", "links": [copy] });
+    node.records.create_record(&senior, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    node.receive(copy, None).await;
+
+    assert_eq!(found(&node, &senior, "Ada Doe").await, ["own-record filed_under", "partner-copy retained_copy"]);
+    assert_eq!(found(&node, &senior, "Anna Orlo").await, ["partner-copy retained_copy", "approval request"]);
+    for holding in search(&node, &senior, "Anna Orlo").await.found {
+        assert_eq!(holding.title.to_string(), "");
+        assert_eq!(holding.marking.unwrap().tier, Tier::Confidential);
+    }
+    assert_eq!(found(&node, &operator(), "Anna Orlo").await, [""; 0]);
+    assert_eq!(search(&node, &operator(), "Anna Orlo").await.searched, before);
 }

@@ -19,6 +19,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
+use crate::restored;
 
 const REASON_MAX_CHARS: usize = 1_000;
 /// The most other records that a preview names.
@@ -54,11 +55,21 @@ impl Recalls {
         let mut remains = self.remains(Some(person), id).await?;
         let dossiers = self.dossiers.addressees_of(Some(person), id).await?;
         let mut marking = dossiers.markings.iter().fold(own.marking, |all, next| all.combine(next));
-        for other in self.referring_to(person, id).await?.iter().take(RECORDS_MAX) {
-            remains.push(Remainder::Record { record: other.id() });
-            marking = marking.combine(other.marking());
+        for (other, its_marking) in self.remaining_records(person, id).await? {
+            remains.push(other);
+            marking = marking.combine(&its_marking);
         }
         Ok(ErasurePreview { is_erased, obstacles, remains, marking })
+    }
+
+    /// The records that refer to one that is to be erased, each with its marking.
+    pub(crate) async fn remaining_records(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+    ) -> Result<Vec<(Remainder, Marking)>, AppError> {
+        let others = self.referring_to(person, id).await?.into_iter().take(RECORDS_MAX);
+        Ok(others.map(|other| (Remainder::Record { record: other.id() }, other.marking().clone())).collect())
     }
 
     /// Asks that an own record be erased.
@@ -154,11 +165,13 @@ impl Recalls {
     pub(crate) async fn remains(&self, reader: Option<&SpiffeId>, id: RecordId) -> Result<Vec<Remainder>, AppError> {
         let (mut remains, mut days) = (Vec::new(), 0);
         let parties = self.parties_of(id).await?;
+        let mut unasked = self.may_hold_since_loss(id).await?;
         if parties.is_empty() && self.is_erased(id).await? {
             // A backup from before the recall has none of the answers.
-            let receivers = self.store.outbox().ever_received(id).await.map_err(InternalError::Store)?;
-            remains.extend(receivers.into_iter().map(|party| Remainder::Unanswered { party }));
+            unasked.extend(self.store.outbox().ever_received(id).await.map_err(InternalError::Store)?);
         }
+        unasked.retain(|party| parties.iter().all(|asked| asked.party != *party));
+        remains.extend(unasked.into_iter().map(|party| Remainder::Unanswered { party }));
         for PartyAnswer { party, answer, envelope, .. } in parties {
             match answer {
                 Some(Answer::Destroyed) => {
@@ -179,6 +192,21 @@ impl Recalls {
         remains.extend((id.kind() == RecordKind::Proposal).then_some(Remainder::Dismissal));
         remains.extend([Remainder::Traces, Remainder::OtherSources]);
         Ok(remains)
+    }
+
+    /// The inactive parties that may have got a record in the time that this node's store has lost.
+    async fn may_hold_since_loss(&self, record: RecordId) -> Result<BTreeSet<MemberId>, AppError> {
+        let mut parties = BTreeSet::new();
+        let Some(loss) = restored::last(&self.store).await? else { return Ok(parties) };
+        if self.records.marking_history(record).await?.iter().all(|version| loss.at < version.since) {
+            return Ok(parties);
+        }
+        for party in self.members.recall_sources() {
+            if self.may_hold_any(party).await? {
+                parties.insert(party);
+            }
+        }
+        Ok(parties)
     }
 
     /// The parties of a record's recall.

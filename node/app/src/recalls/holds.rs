@@ -4,6 +4,7 @@ use comity_core::action::RecallAction;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
+use comity_core::view::ItemDocument;
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::{CopyHold, RetainedCopy};
@@ -65,6 +66,17 @@ impl Recalls {
             }
         }
         Ok(found)
+    }
+
+    /// The documents of a record's closed copies, only to be compared with a name.
+    ///
+    /// INVARIANT: after a recall nothing is read, because a search would let somebody test guesses against it.
+    pub(crate) async fn searchable_closed_documents(&self, record: RecordId) -> Result<Vec<ItemDocument>, AppError> {
+        let recalls = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
+        if !recalls.is_empty() {
+            return Ok(Vec::new());
+        }
+        Ok(self.store.copies().closed_documents(record).await.map_err(InternalError::Store)?)
     }
 
     pub(crate) async fn hold_copy(

@@ -96,7 +96,7 @@ impl Recalls {
     }
 
     /// Whether this node's store has lost what it sent, and the party is not asked what it holds: it is not active.
-    async fn may_hold_any(&self, party: MemberId) -> Result<bool, AppError> {
+    pub(super) async fn may_hold_any(&self, party: MemberId) -> Result<bool, AppError> {
         let resume_point = self.store.outbox().resume_point(party).await.map_err(InternalError::Store)?;
         let loss = restored::last(&self.store).await?;
         Ok(!self.members.exchanges_with(party) && restored::lacks_report(loss, resume_point.as_ref()))

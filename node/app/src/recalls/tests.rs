@@ -26,7 +26,7 @@ fn a_party_is_unreachable_only_if_it_has_not_fetched_the_recall_in_time() {
             party("AU", Some(at(101)), Some(Answer::Retained)),
         ],
     };
-    let view = RecallView { recall, answers: Vec::new(), dossiers: Vec::new() };
+    let view = RecallView { marking: recall.marking.clone(), recall, answers: Vec::new(), dossiers: Vec::new() };
     let after = |seconds: i64| [0, 1, 2].map(|party| view.standing(party, at(100 + seconds)));
     assert_eq!(after(UNREACHABLE_AFTER_SECONDS - 1), ["not_reached_yet", "told", "retained"]);
     assert_eq!(after(UNREACHABLE_AFTER_SECONDS), ["unreachable", "told", "retained"]);

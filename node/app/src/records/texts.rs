@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::document::{LinkTarget, ReadBody};
-use comity_core::holdings::{Ended, Place, Searched};
+use comity_core::holdings::{Ended, Place};
 use comity_core::{RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
@@ -13,41 +13,39 @@ use crate::records::view::{RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
 
 impl Records {
-    /// Sends each own and received record that a person may see. `petitioners` are by the ids of their requests.
+    /// Sends each own or each received record that a person may see, and counts them. It takes their further texts out
+    /// of `notes`, which are by the records' ids.
     pub(crate) async fn send_texts(
         &self,
         person: &SpiffeId,
-        mut petitioners: BTreeMap<String, String>,
+        mut position: Position,
+        notes: &mut BTreeMap<String, Candidate>,
         to: &Candidates,
-    ) -> Result<[Searched; 2], AppError> {
-        let mut own = 0;
-        let mut received = 0;
-        for (mut position, count) in [(Position::OWN, &mut own), (Position::RECEIVED, &mut received)] {
-            loop {
-                let rows = self.rows_from(person, None, position).await?;
-                position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
-                for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
-                    let mut candidate = Candidate::new(holding(view));
-                    candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
-                    candidate.filed_under = filed_under(view);
-                    match view {
-                        RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
-                        RecordView::Received(copy) => {
-                            copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
-                        }
+    ) -> Result<u64, AppError> {
+        let mut count = 0;
+        loop {
+            let rows = self.rows_from(person, None, position).await?;
+            position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
+            for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
+                let mut candidate = Candidate::new(holding(view));
+                candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
+                candidate.filed_under = filed_under(view);
+                match view {
+                    RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
+                    RecordView::Received(copy) => {
+                        copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
                     }
-                    if let Some(petitioner) = petitioners.remove(&view.id().to_string()) {
-                        candidate.add("petitioner", petitioner, None);
-                    }
-                    to.send(candidate).await?;
-                    *count += 1;
                 }
-                if position.below.is_none() {
-                    break;
+                if let Some(note) = notes.remove(&view.id().to_string()) {
+                    candidate.absorb(note);
                 }
+                to.send(candidate).await?;
+                count += 1;
+            }
+            if position.below.is_none() {
+                return Ok(count);
             }
         }
-        Ok([Searched::OwnRecords { count: own }, Searched::PartnerCopies { count: received }])
     }
 
     /// INVARIANT: an earlier version or a condition is searched only if the person is cleared for its own marking.
@@ -87,6 +85,7 @@ fn holding(view: &RecordView) -> Holding {
         RecordStanding::Recalled => (Place::OwnRecord, Some(Ended::Recalled)),
         RecordStanding::Draft | RecordStanding::Shared | RecordStanding::Tabled => (Place::OwnRecord, None),
     };
-    let (bare, record) = (Holding::new(place, view.id().to_string(), ""), Some((view.kind(), view.marking().clone())));
-    Holding { title: view.title_code().unwrap_or(bare.title), record, ended, ..bare }
+    let bare = Holding::new(place, view.id().to_string(), "");
+    let title = view.title_code().unwrap_or(bare.title);
+    Holding { title, kind: Some(view.kind()), marking: Some(view.marking().clone()), ended, ..bare }
 }

@@ -86,7 +86,7 @@ pub struct Approval {
     #[serde(skip)]
     pub act: Option<Act>,
     /// The marking of the records that it is about, in one line. Empty if it is about none.
-    #[serde(skip)]
+    #[serde(skip_serializing_if = "String::is_empty")]
     pub banner: String,
     /// The version of what an approver sees. Empty from older nodes.
     #[serde(skip)]

@@ -31,6 +31,8 @@ pub struct Recall {
     pub parties: Vec<RecallParty>,
     /// Those for whom it was approved in a dossier.
     pub dossiers: Vec<Addressee>,
+    /// A marking that covers the recall and those dossiers. Empty from a node before 0.6.0.
+    pub banner: String,
     /// The consents and onward grants of the record. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub grants: Vec<Coded<Attention>>,
@@ -72,6 +74,7 @@ impl Recall {
             reason: recall.reason,
             author: parse("author", &recall.author)?,
             start_time: instant(recall.start_time.as_ref()),
+            banner: recall.banner,
             dossiers: recall
                 .dossiers
                 .into_iter()

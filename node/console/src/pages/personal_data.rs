@@ -58,17 +58,18 @@ texts! { struct Words {
     entry: "Entry of the agreed list", "Inscription sur la liste commune";
     ballot: "Ballot", "Scrutin";
     official: "Official list", "Liste officielle";
+    approval: "Approval", "Demande d’approbation";
     withdrawn: "Withdrawn", "Retiré";
     recalled: "Recalled", "Rappelé";
     delisted: "Delisted", "Inscription radiée";
     merged: "Merged", "Inscription fusionnée";
     searched: "What was searched", "Ce qui a été examiné";
-    own_records: "Your ministry’s records ({}): every text of every version, the conditions on evidence, and who \
-        wrote a request for delisting.",
+    own_records: "Your ministry’s records ({}): every text of every version, the conditions on evidence, who \
+        wrote a request for delisting, and the replies to recalls.",
         "Documents de votre ministère ({}) : tous les textes de toutes les versions, les conditions attachées aux \
-        preuves et les auteurs des demandes de radiation.";
-    copies: "Partners’ records ({}): every text that was released to you.",
-        "Documents des partenaires ({}) : tous les textes qui vous ont été communiqués.";
+        preuves, les auteurs des demandes de radiation et les réponses aux rappels.";
+    copies: "Partners’ records ({}): every text that was released to you, also in retained copies.",
+        "Documents des partenaires ({}) : tous les textes qui vous ont été communiqués, copies conservées comprises.";
     entries: "Entries ({}), also delisted ones: every text of every version, and their measures.",
         "Inscriptions ({}), même radiées : tous les textes de toutes les versions, et leurs mesures.";
     ballots: "Ballots ({}): the text or statement, and the reasons for holds, objections and the votes that count.",
@@ -76,14 +77,26 @@ texts! { struct Words {
         pris en compte.";
     official_records: "Records of official lists ({}), also removed ones: names, aliases and numbers.",
         "Fiches des listes officielles ({}), même retirées : noms, alias et numéros.";
+    approvals: "Approvals ({}), also decided ones: what was requested, and the reason for a refusal.",
+        "Demandes d’approbation ({}), même traitées : leur objet et le motif d’un refus.";
     not_searched: "What was not searched", "Ce qui n’a pas été examiné";
     above: "Anything above your clearance.", "Tout ce qui dépasse votre habilitation.";
-    closed: "Copies that nobody can open: retained ones that were taken back or replaced, and unconfirmed ones after \
-        a restore.",
-        "Les copies que personne ne peut ouvrir : celles conservées après une reprise ou un remplacement, et celles \
-        non confirmées après une restauration.";
-    decisions: "Approvals, and the reasons for decisions on gaps and matches.",
-        "Les demandes d’approbation, et les motifs des décisions sur les lacunes et les rapprochements.";
+    closed: "Copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore. Also the \
+        court and case of a partner’s former consent.",
+        "Les copies que personne ne peut ouvrir : celles conservées après un rappel, et celles non confirmées après \
+        une restauration. De même, la juridiction et l’affaire visées par un ancien consentement d’un partenaire.";
+    decisions: "The scope, and the reasons for decisions on gaps and matches.",
+        "Le périmètre, et les motifs des décisions sur les lacunes et les rapprochements.";
+    administration: "Policies, markings, groups of partners, the table of people, pinned keys, and approvals that \
+        your role cannot read.",
+        "Les politiques, les marquages, les groupes de partenaires, le tableau des personnes, les clés épinglées et \
+        les demandes d’approbation que votre rôle ne permet pas de lire.";
+    logs: "The access log, which has the authority of each dossier. Votes that were replaced, and submissions that \
+        were refused.",
+        "Le journal des accès, où figure l’autorité destinataire de chaque dossier. Les votes remplacés et les actes \
+        refusés.";
+    bookkeeping: "The numbers of requests and their stored answers, and fingerprints of removed details and names.",
+        "Les numéros des requêtes et leurs réponses enregistrées, et les empreintes des données et noms supprimés.";
     official_texts: "The other fields and the earlier versions of official lists.",
         "Les autres champs et les versions antérieures des listes officielles.";
     damaged: "What is damaged on your ministry’s node and cannot be read. This answer may therefore be incomplete.",
@@ -152,7 +165,8 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
         (total, _) => fill(words.found, &[&total.to_string()]),
     };
     let records = HighestMarking::of(found.holdings.iter().map(|it| it.banner.as_str()).filter(|it| !it.is_empty()));
-    let ballots = HighestMarking::not_public(found.holdings.iter().any(|it| it.place == Place::Ballot));
+    let ballots =
+        HighestMarking::not_public(found.holdings.iter().any(|it| matches!(it.place, Place::Ballot | Place::Approval)));
     Ok(Done::show(page.content(records.and(&ballots))?.status(status.into())))
 }
 
@@ -164,6 +178,7 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
         Place::Entry => (words.entry, Some(format!("/list/{id}"))),
         Place::Ballot => (words.ballot, Some(format!("/ballots/{id}"))),
         Place::OfficialList => (words.official, None),
+        Place::Approval => (words.approval, Some(format!("/approvals/{id}"))),
         Place::Unknown => ("", None),
     };
     let ended = found.ended.map_or("", |ended| match ended {
@@ -192,6 +207,8 @@ fn row(visit: &Visit, found: &Holding) -> Vec<Cell> {
 
 fn address_of_record(found: &Holding) -> Option<String> {
     match (found.kind, &found.title.code) {
+        // A closed copy has no page.
+        (None, _) => None,
         (Some(RecordKind::Inquiry), _) => Some(format!("/inquiries/{}", found.id)),
         (_, Some(Title::Opinion { proposal, .. })) => record_page::address_of(*proposal),
         (_, Some(Title::DelistingRequest { entry })) => Some(format!("/list/{entry}")),
@@ -206,6 +223,7 @@ fn searched(words: &Words, what: &Coded<Searched>) -> String {
         Some(Searched::Entries { count }) => (words.entries, count),
         Some(Searched::Ballots { count }) => (words.ballots, count),
         Some(Searched::OfficialRecords { count }) => (words.official_records, count),
+        Some(Searched::Approvals { count }) => (words.approvals, count),
         None => return what.english.clone(),
     };
     fill(text, &[&count.to_string()])
@@ -219,6 +237,9 @@ fn not_searched(words: &Words, what: &Coded<NotSearched>) -> String {
         Some(NotSearched::OfficialTexts) => words.official_texts,
         Some(NotSearched::Damaged) => words.damaged,
         Some(NotSearched::Files) => words.files,
+        Some(NotSearched::Administration) => words.administration,
+        Some(NotSearched::Logs) => words.logs,
+        Some(NotSearched::Bookkeeping) => words.bookkeeping,
         None => &what.english,
     };
     text.to_owned()

@@ -22,8 +22,9 @@ use crate::subject::{
 macro_rules! fields {
     ($list:ident: $($name:ident { $($field:ident),+ })+) => {
         fields! { $($name { $($field),+ })+ }
-        #[cfg(test)]
-        const $list: &[(&str, &[&str])] = &[$((stringify!($name), &[$(stringify!($field)),+])),+];
+        /// Each struct with its fields.
+        #[cfg(any(test, feature = "testing"))]
+        pub const $list: &[(&str, &[&str])] = &[$((stringify!($name), &[$(stringify!($field)),+])),+];
     };
     ($($name:ident { $($field:ident),+ })+) => {
         $(const _: fn($name) = |$name { $($field: _),+ }| {};)+
@@ -73,6 +74,7 @@ values! {
 
 // Only in records.
 fields! {
+    RECORD_FIELDS:
     Marking { tier, caveats, releasable_to, compartments, handling, national }
     Proposal {
         title, marking, subject, statement_of_case, measures, incidents, involvement, events, language, translations,

@@ -1,7 +1,7 @@
 //! What outlasts a copy: its version if it must be retained, and the consent to use it in proceedings.
 
 use comity_core::document::{IntendedUse, Purpose};
-use comity_core::view::{Change, PageItem, ViewName};
+use comity_core::view::{Change, ItemDocument, PageItem, ViewName};
 use comity_core::{Marking, RecordId, Timestamp};
 
 use super::item::{discover_of, open_item, seal_item};
@@ -60,6 +60,29 @@ pub(super) async fn keep_retained(
     let insert = "INSERT INTO copy_retained
         (id, record, version, marking, arrived_at, envelope, leaf_index, path, seal_key, item)";
     insert_rows(connection, insert, " ON CONFLICT (id) DO NOTHING", rows).await
+}
+
+/// None while the originator has not confirmed its copies after a restore: it may have recalled the record.
+pub(super) async fn closed_documents(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    record: RecordId,
+) -> Result<Vec<ItemDocument>, StoreError> {
+    // The key of a replaced copy belongs to the id of its row.
+    let select = query(
+        "SELECT * FROM (SELECT k.id AS record, k.seal_key, k.item FROM copy_retained k WHERE k.record = $1
+         UNION ALL SELECT record, seal_key, item FROM copy WHERE record = $1 AND retained = 1) AS closed
+         WHERE NOT EXISTS (SELECT 1 FROM copy_unconfirmed WHERE origin = $2)",
+    );
+    let mut closed = Vec::new();
+    for row in select.bind(record.to_string()).bind(record.originator().to_string()).fetch_all(connection).await? {
+        if let Some((item, _)) = sealer.unless_damaged(record, open_item(&row, sealer))?
+            && let Change::Upsert(documents) = item.change
+        {
+            closed.extend(documents);
+        }
+    }
+    Ok(closed)
 }
 
 fn view_of(item: &PageItem) -> &'static str {

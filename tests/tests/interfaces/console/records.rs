@@ -133,7 +133,7 @@ async fn recall(setup: &Setup, visitor: &Visitor, record: &str) -> String {
     shown(visitor, "/recalls", "Copy destroyed").await;
     assert_eq!(visitor.get(&retain).status, 404);
     visitor.act_as(FRANCE);
-    shown(visitor, "/recalls", "All copies destroyed").await;
+    shown(visitor, "/recalls", "Destroyed by all partners").await;
 
     visitor.act_as("ca-operator-desk-1");
     visitor.send(&status, "because=A+printout+is+with+a+judge.");

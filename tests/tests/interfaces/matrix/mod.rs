@@ -4,6 +4,7 @@
 mod calls;
 mod fields;
 mod fixture;
+mod inventory;
 mod recorded;
 mod table;
 mod uncleared;

@@ -31,14 +31,18 @@ fn lost(then: &str, now: &BTreeSet<String>) -> String {
     }
 }
 
-/// Today's `comity.v1`, with a line for everything that another program may depend on.
-pub fn todays_interface() -> BTreeSet<String> {
+pub fn compiled_protos() -> protox::Compiler {
     let protos = Path::new(env!("CARGO_MANIFEST_DIR")).join("../proto");
     let mut compiler = protox::Compiler::new([&protos]).unwrap();
     for entry in fs::read_dir(protos.join("comity/v1")).unwrap() {
         compiler.open_file(entry.unwrap().path()).unwrap();
     }
-    let files = compiler.file_descriptor_set().file;
+    compiler
+}
+
+/// Today's `comity.v1`, with a line for everything that another program may depend on.
+pub fn todays_interface() -> BTreeSet<String> {
+    let files = compiled_protos().file_descriptor_set().file;
     let mut lines = BTreeSet::new();
     for file in files.iter().filter(|file| file.package() == "comity.v1") {
         file.service.iter().for_each(|service| methods(service, &mut lines));

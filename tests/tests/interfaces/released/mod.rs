@@ -9,7 +9,7 @@ mod consensus;
 mod document_versions;
 mod erased;
 mod handed_out;
-mod interface;
+pub mod interface;
 mod keep;
 mod kept;
 mod published;

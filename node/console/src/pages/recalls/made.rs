@@ -18,7 +18,7 @@ texts! { struct Words {
     complete_lead: "Every partner that received this record has confirmed that its node has destroyed it.", "Tous les partenaires ayant reçu ce document ont confirmé sa destruction par leur nœud.";
     awaited_lead: "Some partners have not yet replied. Their nodes receive the recall as soon as they connect to yours. If a partner remains unreachable, contact it through another channel.", "Certains partenaires n’ont pas encore répondu. Leur nœud reçoit le rappel dès qu’il se connecte au vôtre. Si un partenaire reste injoignable, contactez-le par un autre canal.";
     remains_warning: "At least one partner has replied that a copy still exists. Read its reason below, and take the matter up with it directly if necessary.", "Au moins un partenaire a répondu qu’une copie subsiste. Consultez son motif ci-dessous et, au besoin, prenez directement contact avec lui.";
-    complete: "All copies destroyed", "Toutes les copies détruites";
+    complete: "Destroyed by all partners", "Détruit par tous les partenaires";
     awaited: "Awaiting replies", "En attente de réponses";
     remains: "Copies remain", "Des copies subsistent";
     replies: "Replies: {} of {}", "Réponses : {} sur {}";
@@ -81,7 +81,8 @@ pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Pro
         listings: vec![visit.listing(parties)],
         ..RecordPage::default()
     };
-    let marking = HighestMarking::of(marked.iter().map(|record| record.banner.as_str()));
+    let banners = marked.iter().map(|record| record.banner.as_str()).chain([recall.banner.as_str()]);
+    let marking = HighestMarking::of(banners.filter(|banner| !banner.is_empty()));
     let content = PageContent::new(words.title, marking, &page)?.status(status(language, &recall).note(""));
     Ok(content.warning_of(language, &recall.grants))
 }

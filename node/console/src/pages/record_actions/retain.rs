@@ -24,7 +24,8 @@ texts! { struct Words {
     lead: "Your node destroys its copy as soon as the originator withdraws or recalls the record. If you are obliged to keep it, for example under a court order, arrange that beforehand.", "Votre nœud détruit sa copie dès que l’émetteur retire ou rappelle le document. Si vous êtes tenu de la conserver, par exemple sur décision de justice, prenez cette mesure au préalable.";
     note: "Every version is kept on the node. Once the originator has replaced, withdrawn or recalled one, nobody can open it.", "Chaque version demeure sur le nœud. Dès que l’émetteur en a remplacé, retiré ou rappelé une, personne ne peut plus l’ouvrir.";
     reason: "Reason for retaining it", "Motif de la conservation";
-    reason_hint: "It is sent {} if the record is recalled.", "Il est communiqué {} en cas de rappel.";
+    reason_hint: "It is sent {} if the record is recalled. It cannot be erased, so name no person.",
+        "Il est communiqué {} en cas de rappel. Il ne peut pas être effacé, n’y nommez donc personne.";
     no_reason: "Enter why you must retain the copy.", "Indiquez pourquoi vous devez conserver la copie.";
     sentence: "the copy is protected only once a second person in your ministry has approved this.", "la copie n’est protégée qu’après l’approbation d’une seconde personne de votre ministère.";
     stop_title: "Stop retaining your copy", "Cesser de conserver votre copie";

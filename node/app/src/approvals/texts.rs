@@ -1,0 +1,51 @@
+//! The texts of approvals, for a search by name.
+
+use comity_core::action::Action;
+use comity_core::holdings::{Place, Searched};
+use comity_core::{SpiffeId, canonical};
+use comity_store::approvals::Approval;
+
+use crate::approvals::{Approvals, ROWS_PER_PAGE};
+use crate::error::{AppError, InternalError};
+use crate::holdings::{Candidate, Candidates, Holding};
+
+impl Approvals {
+    /// Sends each approval that a person may see.
+    pub(crate) async fn send_texts(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+        let mut count = 0;
+        let mut below = None;
+        loop {
+            let page = self.store.approvals().list(None, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
+            let Some(last) = page.last() else { return Ok(Searched::Approvals { count }) };
+            below = Some(last.position);
+            for approval in page {
+                if let Some(candidate) = self.texts_of(person, approval).await? {
+                    to.send(candidate).await?;
+                    count += 1;
+                }
+            }
+        }
+    }
+
+    /// It has no title, because a summary can name other people.
+    async fn texts_of(&self, person: &SpiffeId, mut approval: Approval) -> Result<Option<Candidate>, AppError> {
+        let action = self.records.action_for(person, &approval).await?;
+        let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { return Ok(None) };
+        let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
+        let marking = basis.marking().into_iter().chain(of_dossiers).reduce(|all, next| all.combine(&next));
+        let mut candidate =
+            Candidate::new(Holding { marking, ..Holding::new(Place::Approval, approval.id.clone(), "") });
+        let without_name = self.summary_without_name(&action, &approval.summary).await?;
+        candidate.add("request", without_name.unwrap_or(approval.summary), None);
+        candidate.add_json(&canonical::to_vec(&action), Some("request"), None);
+        let mut outcomes = Vec::from_iter(approval.outcome);
+        if matches!(action, Action::Set(_)) {
+            let of_items = self.store.approvals().item_outcomes(&approval.id).await.map_err(InternalError::Store)?;
+            outcomes.extend(of_items.into_values());
+        }
+        for outcome in outcomes {
+            candidate.add("outcome", outcome.english, None);
+        }
+        Ok(Some(candidate))
+    }
+}

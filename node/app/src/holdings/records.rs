@@ -1,0 +1,76 @@
+//! Records, with the texts that other services keep about them.
+
+use std::collections::BTreeMap;
+
+use comity_core::document::LinkTarget;
+use comity_core::holdings::{Place, Searched};
+use comity_core::view::{ItemDocument, LinksView, ReadView};
+use comity_core::{RecordKind, SpiffeId, canonical};
+
+use crate::error::AppError;
+use crate::holdings::{AT_ONCE, Candidate, Candidates, Holding};
+use crate::node::Node;
+use crate::records::Position;
+
+impl Node {
+    pub(super) async fn send_own_records(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+        let mut notes = BTreeMap::new();
+        let mut add = |id: String, field, text| {
+            let empty = Candidate::new(Holding::new(Place::OwnRecord, id.clone(), ""));
+            notes.entry(id).or_insert(empty).add(field, text, None);
+        };
+        for (request, petitioner) in self.delistings.petitioners().await? {
+            add(request, "petitioner", petitioner);
+        }
+        let mut after = None;
+        loop {
+            let recalls = self.recalls.recalls_made(person, after, AT_ONCE).await?;
+            let Some(last) = recalls.last() else { break };
+            after = Some(last.recall.recall);
+            for view in recalls {
+                for because in view.answers.into_iter().filter_map(|answer| answer?.because) {
+                    add(view.recall.recall.to_string(), "answers", because);
+                }
+            }
+        }
+        let count = self.records.send_texts(person, Position::OWN, &mut notes, to).await?;
+        Ok(Searched::OwnRecords { count })
+    }
+
+    /// A closed copy is named by its id alone, as in the list of retained copies.
+    pub(super) async fn send_copies(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+        let mut closed = BTreeMap::new();
+        for retained in self.recalls.retained_copies(person).await? {
+            let documents = self.recalls.searchable_closed_documents(retained.record).await?;
+            if documents.is_empty() {
+                continue;
+            }
+            let id = retained.record.to_string();
+            let marking = retained.closed.into_iter().map(|it| it.marking).reduce(|all, next| all.combine(&next));
+            let holding = Holding { marking: marking.clone(), ..Holding::new(Place::PartnerCopy, id.clone(), "") };
+            let mut candidate = Candidate::new(holding);
+            candidate.target =
+                (retained.record.kind() == RecordKind::Proposal).then_some(LinkTarget::Record(retained.record));
+            for document in documents {
+                candidate.add_json(document.text.as_bytes(), Some("retained_copy"), marking.as_ref());
+                candidate.filed_under.extend(filed_under(&document));
+            }
+            closed.insert(id, candidate);
+        }
+        let open = self.records.send_texts(person, Position::RECEIVED, &mut closed, to).await?;
+        let count = open + closed.len() as u64;
+        for candidate in closed.into_values() {
+            to.send(candidate).await?;
+        }
+        Ok(Searched::PartnerCopies { count })
+    }
+}
+
+/// What a document of a closed copy links to or answers.
+fn filed_under(document: &ItemDocument) -> Vec<LinkTarget> {
+    let text = document.text.as_bytes();
+    match canonical::from_slice::<ReadView>(text) {
+        Ok(read) => read.body.about().map(LinkTarget::Record).into_iter().collect(),
+        Err(_) => canonical::from_slice::<LinksView>(text).map(|view| view.links).unwrap_or_default(),
+    }
+}

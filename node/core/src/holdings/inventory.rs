@@ -1,0 +1,246 @@
+//! Every text that people or partners can store in a node.
+//!
+//! The search, its "not searched" and the table in `docs/personal-data.md` follow this list. A test writes through
+//! every field of every call, and fails for a text that lies anywhere else.
+
+use super::{NotSearched, Place};
+
+/// One kind of stored text. Its words are Markdown, for the manual.
+#[derive(Debug)]
+pub struct Kept {
+    /// The texts.
+    pub what: &'static str,
+    /// Who has them.
+    pub home: Home,
+    /// Each is a table, `TABLE:KIND` for some of its rows, or a file or folder of the node.
+    pub tables: &'static [&'static str],
+    /// Whether they are encrypted there.
+    pub is_sealed: bool,
+    /// What a search for a name does with them.
+    pub search: Search,
+    /// What removes them.
+    pub removed_by: &'static str,
+}
+
+/// Who has a text.
+#[derive(Debug, Clone, Copy)]
+pub enum Home {
+    /// This member's node.
+    Store,
+    /// Every member's node.
+    List,
+    /// No node.
+    Outside,
+}
+
+/// How the answer to a search accounts for a text.
+#[derive(Debug)]
+pub enum Search {
+    /// It is read, and a name in it gives a holding.
+    Finds(Place),
+    /// The answer says that it was not read.
+    Skips(NotSearched),
+}
+
+/// In the order of the answer.
+pub static INVENTORY: &[Kept] = &[
+    Kept {
+        what: "your records with all their versions, the conditions on evidence, who asked for a delisting",
+        home: Home::Store,
+        tables: &["record_version", "record_share", "judgement:conditions", "judgement:delisting_wrote"],
+        is_sealed: true,
+        search: Search::Finds(Place::OwnRecord),
+        removed_by: "[erasing](#erase-a-record) the record. A withdrawal or a recall does not",
+    },
+    Kept {
+        what: "why a partner keeps a recalled record",
+        home: Home::Store,
+        tables: &["recall_reason:answer"],
+        is_sealed: true,
+        search: Search::Finds(Place::OwnRecord),
+        removed_by: "erasing the record",
+    },
+    Kept {
+        what: "partners' records",
+        home: Home::Store,
+        tables: &["copy", "copy_retained"],
+        is_sealed: true,
+        search: Search::Finds(Place::PartnerCopy),
+        removed_by: "the partner's withdrawal or recall, or the end of the release, unless you \
+            [retain](records.md#withdraw-or-recall-a-record) the copy",
+    },
+    Kept {
+        what: "copies that you retain after a recall",
+        home: Home::Store,
+        tables: &["copy:recalled", "copy_retained:recalled"],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::ClosedCopies),
+        removed_by: "ending the retention",
+    },
+    Kept {
+        what: "the court and case of a partner's former consent",
+        home: Home::Store,
+        tables: &["copy_consent"],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::ClosedCopies),
+        removed_by: "nothing, so that you can tell that court",
+    },
+    Kept {
+        what: "entries with their earlier texts, and the statements of adopted motions",
+        home: Home::List,
+        tables: &["public_text"],
+        is_sealed: false,
+        search: Search::Finds(Place::Entry),
+        removed_by: "an [annulment](corrections.md#what-an-annulment-leaves) or a \
+            [motion](corrections.md#erase-earlier-texts). A delisting does not",
+    },
+    Kept {
+        what: "the text of a ballot that is not adopted",
+        home: Home::List,
+        tables: &["public_text"],
+        is_sealed: false,
+        search: Search::Finds(Place::Ballot),
+        removed_by: "the end of the ballot",
+    },
+    Kept {
+        what: "measures, and the reasons for holds, objections and votes",
+        home: Home::List,
+        tables: &["command", "raft_log"],
+        is_sealed: false,
+        search: Search::Finds(Place::Ballot),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "names and numbers of imported official lists",
+        home: Home::Store,
+        tables: &["designation"],
+        is_sealed: false,
+        search: Search::Finds(Place::OfficialList),
+        removed_by: "nothing, also for a retired list",
+    },
+    Kept {
+        what: "approvals, with your reasons for keeping a partner's record",
+        home: Home::Store,
+        tables: &["approval", "approval_item", "recall_reason"],
+        is_sealed: true,
+        search: Search::Finds(Place::Approval),
+        removed_by: "erasing your record that they are about. A name from a ballot or an entry goes with \
+            that text. Those reasons and other texts stay",
+    },
+    Kept {
+        what: "the scope, your decisions on gaps and matches",
+        home: Home::Store,
+        tables: &["judgement:scope", "judgement:gap", "judgement:match"],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::Decisions),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "other fields and earlier versions of official lists",
+        home: Home::Store,
+        tables: &["designation", "list_snapshot", "official_list"],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::OfficialTexts),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "[dossiers](dossiers.md), exports, spreadsheets, printouts",
+        home: Home::Outside,
+        tables: &[],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::Files),
+        removed_by: "whoever has them",
+    },
+    Kept {
+        what: "[backups](backup.md)",
+        home: Home::Outside,
+        tables: &[],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::Files),
+        removed_by: "`store.backup_days` (30). Delete copies on other machines yourself",
+    },
+    Kept {
+        what: "policies, markings, groups, the table of people, pinned keys",
+        home: Home::Store,
+        tables: &["policy_version", "policies", "marking", "recall_received", "party_group", "pins", "store_note"],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::Administration),
+        removed_by: "nothing: earlier versions stay",
+    },
+    Kept {
+        what: "the approvals of those, and of a declared loss",
+        home: Home::Store,
+        tables: &["approval:policy", "approval:restore"],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::Administration),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "the access log and its [archives](access-log.md#move-old-entries-into-files): ids, each \
+            dossier's authority, an administrator's reasons",
+        home: Home::Store,
+        tables: &["access_leaf", "access_key"],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::Logs),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "replaced votes and refused commands",
+        home: Home::List,
+        tables: &["command", "raft_log"],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::Logs),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "stored answers to requests",
+        home: Home::Store,
+        tables: &["answered_call"],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::Bookkeeping),
+        removed_by: "30 days, or erasing their record",
+    },
+    Kept {
+        what: "the ids that programs gave their requests, and the names of exports",
+        home: Home::Store,
+        tables: &["record", "approval_request", "judgement:exported"],
+        is_sealed: false,
+        search: Search::Skips(NotSearched::Bookkeeping),
+        removed_by: "nothing",
+    },
+    Kept {
+        what: "keyed digests of what amendments removed, and of the words that name an annulled subject. \
+            Whoever has the store's key can test a guess",
+        home: Home::Store,
+        tables: &[],
+        is_sealed: true,
+        search: Search::Skips(NotSearched::Bookkeeping),
+        removed_by: "nothing",
+    },
+];
+
+/// The places that a search reads.
+pub fn searched() -> Vec<Place> {
+    let mut places = Vec::new();
+    for kept in INVENTORY {
+        if let Search::Finds(place) = kept.search
+            && !places.contains(&place)
+        {
+            places.push(place);
+        }
+    }
+    places
+}
+
+/// INVARIANT: every search names all of these, so that none tells of something hidden.
+pub fn not_searched() -> Vec<NotSearched> {
+    let mut all = vec![NotSearched::AboveClearance];
+    for kept in INVENTORY {
+        if let Search::Skips(code) = &kept.search
+            && !all.contains(code)
+        {
+            all.push(code.clone());
+        }
+    }
+    all
+}
