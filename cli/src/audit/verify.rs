@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_client::Node;
 use comity_client::accesses::{IndexCheck, IndexProgress};
 use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::Tampering;
@@ -32,8 +31,11 @@ pub(crate) async fn run(
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
     let mut has_retried = false;
-    let (heads, older, proven) = loop {
+    let asked = Asked::about("access log", "comity node status");
+    let (heads, older, proven, index) = loop {
         let (heads, older) = options.verified_heads(session, &node, against, &remembered).await?;
+        // The node checks its index while the leaves are read.
+        let index = IndexCheck::start(&node).await.map_err(|error| asked.refused(error))?;
         let bar = progress(session, heads.head.checkpoint.size);
         let draw = |reading: Reading<'_>| {
             if let Reading::Progress(leaves) = reading {
@@ -43,14 +45,14 @@ pub(crate) async fn run(
         let proven = prove_whole_log(&node, &heads, older.clone(), draw).await;
         bar.finish_and_clear();
         match proven {
-            Ok(proven) => break (heads, older, proven),
+            Ok(proven) => break (heads, older, proven, index),
             // Leaves may have been archived during the read. Only a newer checkpoint includes the record of that, so try once
             // more.
             Err(UnprovenLog::Tampering(Tampering::Withheld { .. })) if !has_retried => has_retried = true,
             Err(UnprovenLog::Tampering(tampering)) => {
                 // The node's own check can name the changed leaf, if the node is honest.
                 let named = match tampering {
-                    Tampering::Edited { .. } => check(session, &node).await.unwrap_or_default().into_iter().next(),
+                    Tampering::Edited { .. } => faults_of(session, index).await.unwrap_or_default().into_iter().next(),
                     _ => None,
                 };
                 return Err(tampered(&tampering, named, !against.is_empty()));
@@ -60,13 +62,13 @@ pub(crate) async fn run(
                 return Err(Failure::new(Exit::VerificationFailed, message).next("comity node status"));
             }
             Err(UnprovenLog::Call(error)) => {
-                return Err(Asked::about("access log", "comity node status").refused(error));
+                return Err(asked.refused(error));
             }
         }
     };
     let note = heads.head;
     // The leaves are valid, but a changed search index could still hide some from `audit log`.
-    if let Some(first) = check(session, &node).await?.first() {
+    if let Some(first) = faults_of(session, index).await?.first() {
         let message = format!(
             "access log: NOT PROVEN: INDEX: the leaves match the checkpoint, but the node's search index does not match the leaves: {first}"
         );
@@ -136,10 +138,9 @@ fn expect_archives(segments: &[ArchivedSegment]) -> Result<(), Failure> {
         .next("restore the files; or comity audit verify each FILE where it is kept, then --archives-elsewhere"))
 }
 
-/// Asks the node to compare its search index with its leaves.
-async fn check(session: &Session<'_>, node: &Node) -> Result<Vec<String>, Failure> {
+/// Waits until the node has compared its search index with its leaves.
+async fn faults_of(session: &Session<'_>, mut check: IndexCheck) -> Result<Vec<String>, Failure> {
     let asked = Asked::about("access log", "comity node status");
-    let mut check = IndexCheck::start(node).await.map_err(|error| asked.refused(error))?;
     let mut bar = None;
     while let Some(answer) = check.next().await.map_err(|error| asked.refused(error))? {
         match answer {

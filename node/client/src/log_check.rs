@@ -58,9 +58,6 @@ impl LogCheck {
         if matches!(check.fault, Some(LogFault::Tampering(Tampering::Withheld { .. }))) {
             check = Box::pin(Self::of_leaves(node, older, &mut read)).await?;
         }
-        if check.fault.is_none() && !is_index_correct(node).await? {
-            check.fault = Some(LogFault::Index);
-        }
         if check.fault.is_none() && check.archived > 0 {
             let absent = ArchivedSegment::all(node).await?.into_iter().filter(|segment| !segment.is_there);
             let files: Vec<String> = absent.map(|segment| segment.file).collect();
@@ -74,18 +71,22 @@ impl LogCheck {
         if heads.cosigned.attested.member != node.member() {
             return Err(NotProven::Others);
         }
-        let (archived, losses, fault) = match prove_whole_log(node, &heads, older, read).await {
+        // The node checks its index while the leaves are read.
+        let index = IndexCheck::start(node).await?;
+        let (archived, losses, mut fault) = match prove_whole_log(node, &heads, older, read).await {
             Ok(proof) => (proof.archived, proof.losses.iter().count(), None),
             Err(UnprovenLog::Call(error)) => return Err(error.into()),
             Err(UnprovenLog::Leaf(_)) => (0, 0, Some(LogFault::UnreadableLeaf)),
             Err(UnprovenLog::Tampering(tampering)) => (0, 0, Some(LogFault::Tampering(tampering))),
         };
+        if fault.is_none() && !is_index_correct(index).await? {
+            fault = Some(LogFault::Index);
+        }
         Ok(Self { head: heads.head, cosigned: heads.cosigned, archived, losses, fault })
     }
 }
 
-async fn is_index_correct(node: &Node) -> Result<bool, CallError> {
-    let mut check = IndexCheck::start(node).await?;
+async fn is_index_correct(mut check: IndexCheck) -> Result<bool, CallError> {
     while let Some(progress) = check.next().await? {
         if let IndexProgress::Done { faults } = progress {
             return Ok(faults.is_empty());

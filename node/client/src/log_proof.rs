@@ -187,7 +187,7 @@ impl LogProof {
         if number != expected {
             return Err(Tampering::Missing { expected, found: Some(number), size });
         }
-        self.frontier.append(leaf.hash());
+        self.frontier.push(leaf.hash());
         self.note_roots();
         self.losses.of_leaf(number, leaf);
         // Few leaves name an archive. The others are not parsed.
@@ -214,7 +214,7 @@ impl LogProof {
             _ if runs == RUNS_MAX => return Err(Tampering::Withheld { first: number, last: number }),
             _ => self.archived.push((number, number + 1)),
         }
-        self.frontier.append(hash);
+        self.frontier.push(hash);
         self.note_roots();
         Ok(())
     }

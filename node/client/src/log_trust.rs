@@ -3,6 +3,7 @@
 use comity_core::access::{AccessLeaf, Attested};
 use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
+use tokio::task::JoinSet;
 
 use crate::accesses::{Access, AccessExport, ExportSelection, InvalidLeaf, SentLeaf};
 use crate::bundle::{Checker, Trust, Unverified};
@@ -52,12 +53,18 @@ pub async fn prove_whole_log(
     let size = heads.head.checkpoint.size;
     read(Reading::Begins { size });
     let mut proof = heads.begin_proof(older)?;
-    let mut client = node.audit();
-    while let Some(first) = proof.wanted() {
-        let request = v1::ReadAccessLeavesRequest { first, limit: PAGE_LEAVES };
-        let page = client.read_access_leaves(request).await.map_err(CallError::from)?.into_inner();
-        if page.leaves.is_empty() {
-            break;
+    let fetch = |first| {
+        let mut client = node.audit();
+        async move { client.read_access_leaves(v1::ReadAccessLeavesRequest { first, limit: PAGE_LEAVES }).await }
+    };
+    // The node reads the next page while this one is hashed.
+    let mut next_page = JoinSet::new();
+    next_page.spawn(fetch(0));
+    while let Some(page) = next_page.join_next().await {
+        let page = page.map_err(|_| CallError::InvalidAnswer { field: "leaves" })?;
+        let page = page.map_err(CallError::from)?.into_inner();
+        if let Some(next) = page.leaves.last().map(|last| last.leaf.saturating_add(1)).filter(|next| *next < size) {
+            next_page.spawn(fetch(next));
         }
         for leaf in page.leaves {
             let number = leaf.leaf;

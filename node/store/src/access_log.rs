@@ -14,6 +14,7 @@ mod handle;
 mod incarnation;
 mod index;
 mod leaves;
+mod packed;
 mod proofs;
 mod query;
 mod salts;

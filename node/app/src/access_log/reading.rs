@@ -123,11 +123,10 @@ impl AccessLog {
 
     async fn leaves_or_hashes(
         &self,
-        mut first: u64,
+        first: u64,
         limit: usize,
         archived: u64,
     ) -> Result<Vec<(u64, ReadLeaf)>, AppError> {
-        let (mut leaves, mut bytes) = (Vec::new(), 0);
         if first < archived {
             let end = archived.min(first.saturating_add(limit as u64));
             let hashes = self.stored.leaf_hashes(first, end).await.map_err(InternalError::from)?;
@@ -137,20 +136,8 @@ impl AccessLog {
             let read = |(n, hash)| (n, kept.remove(&n).map_or(ReadLeaf::Archived(hash), ReadLeaf::Here));
             return Ok(hashes.into_iter().map(read).collect());
         }
-        while leaves.len() < limit && bytes < ANSWER_FULL_BYTES {
-            let step = STEP_LEAVES.min(limit - leaves.len());
-            let found = self.stored.leaves(first, step).await.map_err(InternalError::from)?;
-            let is_last = found.len() < step;
-            for stored in found {
-                bytes += stored.leaf.record.len();
-                first = stored.n + 1;
-                leaves.push((stored.n, ReadLeaf::Here(stored.leaf)));
-            }
-            if is_last {
-                break;
-            }
-        }
-        Ok(leaves)
+        let found = self.stored.leaves_within(first, limit, ANSWER_FULL_BYTES as u64).await;
+        Ok(found.map_err(InternalError::from)?.into_iter().map(|it| (it.n, ReadLeaf::Here(it.leaf))).collect())
     }
 
     /// Compares all stored leaves with the search index. Reports progress regularly, and the inconsistencies at the

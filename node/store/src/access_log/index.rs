@@ -10,8 +10,8 @@ use comity_core::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, Role, SpiffeId};
 
 use crate::access_log::filter::{ActionFilter, Order};
-use crate::access_log::leaves;
 use crate::access_log::types::{AccessLogError, Tampering};
+use crate::access_log::{leaves, packed};
 use crate::columns::{self, sql_int};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
@@ -145,7 +145,7 @@ pub(super) struct Run {
 }
 
 impl Run {
-    fn new(first: u64) -> Self {
+    pub(super) fn new(first: u64) -> Self {
         Self { first, end: first, times: None, keys: HashMap::new() }
     }
 
@@ -217,7 +217,7 @@ impl Run {
     }
 
     /// The first stored run after a leaf, or the first of all.
-    async fn after(connection: &mut Connection, leaf: Option<u64>) -> Result<Option<Self>, StoreError> {
+    pub(super) async fn after(connection: &mut Connection, leaf: Option<u64>) -> Result<Option<Self>, StoreError> {
         let row = sql::query("SELECT * FROM access_run WHERE first > $1 ORDER BY first LIMIT 1")
             .bind(leaf.map_or(-1, sql_int))
             .fetch_optional(&mut *connection)
@@ -227,23 +227,25 @@ impl Run {
         let times = row.get::<Option<i64>>("earliest")?.zip(row.get("latest")?);
         // This reads the keys as a search does. If somebody changed a key to text, SQLite sorts it before all others, and no search finds
         // it.
-        let rows = sql::query("SELECT key, leaves FROM access_key WHERE run = $1 AND key >= $2");
-        let rows = rows.bind(sql_int(first)).bind(Vec::new());
-        let rows = rows.fetch_all(connection).await?;
-        let key = |row: &Row| Ok((columns::bytes(row, "key")?, columns::bytes(row, "leaves")?));
-        let keys = rows.iter().map(key).collect::<Result<_, StoreError>>()?;
+        let rows = packed::select(connection, "run", ["key", "leaves"], |query| {
+            query.push("access_key WHERE run = ").push_bind(sql_int(first)).push(" AND key >= ").push_bind(Vec::new());
+        });
+        let keys = rows.await?.into_iter().map(|(_, [key, leaves])| (key, leaves)).collect();
         Ok(Some(Self { first, end, times, keys }))
     }
 
     /// The first leaf whose search keys differ between two runs of the same leaves.
     fn differs(&self, other: &Self) -> Option<u64> {
+        if self == other {
+            return None;
+        }
         let places = |run: &Self, key: &[u8]| run.keys.get(key).map(|leaves| places(leaves)).unwrap_or_default();
         let differing = self.keys.keys().chain(other.keys.keys()).flat_map(|key| {
             let (here, there) = (places(self, key), places(other, key));
             here.symmetric_difference(&there).next().map(|place| self.first + u64::from(*place))
         });
         // If only the times differ, or bytes that are no positions, the first leaf stands for them.
-        differing.min().or_else(|| (self != other).then_some(self.first))
+        differing.min().or(Some(self.first))
     }
 }
 

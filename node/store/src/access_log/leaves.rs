@@ -6,14 +6,48 @@ use comity_core::access::AccessLeaf;
 use comity_core::canonical::Hex32;
 
 use crate::access_log::filter::Order;
+use crate::access_log::packed;
 use crate::access_log::types::StoredLeaf;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::sql::{Builder, Row};
+use crate::sql::{Builder, Row, query};
 
 pub(super) async fn page(connection: &mut Connection, from: u64, limit: usize) -> Result<Vec<StoredLeaf>, StoreError> {
     stretch(connection, &(from..u64::MAX), Order::OldestFirst, limit).await
+}
+
+/// All leaves of a range.
+pub(super) async fn all(connection: &mut Connection, range: Range<u64>) -> Result<Vec<StoredLeaf>, StoreError> {
+    let rows = packed::select(connection, "n", ["salt", "record", "annex"], |query| {
+        query.push("access_leaf WHERE n >= ").push_bind(sql_int(range.start));
+        query.push(" AND n < ").push_bind(sql_int(range.end));
+    });
+    let leaf = |(n, [salt, record, annex]): (u64, [Vec<u8>; 3])| {
+        let salt = Hex32(salt.try_into().unwrap_or_default());
+        StoredLeaf { n, leaf: AccessLeaf { salt, record, annex } }
+    };
+    Ok(rows.await?.into_iter().map(leaf).collect())
+}
+
+/// Up to `limit` leaves from one on, whose records have at most `max_bytes` unless it is only one.
+pub(super) async fn within(
+    connection: &mut Connection,
+    from: u64,
+    mut limit: usize,
+    max_bytes: u64,
+) -> Result<Vec<StoredLeaf>, StoreError> {
+    loop {
+        let measure = query(
+            "SELECT COALESCE(MAX(n) + 1, 0) AS stop, CAST(COALESCE(SUM(size), 0) AS BIGINT) AS bytes
+             FROM (SELECT n, LENGTH(record) AS size FROM access_leaf WHERE n >= $1 ORDER BY n LIMIT $2) AS page",
+        );
+        let page = measure.bind(sql_int(from)).bind(sql_limit(limit)).fetch_one(connection).await?;
+        if limit <= 1 || columns::count(&page, "bytes")? <= max_bytes {
+            return all(connection, from..columns::count(&page, "stop")?).await;
+        }
+        limit /= 2;
+    }
 }
 
 /// The first leaves of a range, in the given order.

@@ -9,11 +9,12 @@ use comity_core::merkle::{Frontier, Subtree};
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
 use crate::access_log::handle::AccessLog;
+use crate::access_log::packed;
 use crate::access_log::types::{AccessLogError, Tampering};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::Connection;
-use crate::sql::{Builder, query};
+use crate::sql::Builder;
 
 /// How many hashes one statement reads.
 const FETCH_HASHES: usize = 64;
@@ -157,22 +158,27 @@ pub(super) async fn fetch_all(
     connection: &mut Connection,
     stretch: Range<u64>,
 ) -> Result<BTreeMap<u64, Hex32>, AccessLogError> {
-    let rows = query(
-        "SELECT idx, hashes FROM access_hash
-         WHERE idx < $1 AND idx >= COALESCE((SELECT MAX(idx) FROM access_hash WHERE idx <= $2), 0) ORDER BY idx",
-    )
-    .bind(columns::sql_int(stretch.end))
-    .bind(columns::sql_int(stretch.start))
-    .fetch_all(connection)
-    .await?;
-    let mut found = BTreeMap::new();
-    for row in &rows {
-        let first = columns::count(row, "idx")?;
+    let hashes = fetch_in_order(connection, stretch.clone()).await?;
+    Ok(stretch.zip(hashes).filter_map(|(index, hash)| Some((index, hash?))).collect())
+}
+
+/// The same, with `None` for a missing one. Missing ones at the end are left out.
+pub(super) async fn fetch_in_order(
+    connection: &mut Connection,
+    stretch: Range<u64>,
+) -> Result<Vec<Option<Hex32>>, AccessLogError> {
+    let rows = packed::select(connection, "idx", ["hashes"], |query| {
+        query.push("access_hash WHERE idx < ").push_bind(columns::sql_int(stretch.end));
+        query.push(" AND idx >= COALESCE((SELECT MAX(idx) FROM access_hash WHERE idx <= ");
+        query.push_bind(columns::sql_int(stretch.start)).push("), 0)");
+    });
+    let mut found = Vec::new();
+    for (first, [hashes]) in rows.await? {
         // A row ends where the next one begins.
-        found.split_off(&first);
-        let (hashes, _) = row.get::<&[u8]>("hashes")?.as_chunks::<32>();
-        found.extend((first..).zip(hashes).map(|(index, hash)| (index, Hex32(*hash))));
+        found.resize(first.saturating_sub(stretch.start) as usize, None);
+        let before = stretch.start.saturating_sub(first) as usize;
+        found.extend(hashes.as_chunks().0.iter().skip(before).map(|hash| Some(Hex32(*hash))));
     }
-    found.retain(|index, _| stretch.contains(index));
+    found.truncate(stretch.end.saturating_sub(stretch.start) as usize);
     Ok(found)
 }

@@ -29,6 +29,17 @@ impl AccessLog {
         Ok(leaves::page(&mut self.inner.database.read().await?, from, limit).await?)
     }
 
+    /// The same, but fewer if their records would have more than `max_bytes`.
+    #[boxed]
+    pub async fn leaves_within(
+        &self,
+        from: u64,
+        limit: usize,
+        max_bytes: u64,
+    ) -> Result<Vec<StoredLeaf>, AccessLogError> {
+        Ok(leaves::within(&mut self.inner.database.read().await?, from, limit, max_bytes).await?)
+    }
+
     /// The first `limit` leaves in a range that match a filter, in the given order. A leaf that cannot be read counts as a match, so that
     /// the caller can report it.
     #[boxed]

@@ -1,25 +1,28 @@
 //! Verifies the whole log: computes everything again from the leaves and compares it with everything that is stored or signed.
 
-use std::collections::BTreeMap;
+use std::ops::Range;
 
-use comity_core::access::{ArchivedSegment, InvalidLeaf};
+use comity_core::access::{AccessLeaf, ArchivedSegment, InvalidLeaf};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::Frontier;
 
 use crate::access_log::handle::AccessLog;
-use crate::access_log::types::{AccessLogError, Head, Tampering};
+use crate::access_log::index::{Run, SearchKeys};
+use crate::access_log::types::{AccessLogError, Head, StoredLeaf, Tampering};
 use crate::access_log::{checkpoints, incarnation, index, leaves, proofs, segments};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
+use crate::columns;
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
-use crate::sql::{self, Row};
+use crate::sql;
 
 /// The most faults that one verification lists.
 pub const FAULTS_MAX: usize = 100;
 /// How many leaves are read at a time. Others can read and write in between.
 const STEP_LEAVES: u64 = 500;
+/// A run of the search index with up to so many leaves is read in one step.
+const RUN_LEAVES_MAX: u64 = 4_096;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Verification {
@@ -63,17 +66,21 @@ impl AccessLog {
         checkpoints_left.advance(self, 0, &mut verifier).await?;
         while verifier.frontier.size() < head.size && verifier.faults.len() < FAULTS_MAX {
             let from = verifier.frontier.size();
-            let to = head.size.min(from + STEP_LEAVES);
-            let leaves = {
+            let (run, leaves) = {
                 let connection = &mut self.inner.database.read().await?;
                 // Read together with the leaves, because more may be archived at any time.
                 verifier.archived = segments::restore(connection).await?;
-                load(connection, from, to).await?
+                let run = verifier.next_run(connection, head.size).await?;
+                let to = run.as_ref().map_or(head.size.min(from + STEP_LEAVES), |run| run.end);
+                (run, load(connection, from, to).await?)
             };
+            let to = leaves.end;
+            verifier.run = run.is_some().then(|| Run::new(from));
             for n in from..to {
                 verifier.leaf(n, &leaves);
                 checkpoints_left.advance(self, n + 1, &mut verifier).await?;
             }
+            verifier.end_run(run);
             report_progress(to, head.size);
         }
         if verifier.frontier.size() == head.size {
@@ -116,9 +123,9 @@ impl AccessLog {
 }
 
 impl AccessLog {
-    /// Compares the search index with the leaves, run by run. Otherwise a search could miss leaves.
+    /// Compares the rest of the search index with the leaves, run by run. Otherwise a search could miss leaves.
     async fn check_search_index(&self, verifier: &mut Verifier) -> Result<(), AccessLogError> {
-        let mut before = None;
+        let mut before = verifier.sound_run.clone();
         while verifier.faults.len() < FAULTS_MAX
             && let Some((leaves, fault)) = index::check(&mut self.inner.database.read().await?, before).await?
         {
@@ -237,15 +244,54 @@ struct Verifier {
     segments: Vec<(ArchivedSegment, u64)>,
     /// Leaves before this one may be in files. Their stored hashes are used.
     archived: u64,
+    /// The search keys of this step's leaves, if they are a run of the index.
+    run: Option<Run>,
+    /// The index is correct up to the end of this run.
+    sound_run: Option<Range<u64>>,
 }
 
 /// The stored data of the leaves that are read at a time.
 struct StoredLeaves {
-    leaves: BTreeMap<u64, Row>,
-    hashes: BTreeMap<u64, Hex32>,
+    first: u64,
+    end: u64,
+    /// From `first` on.
+    leaves: Vec<Option<AccessLeaf>>,
+    first_hash: u64,
+    /// From `first_hash` on.
+    hashes: Vec<Option<Hex32>>,
+}
+
+impl StoredLeaves {
+    fn leaf(&self, n: u64) -> Option<&AccessLeaf> {
+        self.leaves.get((n - self.first) as usize)?.as_ref()
+    }
+
+    fn hash(&self, index: u64) -> Option<Hex32> {
+        *self.hashes.get((index - self.first_hash) as usize)?
+    }
 }
 
 impl Verifier {
+    /// The stored run that begins at the next leaf, while all before it were correct. So each leaf is parsed once, for
+    /// its hash and for the index. From the first doubtful run on, the index is compared on its own afterwards.
+    async fn next_run(&self, connection: &mut Connection, size: u64) -> Result<Option<Run>, StoreError> {
+        let next = self.frontier.size();
+        if self.sound_run.as_ref().map_or(0, |run| run.end) != next {
+            return Ok(None);
+        }
+        let run = Run::after(connection, self.sound_run.as_ref().map(|run| run.start)).await?;
+        Ok(run.filter(|run| run.first == next && (next + 1..=size.min(next + RUN_LEAVES_MAX)).contains(&run.end)))
+    }
+
+    fn end_run(&mut self, stored: Option<Run>) {
+        let Some((mut computed, stored)) = self.run.take().zip(stored) else { return };
+        // Its last leaves may be archived.
+        computed.end = self.frontier.size();
+        if computed == stored {
+            self.sound_run = Some(stored.first..stored.end);
+        }
+    }
+
     fn fault(&mut self, fault: Tampering) {
         if self.faults.len() < FAULTS_MAX {
             self.faults.push(fault);
@@ -254,14 +300,14 @@ impl Verifier {
 
     fn leaf(&mut self, n: u64, stored_leaves: &StoredLeaves) {
         let first = Frontier::stored_before(n);
-        let stored = stored_leaves.hashes.get(&first).copied();
-        let computed = match stored_leaves.leaves.get(&n) {
+        let stored = stored_leaves.hash(first);
+        let computed = match stored_leaves.leaf(n) {
             None if n < self.archived => None,
             None => {
                 self.fault(Tampering::MissingLeaf { n });
                 None
             }
-            Some(row) => self.read(n, row),
+            Some(leaf) => self.read(n, leaf),
         };
         if computed.is_some() && stored.is_some() && computed != stored {
             self.fault(Tampering::Leaf { n });
@@ -269,15 +315,14 @@ impl Verifier {
         // If a leaf is missing or changed, the stored hash is used, so that the other faults are found, too.
         let hash = stored.or(computed).unwrap_or(Hex32([0; 32]));
         for (hash, index) in self.frontier.append(hash).into_iter().zip(first..) {
-            if stored_leaves.hashes.get(&index) != Some(&hash) {
+            if stored_leaves.hash(index) != Some(hash) {
                 self.fault(Tampering::StoredHash { index });
             }
         }
     }
 
     /// The hash of the leaf, if its annex belongs to it.
-    fn read(&mut self, n: u64, row: &Row) -> Option<Hex32> {
-        let leaf = leaves::leaf(row);
+    fn read(&mut self, n: u64, leaf: &AccessLeaf) -> Option<Hex32> {
         match leaf.read() {
             // The annex is not part of the hash. Only its digest in the record proves it.
             Err(InvalidLeaf::Annex) => {
@@ -286,6 +331,9 @@ impl Verifier {
             }
             Err(_) => {}
             Ok(record) => {
+                if let Some(run) = &mut self.run {
+                    run.push(n, &SearchKeys::of(&record));
+                }
                 self.opened.extend(record.loss.map(|loss| (loss.incarnation, n)));
                 self.segments.extend(record.archived.map(|segment| (segment, n)));
             }
@@ -295,15 +343,14 @@ impl Verifier {
 }
 
 async fn load(connection: &mut Connection, from: u64, to: u64) -> Result<StoredLeaves, AccessLogError> {
-    let leaves = sql::query("SELECT * FROM access_leaf WHERE n >= $1 AND n < $2")
-        .bind(sql_int(from))
-        .bind(sql_int(to))
-        .fetch_all(&mut *connection)
-        .await?;
-    let leaves = leaves.into_iter().map(|row| Ok((columns::count(&row, "n")?, row)));
-    let leaves = leaves.collect::<Result<_, StoreError>>()?;
-    let hashes = Frontier::stored_before(from)..Frontier::stored_before(to);
-    Ok(StoredLeaves { leaves, hashes: proofs::fetch_all(connection, hashes).await? })
+    let mut leaves = Vec::new();
+    for StoredLeaf { n, leaf } in leaves::all(connection, from..to).await? {
+        leaves.resize(n.saturating_sub(from) as usize, None);
+        leaves.push(Some(leaf));
+    }
+    let first_hash = Frontier::stored_before(from);
+    let hashes = proofs::fetch_in_order(connection, first_hash..Frontier::stored_before(to)).await?;
+    Ok(StoredLeaves { first: from, end: to, leaves, first_hash, hashes })
 }
 
 /// The stored checkpoints. They are read in pages, in step with the leaves.

@@ -97,7 +97,7 @@ async fn archiving_during_a_check_is_not_reported_as_tampering() {
     let mut said = Some(said);
     let archive = |checked, _| {
         if let Some(said) = said.take() {
-            assert_eq!(checked, 500);
+            assert!(checked < 1_100, "leaves that are not checked yet are archived");
             let archived = log.archive(said);
             tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(archived)).unwrap();
         }
