@@ -2,20 +2,24 @@
 
 pub mod thresholds;
 
+use std::cmp::Reverse;
+
 use comity_core::Timestamp;
-use comity_core::anomaly::{Detector, Finding, NewKey, Rules};
+use comity_core::anomaly::{AppliedRule, Detector, Finding, NewKey, Rule, Rules};
 use jiff::SignedDuration;
 use serde::Serialize;
 
 use crate::accesses::Access;
 
-/// The most findings that are kept. Further ones are only counted.
+/// The most findings that are kept. Less grave ones are only counted.
 const FINDINGS_MAX: usize = 10_000;
 
 /// What was found.
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct Anomalies {
-    /// The oldest first.
+    /// What was looked for. Nothing else can be a finding.
+    pub rules: Vec<AppliedRule>,
+    /// The gravest first.
     pub findings: Vec<Finding>,
     /// How many more there are.
     pub left_out: u64,
@@ -52,7 +56,8 @@ impl Start {
 impl AnomalySearch {
     /// Findings that end before `start` are dropped.
     pub fn new(rules: Rules, start: Start) -> Self {
-        Self { detector: Detector::new(rules), start, found: Anomalies::default() }
+        let found = Anomalies { rules: rules.applied(), ..Anomalies::default() };
+        Self { detector: Detector::new(rules), start, found }
     }
 
     pub fn take(&mut self, access: &Access) {
@@ -64,20 +69,24 @@ impl AnomalySearch {
         found.forgotten = detector.forgotten();
         found.new_keys = detector.new_keys().filter(|key| start.is_reached(key.leaf, key.at)).cloned().collect();
         found.add(start, detector.finish());
-        found.findings.sort_by_key(|finding| (finding.from, finding.rule, finding.last_leaf));
+        found.keep_gravest();
         found
     }
 }
 
 impl Anomalies {
     fn add(&mut self, start: Start, findings: Vec<Finding>) {
-        for finding in findings.into_iter().filter(|finding| start.is_reached(finding.last_leaf, finding.to)) {
-            if self.findings.len() < FINDINGS_MAX {
-                self.findings.push(finding);
-            } else {
-                self.left_out += 1;
-            }
+        self.findings.extend(findings.into_iter().filter(|finding| start.is_reached(finding.last_leaf, finding.to)));
+        if self.findings.len() > 2 * FINDINGS_MAX {
+            self.keep_gravest();
         }
+    }
+
+    fn keep_gravest(&mut self) {
+        let rank = |finding: &Finding| Rule::ALL.iter().position(|rule| *rule == finding.rule);
+        self.findings.sort_by_key(|finding| (rank(finding), Reverse(finding.count), finding.from, finding.last_leaf));
+        self.left_out += self.findings.len().saturating_sub(FINDINGS_MAX) as u64;
+        self.findings.truncate(FINDINGS_MAX);
     }
 }
 
@@ -99,7 +108,7 @@ pub fn scan_start(rules: &Rules, since: Option<jiff::Timestamp>) -> Option<jiff:
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{AccessRecord, Outcome};
+    use comity_core::access::{AccessRecord, Outcome, Touched};
 
     use super::*;
 
@@ -116,6 +125,19 @@ mod tests {
             }
             assert_eq!(search.finish().findings.len(), found, "{start:?}");
         }
+    }
+
+    #[test]
+    fn one_export_in_the_night_is_the_first_finding() {
+        let record = AccessRecord {
+            who: "spiffe://fr.example/operator/desk-7".parse().ok(),
+            touched: (0..90).map(|n| Touched::resource(format!("FR-P-{n:016}"))).collect(),
+            ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", "RecordService/ExportDrafts")
+        };
+        let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), Start::default());
+        search.take(&Access { leaf: 0, record });
+        let found = Vec::from_iter(search.finish().findings.iter().map(|it| (it.rule, it.count)));
+        assert_eq!(found, [(Rule::OutOfHours, 90), (Rule::FirstTimeReader, 1)]);
     }
 
     #[test]

@@ -25,6 +25,7 @@ use crate::canonical::{self, Hex32, InvalidJson};
 use crate::member::MemberId;
 use crate::merkle;
 use crate::record::{RecordId, VersionId};
+use crate::release::HardRule;
 use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
@@ -82,6 +83,13 @@ impl Touched {
         Self { resource: bounded(id.into()), version: None, view: None, because: Vec::new() }
     }
 
+    /// Whether it was [not released](NOT_RELEASED) because this member's people took it back, or because its time ran
+    /// out. That is no refusal of the partner.
+    pub fn is_taken_back(&self) -> bool {
+        let own = [TAKEN_BACK, HardRule::NotShared.as_str(), HardRule::Ended.as_str()];
+        self.because.iter().any(|why| own.contains(&why.as_str()))
+    }
+
     /// Adds what was searched for in it.
     #[must_use]
     pub fn by(mut self, view: impl Into<String>) -> Self {
@@ -114,6 +122,10 @@ pub const PAGE_SENT: &str = "PeerService/Exchange page";
 pub const PAGE_RECEIVED: &str = "receive page";
 /// The action when all members are given the public part of a proposal to vote on.
 pub const TABLED: &str = "table before the members";
+/// The action when a record that is or was shared with a partner does not go to it.
+pub const NOT_RELEASED: &str = "release";
+/// The reason there for a record that this member has withdrawn or recalled.
+pub const TAKEN_BACK: &str = "taken-back";
 /// The action when the access log can be written again after a failure.
 pub const LOG_WRITTEN_AGAIN: &str = "access log written again";
 

@@ -16,9 +16,11 @@ mod track;
 
 pub use self::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
 pub use self::keys::NewKey;
-pub use self::rules::{DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rule, Rules};
+pub use self::rules::{
+    AppliedRule, DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rule, Rules,
+};
+use crate::access::AccessRecord;
 use crate::access::certificate::Port;
-use crate::access::{AccessRecord, Outcome};
 
 use self::access::Access;
 use self::change::Changes;
@@ -46,7 +48,7 @@ impl Detector {
         Self {
             readers: Readers::default(),
             out_of_hours: Tracks::new(
-                Measure::Sum,
+                Measure::Distinct,
                 out_of_hours.map_or(u64::MAX, |rule| rule.reads),
                 window(out_of_hours.map(|rule| rule.window_micros)),
             ),
@@ -81,30 +83,30 @@ impl Detector {
         }
         let mut findings = Vec::new();
         let access = Access::of(leaf, record);
+        let person = access.reading_person();
+        let records = || access.records.iter().copied().map(Weight::Record);
         if let (Some(rule), Some(who)) = (self.rules.first_time_reader, access.reader()) {
             findings.extend(self.readers.take(rule, who, leaf, record.at));
         } else {
             self.readers.begin(record.at);
         }
-        if let (Some(rule), Some(person)) = (&self.rules.out_of_hours, access.reading_person())
+        if let (Some(rule), Some(person)) = (&self.rules.out_of_hours, &person)
             && !rule.is_at_work(record.at)
         {
-            let ended = self.out_of_hours.push(&person, leaf, record.at, [Weight::Many(record.count)]);
+            let ended = self.out_of_hours.push(person, leaf, record.at, records());
             findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
         }
         if let Some(rule) = self.rules.denial_run {
-            let who = access.anybody();
-            let ended = match record.outcome {
-                Outcome::Denied => self.denials.push(&who, leaf, record.at, [Weight::Many(record.count)]),
-                // Only denials without an allowed access between them count.
-                Outcome::Allowed => self.denials.cut(&who).into_iter().map(|episode| (who.clone(), episode)).collect(),
-                Outcome::Failed | Outcome::Withheld => Vec::new(),
-            };
-            findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
+            if access.is_refusal() {
+                let ended = self.denials.push(&access.anybody(), leaf, record.at, [Weight::Many(record.count)]);
+                findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
+            } else if access.ends_refusals() {
+                let who = access.anybody();
+                findings.extend(self.denials.cut(&who).map(|episode| rule.finding(who, episode)));
+            }
         }
         if let Some(rule) = self.rules.mass_export {
-            let records = || access.records.iter().copied().map(Weight::Record);
-            if let Some(person) = access.reading_person() {
+            if let Some(person) = person {
                 let ended = self.by_person.push(&person, leaf, record.at, records());
                 findings.extend(ended.into_iter().map(|(who, episode)| rule.finding(who, episode)));
             }

@@ -89,7 +89,7 @@ impl AccessLog {
             outcome: Outcome::Denied,
             reason: Some("NOT_RELEASED".to_owned()),
             touched,
-            ..AccessRecord::new(comity_system::now(), "this node", "release")
+            ..AccessRecord::new(comity_system::now(), "this node", comity_core::access::NOT_RELEASED)
         };
         self.record_access(record).await
     }

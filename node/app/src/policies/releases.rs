@@ -29,7 +29,7 @@ impl Policies {
     /// The same for one record, without the limit of an annulment.
     pub(super) fn level(&self, party: &Party, candidate: &Candidate, at: Timestamp) -> Level {
         if candidate.taken_back {
-            return Level { action: None, because: vec!["taken-back".into()], until: None };
+            return Level { action: None, because: vec![comity_core::access::TAKEN_BACK.into()], until: None };
         }
         let share = candidate.share.as_ref().map(share_of);
         self.in_force.load().level(self.members.member(), party, &self.candidate_header(candidate), share.as_ref(), at)

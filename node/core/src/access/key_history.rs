@@ -34,6 +34,11 @@ pub enum KeyUse {
 }
 
 impl KeyHistory {
+    /// Whether it is one of the last keys.
+    pub fn has(&self, key: Hex32) -> bool {
+        self.keys.iter().any(|(known, _)| *known == key)
+    }
+
     /// Notes a connection. A key is newer than another if it was first used later, or if its certificate was issued
     /// later: whoever issues a certificate chooses its date, and whoever holds one chooses when to use it.
     pub fn take(&mut self, certificate: &LoggedCertificate) -> KeyUse {

@@ -1,14 +1,17 @@
 //! One access, with the data that the rules need.
 
-use crate::access::{AccessRecord, Outcome, PAGE_SENT};
+use crate::access::{AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, Touched};
 use crate::anomaly::finding::Identity;
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::spiffe::Role;
 
-/// The RPCs that show records to people.
+const OPEN: &str = "RecordService/GetRecord";
+/// With these views, any call has shown something of a record.
+const SHOWN: [&str; 7] = ["title", "name", "public_part", "read", "read_sources", "approval", "purpose"];
+/// The RPCs that show every record which they name, unless its view says otherwise.
 pub(super) const READS: &[&str] = &[
-    "RecordService/GetRecord",
+    OPEN,
     "RecordService/ListRecords",
     "InquiryService/ListInquiries",
     "InquiryService/ListFittingRecords",
@@ -34,18 +37,28 @@ impl<'a> Access<'a> {
         let allowed = record.outcome == Outcome::Allowed;
         let sent_to = if allowed && record.action == PAGE_SENT { record.member } else { None };
         let is_read = allowed && record.who.as_ref().is_some_and(|who| who.role() != Role::Node);
-        let is_read = is_read && READS.contains(&record.action.as_str());
         let mut records = Vec::new();
         if sent_to.is_some() || is_read {
-            let shown = record
-                .touched
-                .iter()
-                .filter(|touched| !matches!(touched.view.as_deref(), Some("retract" | "left_out")));
+            let shown = record.touched.iter().filter(|touched| match touched.view.as_deref().unwrap_or_default() {
+                "retract" | "left_out" | NOTHING_SHOWN => false,
+                view => sent_to.is_some() || READS.contains(&record.action.as_str()) || SHOWN.contains(&view),
+            });
             records.extend(shown.filter_map(|touched| touched.resource.parse::<RecordId>().ok()));
             records.sort_unstable();
             records.dedup();
         }
         Self { leaf, record, sent_to: sent_to.filter(|_| !records.is_empty()), records }
+    }
+
+    pub(super) fn is_refusal(&self) -> bool {
+        let AccessRecord { outcome, action, touched, .. } = self.record;
+        *outcome == Outcome::Denied && !(action == NOT_RELEASED && touched.iter().all(Touched::is_taken_back))
+    }
+
+    /// A person must have opened a record, because even a page that is refused makes other calls that are allowed.
+    pub(super) fn ends_refusals(&self) -> bool {
+        let is_of_person = self.record.who.as_ref().is_some_and(|who| who.role() != Role::Node);
+        self.record.outcome == Outcome::Allowed && (!is_of_person || self.record.action == OPEN)
     }
 
     /// The person, if the access read records.

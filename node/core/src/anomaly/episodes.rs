@@ -17,7 +17,7 @@ impl OutOfHours {
     pub(super) fn finding(&self, who: Identity, episode: Episode) -> Finding {
         let sentence = format!(
             "{who} read {} outside working hours within {}: more than {}",
-            counted(episode.count, "time"),
+            counted(episode.count, "record"),
             span(self.window_micros),
             self.reads
         );

@@ -39,7 +39,6 @@ impl fmt::Display for Identity {
 /// Its serialized form is what `comity audit anomalies` prints.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Finding {
-    #[serde(serialize_with = "as_text")]
     pub rule: Rule,
     #[serde(serialize_with = "as_text")]
     pub who: Identity,

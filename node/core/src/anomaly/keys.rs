@@ -42,31 +42,43 @@ impl Keys {
             self.histories.pop_first();
             self.forgotten += 1;
         }
+        let is_strange = self.is_strange_on_other_port(&who, port, certificate.key);
         let used = self.histories.entry((who.clone(), port)).or_default().take(&certificate);
         let LoggedCertificate { key, serial, .. } = certificate;
-        match used {
-            KeyUse::Usual => None,
-            KeyUse::New => {
-                if self.new.len() >= IDENTITIES_MAX {
-                    self.new.pop_front();
-                }
-                self.new.push_back(NewKey { who, port, key, serial, at, leaf });
-                None
+        if used == KeyUse::New {
+            if self.new.len() >= IDENTITIES_MAX {
+                self.new.pop_front();
             }
-            KeyUse::Older { newer } => Some(Finding {
-                rule: Rule::OlderKey,
-                sentence: format!(
-                    "{who} used the key {key} on the {port} port after the newer key {newer}: \
-                     two people may have a certificate in this name"
-                ),
-                who: Identity::Id(who),
-                from: at,
-                to: at,
-                count: 1,
-                threshold: 0,
-                leaves: vec![leaf],
-                last_leaf: leaf,
-            }),
+            self.new.push_back(NewKey { who: who.clone(), port, key, serial, at, leaf });
         }
+        let (rule, what) = match used {
+            KeyUse::Older { newer } => {
+                (Rule::OlderKey, format!("used the key {key} on the {port} port after the newer key {newer}"))
+            }
+            KeyUse::New if is_strange => {
+                (Rule::KeyOnOtherPort, format!("first used the {port} port, with the unknown key {key}"))
+            }
+            KeyUse::New | KeyUse::Usual => return None,
+        };
+        Some(Finding {
+            rule,
+            sentence: format!("{who} {what}: two people may have a certificate in this name"),
+            who: Identity::Id(who),
+            from: at,
+            to: at,
+            count: 1,
+            threshold: 0,
+            leaves: vec![leaf],
+            last_leaf: leaf,
+        })
+    }
+
+    /// Later keys are compared only on their own port, because a browser's and a desk's are renewed on different days.
+    fn is_strange_on_other_port(&self, who: &SpiffeId, port: Port, key: Hex32) -> bool {
+        if self.histories.contains_key(&(who.clone(), port)) {
+            return false;
+        }
+        let mut of_name = self.histories.iter().filter(|((other, _), _)| other.name() == who.name());
+        of_name.clone().any(|((_, used), _)| *used != port) && !of_name.any(|(_, history)| history.has(key))
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::{PAGE_SENT, Touched};
+use crate::access::{Outcome, PAGE_SENT, Touched};
 use crate::anomaly::access::READS;
 use crate::member::MemberId;
 use crate::record::RecordId;
@@ -198,11 +198,12 @@ fn naive(log: &[AccessRecord]) -> Vec<Told> {
             found.push((Rule::FirstTimeReader, who, at, at, 1, 0, vec![i as u64], i as u64));
         }
     }
-    // More than two reads after the first minute, which is working time.
+    // More than two records after the first minute, which is working time.
     let late = |leaf: u64, r: &AccessRecord| {
-        let (who, _) = read_of(r).filter(|(who, _)| !is_party(who))?;
+        let (who, records) = read_of(r).filter(|(who, _)| !is_party(who))?;
         let micros_of_day = r.at.as_micros().rem_euclid(86_400 * SECOND);
-        (micros_of_day >= (8 * 3_600 + 60) * SECOND).then(|| (who, BTreeSet::from([(leaf * 100 + r.count, None)])))
+        (micros_of_day >= (8 * 3_600 + 60) * SECOND)
+            .then(|| (who, records.into_iter().map(|it| (leaf, Some(it))).collect()))
     };
     found.extend(windowed(Rule::OutOfHours, log, |_| (2, 2), 20 * SECOND, late, |_| None));
     // Three or more denials without an allowed access between them.
@@ -211,7 +212,8 @@ fn naive(log: &[AccessRecord]) -> Vec<Told> {
     let denied = |leaf: u64, r: &AccessRecord| {
         (r.outcome == Outcome::Denied).then(|| (source(r), BTreeSet::from([(leaf * 100 + r.count, None)])))
     };
-    let allowed = |r: &AccessRecord| (r.outcome == Outcome::Allowed).then(|| source(r));
+    let ends_run = |r: &AccessRecord| r.action == READS[0] || !source(r).contains("/operator/");
+    let allowed = |r: &AccessRecord| (r.outcome == Outcome::Allowed && ends_run(r)).then(|| source(r));
     found.extend(windowed(Rule::DenialRun, log, |_| (2, 3), 15 * SECOND, denied, allowed));
     // More records than the threshold.
     let export = |leaf: u64, r: &AccessRecord| {
@@ -303,5 +305,8 @@ fn the_generated_logs_have_findings_of_every_rule() {
         let log = log().new_tree(&mut runner).unwrap().current();
         fired.extend(naive(&log).into_iter().map(|(rule, ..)| rule));
     }
-    assert_eq!(fired, Rule::ALL.into_iter().filter(|rule| *rule != Rule::OlderKey).collect());
+    assert_eq!(
+        fired,
+        Rule::ALL.into_iter().filter(|rule| ![Rule::OlderKey, Rule::KeyOnOtherPort].contains(rule)).collect()
+    );
 }

@@ -1,5 +1,5 @@
 use super::*;
-use crate::access::Touched;
+use crate::access::{NOT_RELEASED, Outcome, TAKEN_BACK, Touched};
 use crate::anomaly::access::READS;
 use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
@@ -154,5 +154,31 @@ fn a_connection_ends_no_run_of_denials_and_an_older_key_counts_on_its_own_port()
     assert_eq!(Vec::from_iter(detector.new_keys().map(|it| it.leaf)), [0, 2, 6]);
     found.extend(detector.finish());
     let found = Vec::from_iter(found.iter().map(|it| (it.rule, it.last_leaf)));
-    assert_eq!(found, [(Rule::OlderKey, 8), (Rule::DenialRun, 9)]);
+    assert_eq!(found, [(Rule::KeyOnOtherPort, 2), (Rule::OlderKey, 8), (Rule::DenialRun, 9)]);
+}
+
+#[test]
+fn a_known_key_on_another_port_and_its_renewals_are_no_finding() {
+    use crate::access::certificate::{LoggedCertificate, Port};
+    let now = at("2026-11-23T09:00:00Z");
+    let log = [(Port::Operator, 1), (Port::Operator, 2), (Port::Console, 1), (Port::Console, 3)].map(|(port, key)| {
+        let key = crate::canonical::Hex32([key; 32]);
+        let touched = LoggedCertificate { key, serial: "4f".to_owned(), issued: now }.touched();
+        AccessRecord { action: port.action().to_owned(), touched, ..read(now, "desk-1", 0) }
+    });
+    assert_eq!(run(Rules { older_key: true, ..Rules::default() }, &log).0, []);
+}
+
+#[test]
+fn the_other_calls_of_a_page_end_no_run_of_refusals_and_own_recalls_are_none() {
+    let rules = Rules { denial_run: Some(DenialRun { denials: 5, window_micros: MINUTE }), ..Rules::default() };
+    let refused = AccessRecord { outcome: Outcome::Denied, ..read(at("2026-11-23T09:00:00Z"), "desk-1", 1) };
+    let case = AccessRecord { action: "CaseService/GetCase".to_owned(), outcome: Outcome::Allowed, ..refused.clone() };
+    let mut recalled = AccessRecord { who: None, action: NOT_RELEASED.to_owned(), ..refused.clone() };
+    recalled.touched[0].because.push(TAKEN_BACK.to_owned());
+    let (findings, _) = run(rules, &vec![vec![refused, case, recalled]; 12].concat());
+    assert_eq!(
+        Vec::from_iter(findings.into_iter().map(|it| (it.who, it.count))),
+        [(Identity::Id(person("desk-1")), 12)]
+    );
 }

@@ -57,11 +57,14 @@ texts! { struct Words {
     own_node: "Your ministry’s node", "Le nœud de votre ministère";
     first_time: "read or received a record for the first time, or after a long pause",
         "premier accès à un document, ou premier accès après une longue période";
-    out_of_hours: "{} reads outside working hours", "{} consultations en dehors des heures de travail";
+    out_of_hours: "{} records read outside working hours", "{} documents consultés en dehors des heures de travail";
     denial_run: "{} refusals in a row", "{} refus consécutifs";
     mass_export: "{} different records in a short time", "{} documents différents en peu de temps";
     after_change: "{} new records just after a change of policy or clearances",
         "{} nouveaux documents juste après une modification de politique ou d’habilitations";
+    other_port: "first use of the browser or of a workstation, with an unknown key: there may be two holders",
+        "première utilisation du navigateur ou d’un poste de travail, avec une clé inconnue : il y a peut-être deux \
+        détenteurs";
     older_key: "used an older key after a newer one: there may be two holders",
         "ancienne clé utilisée après une plus récente : il y a peut-être deux détenteurs";
 } }
@@ -176,6 +179,7 @@ fn finding(words: &Words, finding: &Finding) -> String {
         Rule::MassExport => words.mass_export,
         Rule::PolicyChangeThenReads => words.after_change,
         Rule::OlderKey => words.older_key,
+        Rule::KeyOnOtherPort => words.other_port,
     };
     fill(text, &[&finding.count.to_string()])
 }
