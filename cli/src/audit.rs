@@ -113,6 +113,9 @@ pub(crate) enum AuditCommand {
     SignOff {
         /// The file of `comity audit report -O`, or of the console. Keep it: the log has only its digest
         file: PathBuf,
+        /// What you have found. It is written into the file before that is hashed, and never into the log
+        #[arg(long, value_name = "TEXT")]
+        findings: Option<String>,
     },
     /// Prove that the access log was not edited, shortened or rewritten; a bundle is verified offline
     ///
@@ -215,7 +218,9 @@ pub(crate) async fn run(command: AuditCommand, session: &mut Session<'_>) -> Res
             anomalies::run(session, time, rules.as_deref(), example).await
         }
         AuditCommand::Report(options) => Box::pin(report::run(session, options)).await,
-        AuditCommand::SignOff { file } => report::sign_off(session, &file).await,
+        AuditCommand::SignOff { file, findings } => {
+            report::sign_off(session, &file, &findings.unwrap_or_default()).await
+        }
         AuditCommand::Verify { bundle: Some(bundle), trust, against, save, .. } => {
             offline::run(session, &bundle, &trust, &against, save.as_deref())
         }

@@ -171,17 +171,21 @@ async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure>
     let asked = Asked::about("access log", "comity node status");
     session.output.note(&format!("leaves from before {}", before.said()));
     let mut segments = Vec::new();
-    while let Some(Archived { segment, remaining }) =
-        Archived::next(&node, before.0).await.map_err(|e| asked.refused(e))?
-    {
+    let unreviewed = loop {
+        let Archived { segment, remaining, unreviewed } =
+            Archived::next(&node, before.0).await.map_err(|e| asked.refused(e))?;
+        let Some(segment) = segment else { break unreviewed };
         if remaining > 0 {
             session.output.note(&format!("{}; {} to go", segment.file, counted(remaining, "leaf")));
         }
         segments.push(segment);
-    }
+    };
     let view = SegmentsView { segments };
     session.output.show(&view, |style| segments_table(style, &view))?;
-    if view.segments.is_empty() {
+    if unreviewed > 0 {
+        let kept = counted(unreviewed, "leaf");
+        session.output.note(&format!("not archived: {kept}, unreviewed. Repeat this after an auditor's next sign-off"));
+    } else if view.segments.is_empty() {
         session.output.note(
             "nothing to archive: what is older is archived, or not cosigned by enough members (comity audit witnesses)",
         );

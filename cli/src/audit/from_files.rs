@@ -18,23 +18,10 @@ pub(super) async fn walk_files<T>(session: &mut Session<'_>, filter: &Filter, mu
 where
     T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
-    let node = session.node().await?;
-    let (trust, wanted) = (Trust::of_genesis(&node), filter.at(&node)?);
-    drop(node);
-    let mut archives = None;
-    for path in &files_of(&filter.time.files)? {
+    let wanted = filter.at(&session.node().await?)?;
+    // INVARIANT: nothing of an invalid file is shown. It may be too large for memory, so it is read twice.
+    for path in &verified_files(session, &filter.time.files).await? {
         let what = path.display().to_string();
-        // INVARIANT: nothing of an invalid file is shown. It may be too large for memory, so it is read twice.
-        if let Err(failure) = verify(path, &what, &trust) {
-            // Keys and members change over the years. An archive that the node's log names is as reliable as a search at the node.
-            if archives.is_none() {
-                archives = segments::all(&session.node().await?).await.ok();
-            }
-            let digest = bundle_file::digest(path).ok().map(|digest| digest.to_string());
-            if !archives.iter().flatten().any(|archive| Some(&archive.sha256) == digest.as_ref()) {
-                return Err(failure);
-            }
-        }
         let ended = search(path, &wanted, |access| match take(session, access) {
             Ok(flow) => flow.map_break(Ok),
             Err(failure) => ControlFlow::Break(Err(failure)),
@@ -44,6 +31,29 @@ where
         }
     }
     Ok(())
+}
+
+/// The files that these paths stand for, if all are valid.
+pub(super) async fn verified_files(session: &mut Session<'_>, paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
+    let files = files_of(paths)?;
+    if files.is_empty() {
+        return Ok(files);
+    }
+    let trust = Trust::of_genesis(&session.node().await?);
+    let mut archives = None;
+    for path in &files {
+        if let Err(failure) = verify(path, &path.display().to_string(), &trust) {
+            // Keys and members change over the years. An archive that the node's log names is as reliable as a search at the node.
+            if archives.is_none() {
+                archives = segments::all(&session.node().await?).await.ok();
+            }
+            let digest = bundle_file::digest(path).ok().map(|digest| digest.to_string());
+            if !archives.iter().flatten().any(|archive| Some(&archive.sha256) == digest.as_ref()) {
+                return Err(failure);
+            }
+        }
+    }
+    Ok(files)
 }
 
 fn verify(path: &Path, what: &str, trust: &Trust) -> Result<(), Failure> {

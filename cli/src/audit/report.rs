@@ -6,6 +6,7 @@ use clap::Args;
 use comity_client::audit_report::{self, Counted, LogState, Report, ReportOptions, Section};
 use comity_client::log_trust::NotProven;
 use comity_client::read_bounded;
+use comity_core::anomaly::AppliedRule;
 use comity_core::rpc::Rpc;
 use comity_core::{Timestamp, counted};
 use jiff::tz::TimeZone;
@@ -13,7 +14,7 @@ use jiff::tz::TimeZone;
 use super::remembered::Remembered;
 use super::sections::Sections;
 use super::summary::Bars;
-use super::{anomalies, verify};
+use super::{anomalies, from_files, verify};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::in_shell;
@@ -41,6 +42,9 @@ pub(crate) struct Options {
     /// The thresholds of anomalies [default: those of `audit anomalies --example`, in this machine's time zone]
     #[arg(long, value_name = "FILE")]
     rules: Option<PathBuf>,
+    /// Also read this archive file, or all in this folder; may be given several times
+    #[arg(long = "in", value_name = "FILE")]
+    files: Vec<PathBuf>,
     /// Also write the report as JSON, for `comity audit sign-off`
     #[arg(short = 'O', long, value_name = "FILE")]
     out: Option<PathBuf>,
@@ -56,6 +60,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(
         return Err(Failure::usage("the period begins in the future, or after its end"));
     }
     let rules = options.rules.as_deref().map(|file| anomalies::rules(Some(file))).transpose()?;
+    let archives = from_files::verified_files(session, &options.files).await?;
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
     let older = Vec::from_iter(remembered.read()?.map(|note| remembered.older(note)));
@@ -65,7 +70,8 @@ pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(
         bar.set_position(read);
     };
     let report =
-        Report::make(&node, ReportOptions { since, until, zone: TimeZone::system(), rules, older }, progress).await;
+        Report::make(&node, ReportOptions { since, until, zone: TimeZone::system(), rules, older, archives }, progress)
+            .await;
     bar.finish_and_clear();
     let report = report.map_err(|error| match error {
         NotProven::Call(error) => Asked::about("access log", "comity node status").refused(error),
@@ -91,12 +97,24 @@ fn not_proven(problem: &dyn std::fmt::Display) -> Failure {
     Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {problem}")).next("comity audit verify")
 }
 
-pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path) -> Result<(), Failure> {
+pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path, findings: &str) -> Result<(), Failure> {
     let again = "comity audit report -O FILE";
-    let review = audit_report::review_of(&read_bounded(file, FILE_MAX_BYTES)?)
-        .map_err(|error| Failure::error(format!("{} cannot be signed off: {error}", file.display())).next(again))?;
-    let signed = audit_report::sign_off(&session.node().await?, &review).await;
-    let signed = signed.map_err(|error| Asked::about(file.display().to_string(), again).refused(error))?;
+    let not_signable = |error| Failure::error(format!("{} cannot be signed off: {error}", file.display())).next(again);
+    let refused = |error| Asked::about(file.display().to_string(), again).refused(error);
+    let read = read_bounded(file, FILE_MAX_BYTES)?;
+    let json = audit_report::with_findings(&read, findings).map_err(not_signable)?;
+    let review = audit_report::review_of(&json).map_err(not_signable)?;
+    let node = session.node().await?;
+    if json != read {
+        // A file that may have been signed off must keep its digest.
+        let last = audit_report::last_sign_off(&node).await.map_err(refused)?;
+        if last.is_some_and(|last| last.leaf >= review.size) {
+            let problem = "may be signed off already, so findings cannot be added: make the report of its period again";
+            return Err(Failure::error(format!("{} {problem}", file.display())).next("comity audit report --help"));
+        }
+        session.write_new(file, &json, true)?;
+    }
+    let signed = audit_report::sign_off(&node, &review).await.map_err(refused)?;
     session.output.show(&signed, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("signed off in leaf {}", signed.leaf));
@@ -105,6 +123,12 @@ pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path) -> Result<(
         page.field("SHA-256", review.report_sha256.to_string());
         page.finish()
     })?;
+    if review.unread_archives {
+        session.output.note(match signed.review.unread_archives {
+            true => "the leaf notes that archives of this period were not read",
+            false => "archives of this period were not read; this node's version cannot note that in the leaf",
+        });
+    }
     session.output.note(&format!("keep {}: the log has only its digest", file.display()));
     Ok(())
 }
@@ -125,47 +149,87 @@ fn page(report: &Report, style: &Style) -> String {
     let bars = Bars::new(style, weeks.iter().map(|(_, week)| week.count).max().unwrap_or_default());
     let weeks =
         weeks.iter().map(|(monday, week)| vec![monday.to_string(), week.count.to_string(), bars.of(week.count)]);
-    list(&mut page, "Accesses by your people", &["WEEK OF", "ACCESSES", ""], weeks);
-    for (section, title, headings) in [
-        (Section::Sent, "Sent to partners, in versions of records", &["PARTNER"][..]),
-        (Section::Dossiers, "Dossiers, and the records in them", &["AUTHORITY", "ENTRY"]),
-        (Section::RecallsMade, "Your recalls, and their answers", &["PARTY"]),
-        (Section::RecallsReceived, "Partners' recalls, and your answers", &["PARTNER"]),
+    list(&mut page, report, title(Section::Weeks), &["WEEK OF", "ACCESSES", ""], weeks);
+    let who = |id: &str, nobody: &str| if id.is_empty() { nobody.to_owned() } else { wire::short_id(id) };
+    for (section, headings) in [
+        (Section::Sent, &["PARTNER"][..]),
+        (Section::Dossiers, &["AUTHORITY", "ENTRY"]),
+        (Section::RecallsMade, &["PARTY"]),
+        (Section::RecallsReceived, &["PARTNER"]),
+        (Section::Exports, &["WHO"]),
     ] {
         let (kinds, rows) = report.grid(section);
         let kinds = Vec::from_iter(
             kinds.iter().map(|kind| if *kind == "recall" { "NOTICES".into() } else { kind.to_uppercase() }),
         );
         let row = |row: Vec<Counted>| {
-            let names = row.iter().take(1).flat_map(|it| [it.figure.subject.clone(), it.figure.object.clone()]);
+            let subject = |name: &str| if section == Section::Exports { who(name, "this node") } else { name.into() };
+            let names = row.iter().take(1).flat_map(|it| [subject(&it.figure.subject), it.figure.object.clone()]);
             names.take(headings.len()).chain(row.iter().map(|it| it.count.to_string())).collect()
         };
         let headings = Vec::from_iter(headings.iter().copied().chain(kinds.iter().map(String::as_str)));
-        list(&mut page, title, &headings, rows.into_iter().map(row));
+        list(&mut page, report, title(section), &headings, rows.into_iter().map(row));
     }
-    let who = |id: &str, nobody: &str| if id.is_empty() { nobody.to_owned() } else { wire::short_id(id) };
     let refusals = report.section(Section::Refusals);
     let refusals =
         refusals.map(|it| vec![who(&it.figure.subject, "strangers"), it.figure.kind.clone(), it.count.to_string()]);
-    list(&mut page, "Refusals", &["WHO", "REASON", "TIMES"], refusals);
+    list(&mut page, report, title(Section::Refusals), &["WHO", "REASON", "TIMES"], refusals);
     let changes = report.section(Section::Changes).map(|Counted { figure, count }| {
         let change = Rpc::find(&figure.kind).map_or(figure.kind.as_str(), |rpc| rpc.english);
         vec![who(&figure.subject, "this node"), figure.object.clone(), change.to_owned(), count.to_string()]
     });
-    list(&mut page, "Changes of policies, people and keys", &["WHO", "WHAT", "CHANGE", "TIMES"], changes);
+    list(&mut page, report, title(Section::Changes), &["WHO", "WHAT", "CHANGE", "TIMES"], changes);
     let keys =
         report.new_keys().into_iter().map(|(id, count)| vec![wire::short_id(&id.to_string()), count.to_string()]);
-    list(&mut page, "Keys that were used for the first time", &["WHO", "KEYS"], keys);
+    list(&mut page, report, "Keys that were used for the first time", &["WHO", "KEYS"], keys);
     let losses = report.losses.iter().map(|loss| {
         let [one, other] = [&loss.declared_by, &loss.approved_by].map(|id| wire::short_id(&id.to_string()));
         vec![loss.leaf.to_string(), time(loss.at), format!("{one}, {other}"), loss.reason.clone()]
     });
-    list(&mut page, "Declared losses", &["LEAF", "TIME", "BY", "REASON"], losses);
+    list(&mut page, report, title(Section::Losses), &["LEAF", "TIME", "BY", "REASON"], losses);
     let findings = report.anomalies.findings.iter().map(|it| vec![time(it.from), it.sentence.clone()]);
-    list(&mut page, "Anomalies, which are no accusations", &["FROM", "FINDING"], findings);
+    list(&mut page, report, "Anomalies, which are no accusations", &["FROM", "FINDING"], findings);
+    rules(&mut page, report);
+    leaves(&mut page, report);
     page.line("");
     page.line(&report.marking);
     page.finish()
+}
+
+const fn title(section: Section) -> &'static str {
+    match section {
+        Section::Sent => "Sent to partners, in versions of records",
+        Section::Dossiers => "Dossiers, and the records in them",
+        Section::RecallsMade => "Your recalls, and their answers",
+        Section::RecallsReceived => "Partners' recalls, and your answers",
+        Section::Weeks => "Accesses by your people",
+        Section::Refusals => "Refusals",
+        Section::Changes => "Changes of policies, people and keys",
+        Section::Losses => "Declared losses",
+        Section::Exports => "Exports, erasures and archiving",
+        Section::Leaves => "All leaves of the period",
+    }
+}
+
+fn rules(page: &mut Sections, report: &Report) {
+    let row = |rule: &AppliedRule| {
+        let settings = Vec::from_iter(rule.settings.iter().map(|(key, value)| format!("{key} {value}")));
+        [rule.rule.to_string(), if rule.enabled { "on" } else { "OFF" }.to_owned(), settings.join(", ")]
+    };
+    let rows = report.anomalies.rules.iter().map(row).collect();
+    page.table("Rules for anomalies: nothing else was looked for", ["RULE", "STATE", "SETTINGS"], rows);
+}
+
+/// All rows are shown, so that they add up.
+fn leaves(page: &mut Sections, report: &Report) {
+    let row = |Counted { figure, count }: &Counted| match figure.subject.parse() {
+        Ok(section) => [format!("above: {}", title(section)), String::new(), count.to_string()],
+        Err(_) => [figure.kind.clone(), figure.object.clone(), count.to_string()],
+    };
+    let total = if report.complete { "total" } else { "total of those that were read; the rest is unknown" };
+    let total = [total.to_owned(), String::new(), report.total_leaves.to_string()];
+    let rows = report.leaves.iter().map(row).chain([total]).collect();
+    page.table(title(Section::Leaves), ["ACTION", "OUTCOME", "LEAVES"], rows);
 }
 
 /// What the figures rest on, and what they lack.
@@ -173,9 +237,14 @@ fn head(report: &Report) -> Vec<String> {
     let LogState { size, cosigned_size, needed, .. } = report.log;
     let cosigners = Vec::from_iter(report.log.cosigners.iter().map(ToString::to_string)).join(", ");
     let (missing, found) = (report.log.missing_archives.join(", "), &report.anomalies);
+    let lost = match report.log.lost_leaves {
+        None => String::new(),
+        Some(0) => " except for a declared loss of an unknown number of leaves".to_owned(),
+        Some(lost) => format!(" except for a declared loss of at least {}", counted(lost, "leaf")),
+    };
     let lines = [
         Some(match &report.log.problem {
-            None => format!("PROVEN: {} of {}", counted(size, "leaf"), report.log.origin),
+            None => format!("PROVEN{lost}: {} of {}", counted(size, "leaf"), report.log.origin),
             Some(problem) => format!("NOT PROVEN: {problem}"),
         }),
         Some(match cosigners.as_str() {
@@ -188,7 +257,7 @@ fn head(report: &Report) -> Vec<String> {
         )),
         report.unread_archives.map(|it| {
             let before = it.before.map(|at| format!(" ({})", time(at))).unwrap_or_default();
-            format!("INCOMPLETE: leaves before {}{before} are in archives, and were not read", it.before_leaf)
+            format!("INCOMPLETE: archives before leaf {}{before} were not read: add  --in FOLDER", it.before_leaf)
         }),
         (!missing.is_empty()).then(|| format!("MISSING from the node's archive folder, or changed: {missing}")),
         (report.late > 0).then(|| {
@@ -207,15 +276,19 @@ fn head(report: &Report) -> Vec<String> {
     lines.into_iter().flatten().collect()
 }
 
-fn list(page: &mut Sections, title: &str, headings: &[&str], rows: impl Iterator<Item = Vec<String>>) {
+fn list(page: &mut Sections, report: &Report, title: &str, headings: &[&str], rows: impl Iterator<Item = Vec<String>>) {
     let mut rows = Vec::from_iter(rows);
     let more = rows.len().saturating_sub(SHOWN);
+    let is_partial = !report.complete && !rows.is_empty();
     rows.truncate(SHOWN);
     if rows.is_empty() {
         page.line("");
-        page.line(&format!("{title}: none"));
+        page.line(&format!("{title}: {}", if report.complete { "none" } else { "unknown" }));
     }
     page.rows(title, headings, rows);
+    if is_partial {
+        page.line("  unknown for the leaves that were not read");
+    }
     if more > 0 {
         page.line(&format!("  and {more} more: the JSON has all"));
     }

@@ -4,7 +4,7 @@ mod access;
 mod calls;
 mod cursor;
 mod filter;
-mod in_file;
+pub(crate) mod in_file;
 mod leaf;
 mod logged;
 mod tally;

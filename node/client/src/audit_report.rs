@@ -3,6 +3,7 @@
 //! INVARIANT: every figure comes from leaves that were hashed into the checkpoint here, never from the node's search
 //! index. The log is read once, and memory does not grow with it.
 
+mod archives;
 mod figures;
 mod log_state;
 mod sign_off;
@@ -10,6 +11,7 @@ mod sign_off;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 use comity_core::access::review::SignOff;
 use comity_core::access::{AccessLeaf, LostRange};
@@ -20,10 +22,11 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
+use self::archives::ArchivedLeaves;
 pub use self::figures::{Figure, Section};
 pub use self::log_state::LogState;
 use self::sign_off::FORMAT;
-pub use self::sign_off::{NotSignable, review_of, sign_off};
+pub use self::sign_off::{NotSignable, last as last_sign_off, review_of, sign_off, with_findings};
 use crate::accesses::{Access, Tally};
 use crate::anomalies::{Anomalies, AnomalySearch, Start, thresholds};
 use crate::connection::Node;
@@ -33,6 +36,8 @@ use crate::log_trust::{NotProven, Reading};
 
 /// The most weeks of the chart.
 const WEEKS_MAX: usize = 53;
+/// Far more than a node has actions and outcomes.
+const LEAF_ROWS_MAX: usize = 2_000;
 /// How far the node's clock may be ahead of the reader's.
 const CLOCK_AHEAD_MAX_S: i64 = 3_600;
 
@@ -48,6 +53,8 @@ pub struct ReportOptions {
     pub rules: Option<Rules>,
     /// Checkpoints that the log must continue.
     pub older: Vec<Older>,
+    /// Files with archived leaves.
+    pub archives: Vec<PathBuf>,
 }
 
 /// The leaves that a report counts.
@@ -95,6 +102,12 @@ pub struct Report {
     pub late: u64,
     /// How many leaves have a time in the future. No report counts them before then.
     pub ahead: u64,
+    /// Whether every leaf of the period was read. Otherwise a table without rows is unknown, and not empty.
+    pub complete: bool,
+    /// How many leaves of the period were read.
+    pub total_leaves: u64,
+    /// Each of them is in one of these rows. Those that another section explains come first.
+    pub leaves: Vec<Counted>,
     /// Empty if the leaves do not match the checkpoint.
     pub figures: Vec<Counted>,
     /// How many accesses are missing from the figures, because those would be too many.
@@ -141,6 +154,8 @@ struct Counting {
     previous: Option<SignOff>,
     anomalies: AnomalySearch,
     figures: Tally<Figure>,
+    total: u64,
+    leaves: BTreeMap<Figure, u64>,
     losses: Vec<Loss>,
     archived: Option<UnreadArchives>,
     late: u64,
@@ -166,6 +181,8 @@ impl Counting {
             selection,
             previous,
             figures: Tally::default(),
+            total: 0,
+            leaves: BTreeMap::new(),
             losses: Vec::new(),
             archived: None,
             late: 0,
@@ -195,7 +212,14 @@ impl Counting {
             return;
         }
         self.late += u64::from(Some(at) < self.selection.start.since);
-        Figure::each(&access.record, &self.zone, |figure, _| self.figures.add(figure, &access));
+        self.total += 1;
+        Figure::each(&access.record, &self.zone, |figure, _| {
+            if figure.section != Section::Leaves {
+                return self.figures.add(figure, &access);
+            }
+            let fits = self.leaves.len() < LEAF_ROWS_MAX || self.leaves.contains_key(&figure);
+            *self.leaves.entry(if fits { figure } else { Figure::other_leaves() }).or_default() += 1;
+        });
         self.losses.extend(access.record.loss.map(|loss| {
             let (declared_by, approved_by) = (loss.declared_by, loss.approved_by);
             Loss { leaf: number, at, declared_by, approved_by, reason: loss.reason, lost: loss.lost }
@@ -226,20 +250,28 @@ impl Report {
         let period = Selection::after(previous.as_ref(), options.since, until);
         let begin = |size| Counting::new(Selection { size, ..period }, &options, previous.clone());
         let mut counting = begin(0);
+        let mut archives = ArchivedLeaves::read(Vec::new());
         let read = |reading: Reading<'_>| match reading {
-            Reading::Begins { size } => counting = begin(size),
-            Reading::Leaf(number, leaf) => counting.take(number, leaf),
+            Reading::Begins { size } => {
+                counting = begin(size);
+                archives = ArchivedLeaves::read(options.archives.clone());
+            }
+            Reading::Leaf(number, leaf) => counting.take(number, Some(leaf)),
+            Reading::Archived(number, hash) => counting.take(number, archives.take(number, hash).as_ref()),
             Reading::Progress(leaves) => progress(leaves, counting.selection.size),
         };
         let mut check = Box::pin(LogCheck::reading(node, options.older.clone(), read)).await?;
         if matches!(check.fault, None | Some(LogFault::Archives(_))) {
             check.fault = counting.fault.take().or(check.fault);
         }
-        if matches!(check.fault, Some(LogFault::Tampering(_) | LogFault::UnreadableLeaf)) {
+        let is_void = matches!(check.fault, Some(LogFault::Tampering(_) | LogFault::UnreadableLeaf));
+        if is_void {
             counting = begin(counting.selection.size);
         }
         let unread_archives = counting.unread_archives();
-        let Counting { mut selection, figures, losses, anomalies, late, ahead, .. } = counting;
+        let Counting { mut selection, figures, losses, anomalies, late, ahead, total, leaves, .. } = counting;
+        let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| Counted { figure, count }));
+        leaves.sort_by_key(|row| row.figure.subject.is_empty());
         // A search for the rows of a figure need not read earlier leaves then.
         selection.start.late_from = selection.start.late_from.filter(|_| late > 0);
         Ok(Self {
@@ -254,6 +286,9 @@ impl Report {
             unread_archives,
             late,
             ahead,
+            complete: !is_void && unread_archives.is_none(),
+            total_leaves: total,
+            leaves,
             left_out: figures.left_out(),
             figures: figures
                 .rows()

@@ -6,7 +6,7 @@ use crate::accesses::{IndexCheck, IndexProgress};
 use crate::answer::ArchivedSegment;
 use crate::connection::Node;
 use crate::heads::Cosigned;
-use crate::log_proof::{Older, Tampering};
+use crate::log_proof::{Losses, Older, Tampering};
 use crate::log_trust::{NotProven, Reading, UnprovenLog, prove_whole_log, verified_heads};
 use crate::refusal::CallError;
 
@@ -19,8 +19,8 @@ pub struct LogCheck {
     pub cosigned: Cosigned,
     /// The number of leaves of which only the hashes were checked.
     pub archived: u64,
-    /// The number of losses that the log declares.
-    pub losses: usize,
+    /// The losses that the log declares.
+    pub losses: Losses,
     pub fault: Option<LogFault>,
 }
 
@@ -39,12 +39,19 @@ pub enum LogFault {
 }
 
 impl LogCheck {
-    /// Unlike `comity audit verify`, it knows no checkpoint of an earlier check.
+    /// Unlike `comity audit verify`, it knows no checkpoint of an earlier check. `progress` gets the number of leaves
+    /// that were read, and of all.
     ///
     /// # Errors
     /// The checkpoints are not valid, or the node did not answer.
-    pub async fn run(node: &Node) -> Result<Self, NotProven> {
-        Self::reading(node, Vec::new(), |_| ()).await
+    pub async fn run(node: &Node, mut progress: impl FnMut(u64, u64)) -> Result<Self, NotProven> {
+        let mut all = 0;
+        let read = |reading: Reading<'_>| match reading {
+            Reading::Begins { size } => all = size,
+            Reading::Progress(leaves) => progress(leaves, all),
+            Reading::Leaf(..) | Reading::Archived(..) => {}
+        };
+        Self::reading(node, Vec::new(), read).await
     }
 
     /// The same for a log that must continue the `older` checkpoints. `read` gets its leaves.
@@ -74,10 +81,10 @@ impl LogCheck {
         // The node checks its index while the leaves are read.
         let index = IndexCheck::start(node).await?;
         let (archived, losses, mut fault) = match prove_whole_log(node, &heads, older, read).await {
-            Ok(proof) => (proof.archived, proof.losses.iter().count(), None),
+            Ok(proof) => (proof.archived, proof.losses, None),
             Err(UnprovenLog::Call(error)) => return Err(error.into()),
-            Err(UnprovenLog::Leaf(_)) => (0, 0, Some(LogFault::UnreadableLeaf)),
-            Err(UnprovenLog::Tampering(tampering)) => (0, 0, Some(LogFault::Tampering(tampering))),
+            Err(UnprovenLog::Leaf(_)) => (0, Losses::default(), Some(LogFault::UnreadableLeaf)),
+            Err(UnprovenLog::Tampering(tampering)) => (0, Losses::default(), Some(LogFault::Tampering(tampering))),
         };
         if fault.is_none() && !is_index_correct(index).await? {
             fault = Some(LogFault::Index);

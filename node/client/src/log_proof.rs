@@ -57,6 +57,17 @@ impl Losses {
             .find_map(|declared| declared.loss.lost.iter().find(|lost| lost.covers(head)).map(|lost| (declared, lost)))
     }
 
+    /// How many leaves that were in cosigned checkpoints are lost. Nobody knows how many came after those.
+    pub fn leaves(&self) -> u64 {
+        // The ranges of different witnesses overlap.
+        let mut widest = BTreeMap::new();
+        for LostRange { origin, first, end, .. } in self.found.iter().flat_map(|declared| &declared.loss.lost) {
+            let range = widest.entry(origin).or_insert(*first..*end);
+            *range = range.start.min(*first)..range.end.max(*end);
+        }
+        widest.values().map(|range| range.end.saturating_sub(range.start)).fold(0, u64::saturating_add)
+    }
+
     /// The losses in the order of the log.
     pub fn iter(&self) -> impl Iterator<Item = &Declared> {
         self.found.iter()

@@ -1,6 +1,7 @@
 //! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
 use comity_core::access::{AccessLeaf, Attested};
+use comity_core::canonical::Hex32;
 use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
 use tokio::task::JoinSet;
@@ -33,8 +34,10 @@ pub enum UnprovenLog {
 pub enum Reading<'a> {
     /// Whatever was read before does not count.
     Begins { size: u64 },
-    /// The next leaf. `None` if it is archived.
-    Leaf(u64, Option<&'a AccessLeaf>),
+    /// The next leaf.
+    Leaf(u64, &'a AccessLeaf),
+    /// The hash of the next leaf, which is archived.
+    Archived(u64, Hex32),
     /// So many leaves were read.
     Progress(u64),
 }
@@ -73,11 +76,9 @@ pub async fn prove_whole_log(
                 break;
             }
             match SentLeaf::try_from(leaf)? {
-                SentLeaf::Whole(leaf) => {
-                    proof.push(number, &leaf).map(|()| read(Reading::Leaf(number, Some(&leaf))))?
-                }
+                SentLeaf::Whole(leaf) => proof.push(number, &leaf).map(|()| read(Reading::Leaf(number, &leaf)))?,
                 SentLeaf::Archived(hash) => {
-                    proof.push_archived(number, hash).map(|()| read(Reading::Leaf(number, None)))?
+                    proof.push_archived(number, hash).map(|()| read(Reading::Archived(number, hash)))?
                 }
             }
         }

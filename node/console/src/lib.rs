@@ -48,6 +48,7 @@ mod language;
 mod link_file;
 mod links;
 mod listings;
+mod log_readings;
 mod marking;
 mod moment;
 mod motion;

@@ -3,11 +3,14 @@
 use std::io;
 use std::sync::{Mutex, OnceLock, PoisonError};
 
+use comity_client::audit_report::Report;
+use comity_client::log_check::LogCheck;
 use comity_design::Emblem;
 use tokio::sync::mpsc;
 
 use crate::branding::Branding;
 use crate::link_file::{Link, LinkFile};
+use crate::log_readings::LogReadings;
 use crate::moment::Moment;
 use crate::person::{Connections, Person};
 use crate::reviews::Reviews;
@@ -26,6 +29,8 @@ pub(crate) struct Shared {
     pub(crate) secrets: Secrets,
     pub(crate) sign_in: SignIn,
     pub(crate) reviews: Reviews,
+    pub(crate) reports: LogReadings<Report>,
+    pub(crate) log_checks: LogReadings<LogCheck>,
     /// Empty on a node.
     pub(crate) people: Vec<Person>,
     pub(crate) connections: Connections,
@@ -55,6 +60,8 @@ impl Shared {
             secrets: Secrets::new().map_err(io::Error::other)?,
             sign_in: SignIn::new(sessions_max),
             reviews: Reviews::default(),
+            reports: LogReadings::default(),
+            log_checks: LogReadings::default(),
             people,
             connections: Connections::default(),
             branding: Branding::new(emblem),

@@ -3342,6 +3342,9 @@ pub struct Review {
     /// Of the report's JSON, in hexadecimal.
     #[prost(string, tag = "6")]
     pub report_sha256: ::prost::alloc::string::String,
+    /// Whether archives that the report has not read may reach into the period.
+    #[prost(bool, tag = "7")]
+    pub unread_archives: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SignOff {
@@ -16483,6 +16486,9 @@ pub struct ArchiveLogResponse {
     /// How many more leaves can be moved.
     #[prost(uint64, tag = "2")]
     pub remaining: u64,
+    /// How many are old enough, but stay until an auditor has signed them off.
+    #[prost(uint64, tag = "3")]
+    pub unreviewed: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DeclareLossRequest {

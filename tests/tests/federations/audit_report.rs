@@ -52,6 +52,8 @@ fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
             add("weeks".to_owned());
         }
         match (record.outcome, action) {
+            // The only such leaf is of the recalled record.
+            (Outcome::Denied, "release") => {}
             (Outcome::Denied, _) => add(format!("refusals {}", record.reason.as_ref().unwrap())),
             (Outcome::Failed, _) => {}
             (_, "PeerService/Exchange page" | "table before the members") => {
@@ -67,6 +69,7 @@ fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
             {
                 views.for_each(|view| add(format!("recalls_made {view}")));
             }
+            (_, "AuditService/ExportAccessLog") => add("exports log_exports".to_owned()),
             (_, "recall") => views.for_each(|view| add(format!("recalls_received {view}"))),
             (_, "ApprovalService/DecideApproval") if record.touched.iter().any(|it| it.resource == "policy/DE") => {
                 add(format!("changes {action}"));

@@ -91,6 +91,8 @@ async fn old_leaves_are_archived_in_verifiable_files() {
         (&segment["sha256"], &true.into())
     );
 
+    a_report_reads_the_archives_or_says_unknown(&setup, &path).await;
+
     // Later exports begin where the archive ends. The node restarts normally.
     setup.federation.stop(0, Duration::from_secs(20)).await;
     setup.federation.spawn(0).unwrap();
@@ -105,6 +107,25 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     assert_eq!(segments["segments"][0]["is_there"], false);
     setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["MISSING", file]).await;
     setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
+}
+
+async fn a_report_reads_the_archives_or_says_unknown(setup: &Setup, first_file: &str) {
+    let folder = first_file.rsplit_once('/').unwrap().0;
+    let whole = setup.read("FR", Role::Auditor, &["audit", "report", "--in", folder]).await;
+    for words in ["Declared losses: none", "RecordService/CreateRecord", "ARCHIVE_FILES"] {
+        assert!(whole.contains(words), "{words}: {whole}");
+    }
+    let file = setup.file_at("review.json").display().to_string();
+    let partial = setup.read("FR", Role::Auditor, &["audit", "report", "--in", first_file, "-O", &file]).await;
+    assert!(partial.contains("Declared losses: unknown"), "{partial}");
+
+    setup.ok("FR", Role::Auditor, &["audit", "sign-off", &file, "--findings", "Ask Orlo."]).await;
+    let saved = std::fs::read_to_string(&file).unwrap();
+    assert!(saved.contains("Ask Orlo."));
+    let log = setup.ok("FR", Role::Auditor, &["audit", "log"]).await.to_string();
+    assert!(log.contains(&comity_core::canonical::Hex32(comity_core::sha256(saved.as_bytes())).to_string()));
+    assert!(log.contains("archives_unread"));
+    assert!(!log.contains("Orlo"));
 }
 
 fn gzip(bytes: &[u8]) -> Vec<u8> {

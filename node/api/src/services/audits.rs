@@ -139,6 +139,7 @@ fn review(asked: Option<v1::Review>) -> Result<Review, Status> {
         report_sha256: parse("review.report_sha256", &asked.report_sha256)?,
         origin: asked.origin,
         size: asked.size,
+        unread_archives: asked.unread_archives,
     })
 }
 
@@ -148,6 +149,7 @@ fn sign_off(SignOff { leaf, who, at, review }: SignOff) -> v1::SignOff {
         until: convert::time(review.until),
         origin: review.origin,
         size: review.size,
+        unread_archives: review.unread_archives,
         root: review.root.to_string(),
         report_sha256: review.report_sha256.to_string(),
     };

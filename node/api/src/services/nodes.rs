@@ -191,7 +191,7 @@ impl v1::node_service_server::NodeService for Nodes {
         let archive = move |node: Arc<Node>, _| async move {
             let done = node.access_log.archive_before(before).await.map_err(status::of)?;
             let segment = done.segment.map(|segment| convert::segment(segment, true));
-            Ok(v1::ArchiveLogResponse { segment, remaining: done.remaining })
+            Ok(v1::ArchiveLogResponse { segment, remaining: done.remaining, unreviewed: done.unreviewed })
         };
         Ok(Response::new(call.answer_once(archive).await?))
     }

@@ -35,6 +35,8 @@ pub struct Archived {
     pub segment: Option<ArchivedSegment>,
     /// How many more leaves can be archived.
     pub remaining: u64,
+    /// How many are old enough, but stay until an auditor has signed them off.
+    pub unreviewed: u64,
 }
 
 /// An archived segment, and whether its file still exists unchanged.
@@ -47,7 +49,7 @@ pub struct SegmentView {
 
 impl AccessLog {
     /// Archives the next leaves from before an instant, in one file. Only leaves that enough members have cosigned are
-    /// archived.
+    /// archived, and after a ministry's first sign-off only reviewed ones.
     ///
     /// # Errors
     /// The instant is too recent, or the file cannot be written or verified. The leaves then stay in the store.
@@ -88,7 +90,8 @@ impl AccessLog {
         archived.map_err(|error| self.archive_error(&error))?
     }
 
-    /// With `overdue`, a segment that is not full is archived only if it begins before that instant.
+    /// With `overdue` it is automatic: it waits for no review, and a segment that is not full is archived only if it
+    /// begins before that instant.
     async fn archive_next(
         &self,
         before: Timestamp,
@@ -97,16 +100,19 @@ impl AccessLog {
     ) -> Result<Archived, AppError> {
         // One at a time, because each segment begins where the last one ended.
         let _guard = self.archiving.lock().await;
-        let (first, end) = (self.stored.archived(), self.archivable(before).await?);
+        let first = self.stored.archived();
+        let old = self.archivable(before).await?;
+        let end = if overdue.is_some() { old } else { old.min(self.reviewed().await?) };
+        let unreviewed = old.saturating_sub(end.max(first));
         if first >= end {
-            return Ok(Archived { segment: None, remaining: 0 });
+            return Ok(Archived { segment: None, remaining: 0, unreviewed });
         }
         let most = first..end.min(first.saturating_add(SEGMENT_LEAVES));
         let to = self.stored.segment_end(most, SEGMENT_MAX_BYTES).await.map_err(InternalError::from)?;
         if let Some(overdue) = overdue.filter(|_| to == end)
             && self.archivable(overdue).await? <= first
         {
-            return Ok(Archived { segment: None, remaining: end - first });
+            return Ok(Archived { segment: None, remaining: end - first, unreviewed });
         }
         let segment = self.file_of(first..to, encoding).await?;
         let to = segment.end;
@@ -120,7 +126,14 @@ impl AccessLog {
             ..AccessRecord::new(comity_system::now(), "this node", SEGMENT_ARCHIVED)
         };
         self.stored.archive(record).await.map_err(AppError::of_search)?;
-        Ok(Archived { segment: Some(segment), remaining: end - to })
+        Ok(Archived { segment: Some(segment), remaining: end - to, unreviewed })
+    }
+
+    /// The leaf before which an administrator may archive, without taking anything out of the auditors' sight.
+    async fn reviewed(&self) -> Result<u64, AppError> {
+        let Some(last) = self.last_sign_off().await? else { return Ok(u64::MAX) };
+        // The last reviewed leaf stays. Its time shows the next report that no archive reaches into its period.
+        Ok(self.archivable(last.review.until).await?.min(last.review.size).saturating_sub(1))
     }
 
     /// The archived segments from a leaf on. If their files are large only some are returned, but at least one.

@@ -1,10 +1,12 @@
 use std::io::Read as _;
 
 use comity_core::access::bundle::BundleVerifier;
+use comity_core::access::review::Review;
+use comity_core::checkpoint::Checkpoint;
 use flate2::read::GzDecoder;
 
 use super::*;
-use crate::test_node::TestNode;
+use crate::test_node::{TestNode, operator};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
@@ -56,6 +58,19 @@ async fn a_few_leaves_wait_a_month_for_more_and_the_least_age_holds() {
     let archived = node.access_log.archive_before(earlier(comity_system::now(), 2 * DAY)).await.unwrap();
     let segment = archived.segment.unwrap();
     assert!(segment.end == 2 && segment.file.ends_with(".bundle"), "{segment:?}");
+}
+
+#[tokio::test]
+async fn an_administrator_archives_only_reviewed_leaves_and_the_node_all_old_ones() {
+    let node = node_with_leaves(&[700, 600, 500, 450]).await;
+    let Checkpoint { origin, size, root } = node.access_log.access_checkpoint().await.unwrap().checkpoint;
+    let until = earlier(comity_system::now(), 550 * DAY);
+    let review = Review { since: None, until, origin, size, root, report_sha256: root, unread_archives: false };
+    node.access_log.sign_off(&operator(), (String::new(), Touched::resource("key/00")), review).await.unwrap();
+    let archived = node.access_log.archive_before(earlier(comity_system::now(), 2 * DAY)).await.unwrap();
+    assert_eq!((archived.segment.unwrap().end, archived.unreviewed), (1, 3));
+    node.retain_access_log(Some(400 * DAY)).await.unwrap();
+    assert_eq!(node.access_log.stored.archived(), 4);
 }
 
 #[tokio::test]

@@ -135,6 +135,7 @@ mod tests {
             size: checkpoint.size,
             root: checkpoint.root,
             report_sha256: Hex32([1; 32]),
+            unread_archives: false,
         };
         let sign = async |review| {
             let caller = (String::new(), Touched::resource("key/00"));

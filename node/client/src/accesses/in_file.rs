@@ -4,6 +4,7 @@ use std::io::Read as _;
 use std::ops::ControlFlow;
 use std::path::Path;
 
+use comity_core::access::AccessLeaf;
 use comity_core::access::bundle::BundleVerifier;
 
 use super::filter::AccessFilter;
@@ -20,20 +21,29 @@ pub fn search<B>(
     wanted: &AccessFilter,
     mut take: impl FnMut(LoggedAccess) -> ControlFlow<B>,
 ) -> Result<ControlFlow<B>, Unverified> {
+    each_leaf(path, |number, leaf| match leaf.read() {
+        Ok(record) if wanted.matches(&record) => take(LoggedAccess::of(number, record)),
+        _ => ControlFlow::Continue(()),
+    })
+}
+
+/// The same for every leaf as it is hashed.
+pub(crate) fn each_leaf<B>(
+    path: &Path,
+    mut take: impl FnMut(u64, AccessLeaf) -> ControlFlow<B>,
+) -> Result<ControlFlow<B>, Unverified> {
     let unread = |error| Unverified::of_read(path, error);
     let mut file = bundle_file::open(path).map_err(unread)?;
-    let (mut reader, mut piece) = (BundleVerifier::new(Vec::new()), vec![0; PIECE_BYTES]);
+    let mut reader = BundleVerifier::new(Vec::new());
+    let mut piece = vec![0; PIECE_BYTES];
     loop {
         let read = file.read(&mut piece).map_err(unread)?;
         if read == 0 {
             return Ok(ControlFlow::Continue(()));
         }
         let mut found = Vec::new();
-        reader.push(piece.get(..read).unwrap_or_default(), |leaf| {
-            let record = leaf.read().ok().filter(|record| wanted.matches(record));
-            found.extend(record.map(|record| LoggedAccess::of(leaf.number, record)));
-        })?;
-        let flow = found.into_iter().try_for_each(&mut take);
+        reader.push(piece.get(..read).unwrap_or_default(), |leaf| found.push((leaf.number, leaf.to_leaf())))?;
+        let flow = found.into_iter().try_for_each(|(number, leaf)| take(number, leaf));
         if flow.is_break() {
             return Ok(flow);
         }

@@ -28,8 +28,8 @@ impl Seen {
         Self { times: 0, first: at, last: at, first_leaf: access.leaf, last_leaf: access.leaf }
     }
 
-    fn add(&mut self, access: &Access) {
-        self.times = self.times.saturating_add(access.record.count);
+    fn add(&mut self, access: &Access, times: u64) {
+        self.times = self.times.saturating_add(times);
         self.first = self.first.min(access.record.at);
         self.last = self.last.max(access.record.at);
         self.last_leaf = access.leaf;
@@ -52,11 +52,16 @@ impl<K> Default for Tally<K> {
 impl<K: Ord> Tally<K> {
     /// Counts one access.
     pub fn add(&mut self, key: K, access: &Access) {
+        self.add_times(key, access, access.record.count);
+    }
+
+    /// Counts it so often, however many accesses its leaf stands for.
+    pub fn add_times(&mut self, key: K, access: &Access, times: u64) {
         if self.rows.len() >= ROWS_MAX && !self.rows.contains_key(&key) {
             self.left_out += 1;
             return;
         }
-        self.rows.entry(key).or_insert_with(|| Seen::begin(access)).add(access);
+        self.rows.entry(key).or_insert_with(|| Seen::begin(access)).add(access, times);
     }
 
     /// The rows, each with its counts.

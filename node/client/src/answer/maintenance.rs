@@ -27,17 +27,21 @@ impl StoreKeyRotation {
 /// Old leaves of the access log that were just moved to one archive file.
 #[derive(Debug, Clone)]
 pub struct Archived {
-    pub segment: ArchivedSegment,
+    /// `None` if there was nothing to move.
+    pub segment: Option<ArchivedSegment>,
     /// How many more leaves can be moved.
     pub remaining: u64,
+    /// How many are old enough, but stay until an auditor has signed them off.
+    pub unreviewed: u64,
 }
 
 impl Archived {
-    /// Moves the next leaves from before a time. `None` if there is nothing to move.
-    pub async fn next(node: &Node, before: Timestamp) -> Result<Option<Self>, CallError> {
+    /// Moves the next leaves from before a time.
+    pub async fn next(node: &Node, before: Timestamp) -> Result<Self, CallError> {
         let request = v1::ArchiveLogRequest { before: Some(wire::to_wire(before)), request_id: node.request_id() };
-        let v1::ArchiveLogResponse { segment, remaining } = node.node().archive_log(request).await?.into_inner();
-        Ok(segment.map(|segment| Self { segment: segment.into(), remaining }))
+        let v1::ArchiveLogResponse { segment, remaining, unreviewed } =
+            node.node().archive_log(request).await?.into_inner();
+        Ok(Self { segment: segment.map(Into::into), remaining, unreviewed })
     }
 }
 

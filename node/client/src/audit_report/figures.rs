@@ -1,11 +1,13 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
-use comity_core::Role;
-use comity_core::access::{AccessRecord, Outcome, PAGE_SENT, TABLED, Touched};
+use comity_core::access::{
+    AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, SEGMENT_ARCHIVED, TABLED, Touched,
+};
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
 use comity_core::pins::{PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::rpc::{Recording, Rpc};
+use comity_core::{RecordId, Role};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -15,6 +17,8 @@ use crate::accesses::{Access, Touch};
 
 const DECIDE: &str = Rpc::named("ApprovalService/DecideApproval").name;
 const EXPORT_DOSSIER: &str = Rpc::named("DossierService/ExportDossier").name;
+const EXPORT_DRAFTS: &str = Rpc::named("RecordService/ExportDrafts").name;
+const EXPORT_LOG: &str = Rpc::named("AuditService/ExportAccessLog").name;
 const FETCH_RECALLS: &str = Rpc::named("PeerService/FetchRecalls").name;
 const ANSWER_RECALL: &str = Rpc::named("PeerService/AnswerRecall").name;
 const START_RECALL: &str = Rpc::named("RecallService/StartRecall").name;
@@ -49,6 +53,10 @@ comity_core::words! {
         Changes = "changes",
         /// Declarations of a loss.
         Losses = "losses",
+        /// The person, or nothing for the node; and what left the store.
+        Exports = "exports",
+        /// Each leaf once. The section that explains it; or else nothing, its outcome, and as the kind its action.
+        Leaves = "leaves",
     }
 }
 
@@ -61,7 +69,8 @@ impl Section {
             // Nodes before 0.5.0 did not log which answer they got.
             Self::RecallsMade => &["requested", "recall", "destroyed", "retained", "cannot_comply", "answered"],
             Self::RecallsReceived => &["deleted", "destroyed", "retained", "cannot_comply"],
-            Self::Weeks | Self::Refusals | Self::Changes | Self::Losses => &[],
+            Self::Exports => &["drafts_exported", "log_exports", "records_erased", "archive_files"],
+            Self::Weeks | Self::Refusals | Self::Changes | Self::Losses | Self::Leaves => &[],
         }
     }
 }
@@ -98,7 +107,33 @@ impl Figure {
     }
 
     /// Calls `count` each time that a record counts for a figure, with the thing that its row shows.
+    ///
+    /// INVARIANT: exactly one of these figures is of [`Section::Leaves`], whatever the record says.
     pub(super) fn each(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&Touched>)) {
+        let mut explained_by = None;
+        Self::each_known(record, zone, |figure, thing| {
+            // The chart of the weeks does not say what was done.
+            if figure.section != Section::Weeks {
+                explained_by = Some(figure.section);
+            }
+            count(figure, thing);
+        });
+        let row = match explained_by {
+            Some(section) => Self::new(Section::Leaves, section.as_str(), "", ""),
+            None if record.action == NOT_RELEASED => {
+                Self::new(Section::Leaves, "", Outcome::Allowed.as_str(), "share ended")
+            }
+            None => Self::new(Section::Leaves, "", record.outcome.as_str(), &record.action),
+        };
+        count(row, record.touched.first());
+    }
+
+    /// The row of all further leaves, if there are too many different actions.
+    pub(super) fn other_leaves() -> Self {
+        Self::new(Section::Leaves, "", "", "other actions")
+    }
+
+    fn each_known(record: &AccessRecord, zone: &TimeZone, mut count: impl FnMut(Self, Option<&Touched>)) {
         use Section as S;
         let (action, first) = (record.action.as_str(), record.touched.first());
         let party = record.member.as_ref().map_or("", |member| member.as_str());
@@ -114,7 +149,10 @@ impl Figure {
         let things = record.touched.iter().map(|thing| (Some(thing), thing, thing.view.as_deref()));
         let reason = record.reason.as_deref().unwrap_or_default();
         match (record.outcome, action) {
-            (Outcome::Denied, "release") => things.for_each(|(it, ..)| count(S::Refusals, party, "", reason, it)),
+            (Outcome::Denied, NOT_RELEASED) => {
+                let refused = things.filter(|(_, thing, _)| !thing.is_taken_back());
+                refused.for_each(|(it, ..)| count(S::Refusals, party, "", reason, it));
+            }
             (Outcome::Denied, _) if person.is_some() => count(S::Refusals, &name(), "", reason, first),
             (Outcome::Denied, _) => count(S::Refusals, party, "", reason, first),
             (Outcome::Failed, _) => {}
@@ -133,7 +171,14 @@ impl Figure {
             (Outcome::Allowed, FETCH_RECALLS) => {
                 things.for_each(|(it, ..)| count(S::RecallsMade, party, "", "recall", it))
             }
+            (Outcome::Allowed, EXPORT_DRAFTS) => {
+                let drafts = things.filter(|(_, thing, _)| thing.resource.parse::<RecordId>().is_ok());
+                let shown = drafts.filter(|(.., view)| !matches!(*view, Some("left_out" | NOTHING_SHOWN)));
+                shown.for_each(|(it, ..)| count(S::Exports, &name(), "", "drafts_exported", it));
+            }
+            (Outcome::Allowed, EXPORT_LOG) => count(S::Exports, &name(), "", "log_exports", first),
             // The rest was done even if its answer was withheld.
+            (_, SEGMENT_ARCHIVED) => count(S::Exports, "", "", "archive_files", first),
             (_, START_RECALL | RECALL_LOST) => count(S::RecallsMade, party, "", "requested", first),
             (_, ANSWER_RECALL) => {
                 things.for_each(|(it, _, view)| count(S::RecallsMade, party, "", view.unwrap_or("answered"), it));
@@ -142,6 +187,8 @@ impl Figure {
                 things.for_each(|(it, _, view)| count(S::RecallsReceived, party, "", view.unwrap_or_default(), it));
             }
             (_, DECIDE) => {
+                let erased = things.clone().filter(|(.., view)| *view == Some("erased"));
+                erased.for_each(|(it, ..)| count(S::Exports, &name(), "", "records_erased", it));
                 let is_setting = |name: &str| name.starts_with("policy/") || ["people", "keys"].contains(&name);
                 let changed = things.filter(|(_, thing, view)| *view == Some("done") && is_setting(&thing.resource));
                 changed.for_each(|(it, thing, _)| count(S::Changes, &name(), &thing.resource, action, it));

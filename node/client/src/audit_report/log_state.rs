@@ -22,6 +22,9 @@ pub struct LogState {
     pub needed: usize,
     /// Archive files that the node lacks, or that were changed.
     pub missing_archives: Vec<String>,
+    /// Set if the log declares a loss, in any period: at least so many leaves are lost.
+    #[serde(default)]
+    pub lost_leaves: Option<u64>,
 }
 
 impl LogState {
@@ -43,6 +46,7 @@ impl LogState {
             cosigners: attested.cosigners.iter().map(|(member, _)| *member).collect(),
             needed: attested.needed,
             missing_archives,
+            lost_leaves: check.losses.iter().next().map(|_| check.losses.leaves()),
         }
     }
 }

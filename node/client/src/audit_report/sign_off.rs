@@ -6,6 +6,7 @@ use comity_core::reason::Reason;
 use comity_core::{Timestamp, sha256};
 use comity_proto::v1;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use super::log_state::LogState;
 use crate::connection::Node;
@@ -24,6 +25,8 @@ pub enum NotSignable {
     NotProven(String),
     #[error("the last review ends at {0}, and the time from then to its period would stay unreviewed")]
     Gap(Timestamp),
+    #[error("it has other findings already")]
+    OtherFindings,
 }
 
 /// What a sign-off of this report's JSON says.
@@ -38,8 +41,9 @@ pub fn review_of(json: &[u8]) -> Result<Review, NotSignable> {
         until: Timestamp,
         previous: Option<SignOff>,
         log: LogState,
+        unread_archives: Option<IgnoredAny>,
     }
-    let Head { format, since, until, previous, log } =
+    let Head { format, since, until, previous, log, unread_archives } =
         serde_json::from_slice(json).map_err(|error| NotSignable::NotAReport(error.to_string()))?;
     if format != FORMAT {
         return Err(NotSignable::NotAReport(format!("expected the format {FORMAT}")));
@@ -51,7 +55,38 @@ pub fn review_of(json: &[u8]) -> Result<Review, NotSignable> {
     if let Some(previous) = previous.filter(|previous| !previous.review.is_continued_from(since)) {
         return Err(NotSignable::Gap(previous.review.until));
     }
-    Ok(Review { since, until, origin: log.origin, size: log.size, root: log.root, report_sha256: Hex32(sha256(json)) })
+    Ok(Review {
+        since,
+        until,
+        origin: log.origin,
+        size: log.size,
+        root: log.root,
+        report_sha256: Hex32(sha256(json)),
+        unread_archives: unread_archives.is_some(),
+    })
+}
+
+/// A report's JSON with the auditor's own findings. They may name people, so the log gets only the file's digest.
+///
+/// # Errors
+/// It is not a report, or it has other findings already.
+pub fn with_findings(json: &[u8], findings: &str) -> Result<Vec<u8>, NotSignable> {
+    #[derive(Deserialize)]
+    struct Written {
+        auditor_findings: Option<String>,
+    }
+    let findings = findings.trim().replace("\r\n", "\n");
+    let written: Written = serde_json::from_slice(json).map_err(|error| NotSignable::NotAReport(error.to_string()))?;
+    match written.auditor_findings {
+        _ if findings.is_empty() => Ok(json.to_vec()),
+        Some(written) if written == findings => Ok(json.to_vec()),
+        Some(_) => Err(NotSignable::OtherFindings),
+        None => {
+            let open = json.trim_ascii_end().strip_suffix(b"}").unwrap_or(json).trim_ascii_end();
+            let last = format!(",\n  \"auditor_findings\": {}\n}}\n", serde_json::Value::from(findings));
+            Ok([open, last.as_bytes()].concat())
+        }
+    }
 }
 
 /// Has the node write the leaf of a sign-off.
@@ -61,6 +96,7 @@ pub async fn sign_off(node: &Node, review: &Review) -> Result<SignOff, CallError
         until: Some(to_wire(review.until.to_jiff())),
         origin: review.origin.clone(),
         size: review.size,
+        unread_archives: review.unread_archives,
         root: review.root.to_string(),
         report_sha256: review.report_sha256.to_string(),
     };
@@ -69,7 +105,7 @@ pub async fn sign_off(node: &Node, review: &Review) -> Result<SignOff, CallError
 }
 
 /// The one whose period ends last. Nodes before 0.5.0 have none.
-pub(super) async fn last(node: &Node) -> Result<Option<SignOff>, CallError> {
+pub async fn last(node: &Node) -> Result<Option<SignOff>, CallError> {
     match node.audit().get_last_sign_off(v1::GetLastSignOffRequest {}).await.map_err(CallError::from) {
         Ok(answer) => answer.into_inner().sign_off.map(read).transpose(),
         Err(error) if error.reason() == Some(Reason::MethodUnknown) => Ok(None),
@@ -92,6 +128,7 @@ fn read(signed: v1::SignOff) -> Result<SignOff, CallError> {
             report_sha256: parse("report_sha256", &review.report_sha256)?,
             origin: review.origin,
             size: review.size,
+            unread_archives: review.unread_archives,
         },
     })
 }

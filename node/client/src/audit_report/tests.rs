@@ -1,5 +1,5 @@
 use comity_core::access::review::{Review, SIGNED_OFF};
-use comity_core::access::{AccessRecord, Touched};
+use comity_core::access::{AccessRecord, NOT_RELEASED, Outcome, TAKEN_BACK, Touched};
 use comity_core::canonical::Hex32;
 
 use super::*;
@@ -15,7 +15,15 @@ fn auditor() -> SpiffeId {
 /// Leaf 3 signs off the first two leaves and the days up to the tenth.
 fn previous() -> SignOff {
     let (root, report_sha256) = (Hex32([1; 32]), Hex32([2; 32]));
-    let review = Review { since: None, until: day(10), origin: "o".to_owned(), size: 2, root, report_sha256 };
+    let review = Review {
+        since: None,
+        until: day(10),
+        origin: "o".to_owned(),
+        size: 2,
+        root,
+        report_sha256,
+        unread_archives: false,
+    };
     SignOff { leaf: 3, who: auditor(), at: day(12), review }
 }
 
@@ -29,7 +37,14 @@ fn signed(touched: Vec<Touched>) -> Option<AccessRecord> {
 
 /// `None` stands for an archived leaf.
 fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> Counting {
-    let options = ReportOptions { since: None, until: None, zone: TimeZone::UTC, rules: None, older: Vec::new() };
+    let options = ReportOptions {
+        since: None,
+        until: None,
+        zone: TimeZone::UTC,
+        rules: None,
+        older: Vec::new(),
+        archives: Vec::new(),
+    };
     let period = Selection::after(Some(&previous()), since.map(day), day(until));
     let mut counting = Counting::new(Selection { size: log.len() as u64, ..period }, &options, Some(previous()));
     for (number, record) in (0..).zip(log) {
@@ -63,7 +78,14 @@ fn an_archived_sign_off_hides_no_leaf_that_can_be_read() {
     let counting = counted(None, 20, &[None, None, None, None, read_on(4)]);
     assert_eq!((counting.late, counting.fault.is_none(), counting.unread_archives().is_some()), (1, true, true));
     let forged = SignOff { review: Review { size: 5, ..previous().review }, ..previous() };
-    let options = ReportOptions { since: None, until: None, zone: TimeZone::UTC, rules: None, older: Vec::new() };
+    let options = ReportOptions {
+        since: None,
+        until: None,
+        zone: TimeZone::UTC,
+        rules: None,
+        older: Vec::new(),
+        archives: Vec::new(),
+    };
     assert!(matches!(Counting::new(counting.selection, &options, Some(forged)).fault, Some(LogFault::SignOff)));
 }
 
@@ -88,4 +110,40 @@ fn a_week_begins_on_monday_in_the_readers_zone() {
         let zone = TimeZone::fixed(jiff::tz::offset(hours));
         assert_eq!(Figure::week(monday.parse().unwrap()).rows(&access, &zone).len(), 1);
     }
+}
+
+#[test]
+fn each_leaf_is_in_one_row_and_an_own_recall_is_no_refusal() {
+    let leaf = |action: &str, outcome, view: &str, because: &str| {
+        let thing =
+            Touched { because: vec![because.to_owned()], ..Touched::resource("FR-P-0000000000000001").by(view) };
+        Some(AccessRecord { action: action.to_owned(), outcome, touched: vec![thing; 2], ..read_on(15)? })
+    };
+    let log = [
+        leaf("RecordService/ExportDrafts", Outcome::Allowed, "read", ""),
+        leaf("RecordService/ExportDrafts", Outcome::Failed, "read", ""),
+        leaf("ApprovalService/DecideApproval", Outcome::Allowed, "erased", ""),
+        leaf(NOT_RELEASED, Outcome::Denied, "", TAKEN_BACK),
+        leaf(NOT_RELEASED, Outcome::Denied, "", "hard:above-ceiling"),
+        leaf("an action of a later version", Outcome::Allowed, "", ""),
+    ];
+    let counting = counted(None, 20, &log);
+    let rows = counting.leaves.iter().map(|(it, count)| format!("{}{} {}: {count}", it.subject, it.object, it.kind));
+    let expected = [
+        "allowed an action of a later version: 1",
+        "allowed share ended: 1",
+        "failed RecordService/ExportDrafts: 1",
+        "exports : 2",
+        "refusals : 1",
+    ];
+    assert_eq!(Vec::from_iter(rows), expected);
+}
+
+#[test]
+fn findings_go_into_the_file_once() {
+    let file = with_findings(b"{\n  \"late\": 0\n}\n", " Ask \"desk-7\".\r\nSoon. ").unwrap();
+    let expected = serde_json::json!({ "late": 0, "auditor_findings": "Ask \"desk-7\".\nSoon." });
+    assert_eq!(serde_json::from_slice::<serde_json::Value>(&file).unwrap(), expected);
+    assert_eq!(with_findings(&file, "Ask \"desk-7\".\nSoon."), Ok(file.clone()));
+    assert_eq!(with_findings(&file, "Nothing."), Err(NotSignable::OtherFindings));
 }

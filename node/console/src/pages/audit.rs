@@ -4,6 +4,7 @@ mod answer;
 mod check;
 mod figure;
 mod period;
+mod progress;
 mod proof;
 mod question;
 mod readers;

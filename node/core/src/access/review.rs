@@ -32,6 +32,9 @@ pub struct Review {
     pub root: Hex32,
     /// Of the report's JSON.
     pub report_sha256: Hex32,
+    /// Whether archives that the report has not read may reach into the period.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unread_archives: bool,
 }
 
 /// A review that is in the log.
@@ -48,11 +51,13 @@ impl Review {
     /// How its leaf names it.
     pub fn touched(&self) -> Vec<Touched> {
         let since = self.since.map_or_else(|| "..".to_owned(), |since| since.to_string());
-        vec![
+        let mut touched = vec![
             Touched::resource(REVIEW).by(format!("{since}/{}", self.until)),
             Touched::resource(format!("{CHECKPOINT_PREFIX}{}", self.root)).by(format!("{} {}", self.origin, self.size)),
             Touched::resource(format!("{REPORT_PREFIX}{}", self.report_sha256)),
-        ]
+        ];
+        touched.extend(self.unread_archives.then(|| Touched::resource("access-log").by("archives_unread")));
+        touched
     }
 
     /// Where the next period begins.

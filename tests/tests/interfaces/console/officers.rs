@@ -154,7 +154,7 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     let open = |browser: &mut Browser, path: &str| browser.open(&format!("http://{}{path}", visitor.address)).unwrap();
     look(browser, axe, &visitor.address, "/audit/report", "audit-report");
     let pages = printed_pages(browser, "audit-report");
-    assert!((1..=5).contains(&pages), "{pages}");
+    assert!((1..=8).contains(&pages), "{pages}");
     let figures = "[...document.querySelectorAll('a[href^=\"/audit/report/rows\"]')]\
         .map(link => [link.getAttribute('href'), parseInt(link.textContent)])";
     let figures: Vec<(String, u64)> = serde_json::from_value(browser.find(figures).unwrap()).unwrap();
@@ -168,7 +168,11 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     }
 
     open(browser, "/audit/report");
+    browser.find("document.querySelector('main textarea').value = 'Ask desk-7.\\nSoon.'").unwrap();
+    browser.click("main form button").unwrap();
+    assert!(text(browser).contains("Not signed off yet"), "{}", text(browser));
     let file = browser.find("decodeURIComponent(document.querySelector('a[download]').href.split(',')[1])").unwrap();
+    assert!(file.as_str().unwrap().contains("Ask desk-7."));
     let digest = comity_core::canonical::Hex32(comity_core::sha256(file.as_str().unwrap().as_bytes()));
     browser.click("main form button").unwrap();
     assert!(text(browser).contains("You have signed off the review"), "{}", text(browser));

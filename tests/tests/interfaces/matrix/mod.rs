@@ -184,6 +184,20 @@ async fn each_rpc_as_each_role_in_each_relation() {
     let callers = [&PEOPLE[..], &[(Node, NODE)]].concat();
     let missing = journal.compare(&mut fixture.setup.federation, &callers).await;
     assert!(missing.is_empty(), "{}", missing.join("\n"));
+
+    fixture.setup.federation.start(comity_testkit::PATIENCE).await.unwrap();
+    every_leaf_is_in_one_row_of_the_report(&mut fixture.setup).await;
+}
+
+async fn every_leaf_is_in_one_row_of_the_report(setup: &mut Setup) {
+    let report = setup.runner.until("a report", &setup.context(OWN, Auditor), &["audit", "report"], |_| true).await;
+    setup.federation.shut_down(comity_testkit::PATIENCE).await;
+    let mut log = stores::access_records(&setup.federation, OWN.parse().unwrap()).await.unwrap();
+    log.truncate(report["log"]["size"].as_u64().unwrap().try_into().unwrap());
+    log.retain(|record| record.at <= report["until"].as_str().unwrap().parse().unwrap());
+    let rows = report["leaves"].as_array().unwrap().iter().map(|row| row["count"].as_u64().unwrap());
+    assert_eq!(rows.sum::<u64>(), log.len() as u64);
+    assert_eq!(report["total_leaves"], log.len());
 }
 
 #[tokio::test(flavor = "multi_thread")]

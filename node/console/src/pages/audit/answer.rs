@@ -152,7 +152,8 @@ fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, V
 async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>, u64, u64), Problem> {
     let mut tally = Tally::default();
     let archived = each(visit.node(), &question.filter, |access| {
-        question.rows(access).into_iter().for_each(|row| tally.add(row, access));
+        let times = if question.counts_entries() { 1 } else { access.record.count };
+        question.rows(access).into_iter().for_each(|row| tally.add_times(row, access, times));
     })
     .await
     .map_err(|error| unverified::not_read(visit.language, error))?;

@@ -1,21 +1,20 @@
 //! Checks every entry of the access log against its signed checkpoints.
 
-use std::time::Duration;
+use std::ops::ControlFlow;
+use std::sync::Arc;
 
 use askama::Template;
+use comity_client::Node;
 use comity_client::log_check::{LogCheck, LogFault};
 use comity_client::log_proof::Tampering;
 
+use super::progress;
 use super::proof::{Proof, facts};
-use super::unverified::not_proven;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
-
-/// How long a person waits for a page.
-pub(super) const CHECK_MAX: Duration = Duration::from_secs(120);
 
 texts! { struct Words {
     title: "Integrity of the access log", "Intégrité du journal des accès";
@@ -39,7 +38,8 @@ texts! { struct Words {
     index: "The entries are intact, but the node’s search index does not match them.", "Les entrées sont intactes, mais l’index de recherche du nœud ne leur correspond pas.";
     files: "These archive files are not in the node’s archive folder, or have been changed: {}. Ask your administrator where they are kept.", "Ces fichiers d’archive sont absents du dossier d’archives du nœud, ou ont été modifiés : {}. Demandez à votre administrateur où ils sont conservés.";
     incomplete: "The check could not be completed", "Le contrôle n’a pas pu être mené à son terme";
-    too_long: "The log is too long to check in two minutes. Run “comity audit verify”, which has no time limit.", "Le journal est trop long pour être contrôlé en deux minutes. Exécutez « comity audit verify », qui n’a pas de limite de durée.";
+    lost_entries: "Entries that are known to be lost: {}. Later ones that no other state had seen may be lost, too.",
+        "Entrées dont la perte est établie : {}. D’autres, qu’aucun État n’avait encore vues, peuvent manquer aussi.";
 } }
 
 #[derive(Template)]
@@ -50,18 +50,15 @@ struct Page {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
-    let Ok(check) = tokio::time::timeout(CHECK_MAX, Box::pin(LogCheck::run(visit.node()))).await else {
-        return too_long(visit, words.title, words.too_long);
-    };
-    let proof = result(visit, &check.map_err(|error| not_proven(visit.language, error))?);
-    PageContent::new(words.title, HighestMarking::default(), &Page { proof })
-}
-
-/// The page in place of one that has taken more than [`CHECK_MAX`].
-pub(super) fn too_long(visit: &Visit, title: &'static str, sentence: &str) -> Result<PageContent, Problem> {
-    let incomplete = Words::of(visit.language).incomplete;
-    let proof = Proof { title: incomplete, sentence: sentence.to_owned(), class: "warning", facts: Vec::new() };
-    PageContent::new(title, HighestMarking::default(), &Page { proof })
+    let read = |node: Arc<Node>, progress| Box::pin(async move { LogCheck::run(&node, progress).await });
+    match progress::result(visit, words.title, &visit.shared.log_checks, read).await? {
+        ControlFlow::Break(page) => Ok(page),
+        ControlFlow::Continue((id, check)) => {
+            // The page has no time, so opening it again must check again.
+            visit.shared.log_checks.forget(&id);
+            PageContent::new(words.title, HighestMarking::default(), &Page { proof: result(visit, &check) })
+        }
+    }
 }
 
 pub(super) fn result(visit: &Visit, check: &LogCheck) -> Proof {
@@ -76,7 +73,8 @@ pub(super) fn result(visit: &Visit, check: &LogCheck) -> Proof {
         };
         return Proof { title, sentence: describe(words, fault), class, facts };
     }
-    let (title, class) = match (check.losses, check.cosigned.is_confirmed) {
+    let losses = check.losses.iter().count();
+    let (title, class) = match (losses, check.cosigned.is_confirmed) {
         (0, true) => (words.intact, "success"),
         (0, false) => (words.alone, "warning"),
         _ => (words.lost, "warning"),
@@ -84,6 +82,7 @@ pub(super) fn result(visit: &Visit, check: &LogCheck) -> Proof {
     let is_by_node = visit.is_served_by_node();
     let sentences = [
         Some(fill(if is_by_node { words.by_node } else { words.here }, &[&check.head.checkpoint.size.to_string()])),
+        (losses > 0).then(|| fill(words.lost_entries, &[&check.losses.leaves().to_string()])),
         (check.archived > 0).then(|| fill(words.archived, &[&check.archived.to_string()])),
         (check.cosigned.checkpoint.size < check.head.checkpoint.size).then(|| words.newer.to_owned()),
         is_by_node.then(|| words.independent.to_owned()),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
-use comity_client::audit_report::{Figure, Selection};
+use comity_client::audit_report::{Figure, Section, Selection};
 use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
@@ -193,6 +193,11 @@ impl Question {
         let period = Period::read(visit.language, fields)?;
         (filter.since, filter.until) = (period.since, period.until);
         Ok(Self { kind, filter, period, figure: None, reader: fields.raw("reader").map(str::to_owned) })
+    }
+
+    /// Whether an entry that stands for several accesses counts once.
+    pub(super) fn counts_entries(&self) -> bool {
+        self.figure.as_ref().is_some_and(|(figure, _)| figure.section == Section::Leaves)
     }
 
     /// The rows of an access for this question. Details that do not matter are removed, so that similar accesses become one row.

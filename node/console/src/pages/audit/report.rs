@@ -1,16 +1,21 @@
 //! The report for a period, and its sign-off.
 
+mod rules;
 mod tables;
 
+use std::ops::ControlFlow;
+use std::sync::Arc;
+
 use askama::Template;
-use comity_client::audit_report::{NotSignable, Report, ReportOptions, review_of, sign_off};
+use comity_client::Node;
+use comity_client::audit_report::{NotSignable, Report, ReportOptions, review_of, sign_off, with_findings};
 use comity_core::access::review::Review;
 use comity_core::{Timestamp, canonical};
 
-use super::check::{self, CHECK_MAX};
+use super::check;
 use super::period::Period;
+use super::progress::{self, READING};
 use super::proof::Proof;
-use super::unverified::not_proven;
 use crate::language::capitalised;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -22,6 +27,9 @@ use crate::visit::Visit;
 
 /// The hidden field with what is signed off.
 const REVIEW: &str = "review";
+const FINDINGS: &str = "findings";
+/// The hidden field with the digest of the findings that the report's file has.
+const IN_FILE: &str = "findings_in_file";
 /// The height of the chart's highest bar, in the units of its picture.
 const BAR_MAX: u64 = 100;
 
@@ -37,13 +45,11 @@ texts! { struct Words {
     root: "Checkpoint", "Point de contrôle";
     digest: "SHA-256 of the report", "Empreinte SHA-256 du rapport";
     future: "This period has not begun yet.", "Cette période n’a pas encore commencé.";
-    too_long: "The log is too long to review in two minutes. Run “comity audit report”, which has no time limit.",
-        "Le journal est trop long pour une revue en deux minutes. Exécutez « comity audit report », sans limite de \
-        durée.";
     archived: "Part of this period may be missing: entries before number {} ({}) are in archive files, which this \
-        report has not read.",
+        report has not read. “comity audit report --in” reads them. A sign-off notes that they were not read.",
         "Une partie de la période peut manquer : les entrées antérieures au numéro {} ({}) sont dans des archives \
-        que ce rapport n’a pas lues.";
+        que ce rapport n’a pas lues. « comity audit report --in » les lit. Le visa consigne qu’elles n’ont pas \
+        été lues.";
     late: "The figures include entries that were written after the last report, with an earlier time: {}.",
         "Les chiffres incluent des entrées consignées après le dernier rapport, avec une heure antérieure : {}.";
     ahead: "Some entries have a time in the future, and no report counts them before then: {}. The node’s clock was \
@@ -55,6 +61,21 @@ texts! { struct Words {
         erronés.";
     weeks: "Accesses by your ministry’s staff, by week", "Accès des agents de votre ministère, par semaine";
     no_weeks: "There were none.", "Aucun accès.";
+    unknown: "Unknown, because not all entries of this period were read.",
+        "Inconnu, car toutes les entrées de cette période n’ont pas été lues.";
+    findings: "Findings of the auditor", "Constats de l’auditeur";
+    your_findings: "Your findings (optional)", "Vos constats (facultatif)";
+    findings_hint: "They go into the report’s file, and never into the log. If you write any, the report is shown once \
+        more, so that you can save it before you sign off.",
+        "Ils figurent dans le fichier du rapport, jamais dans le journal. Si vous en saisissez, le rapport s’affiche \
+        de nouveau, pour que vous l’enregistriez avant de le viser.";
+    not_yet: "Not signed off yet. Your findings are now in the report: save its file again at the end of this page, \
+        then sign off.",
+        "Pas encore visé. Vos constats figurent désormais dans le rapport : enregistrez de nouveau son fichier en bas \
+        de cette page, puis visez-le.";
+    auditor: "Name of the auditor", "Nom de l’auditeur";
+    place_and_date: "Place and date", "Lieu et date";
+    signature: "Signature", "Signature";
     sign: "Sign-off", "Visa";
     save: "Save the report as a file", "Enregistrer le rapport dans un fichier";
     sentence: "the log records that you have reviewed this period, and the next report begins where it ends. The log \
@@ -77,6 +98,8 @@ struct Page {
     facts: Vec<Fact>,
     proof: Proof,
     notes: Vec<String>,
+    is_complete: bool,
+    findings: String,
     weeks: Vec<Week>,
     /// Each with a note on what it leaves out.
     tables: Vec<(Table, String)>,
@@ -102,20 +125,26 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if since > Some(comity_system::now()) {
         return Err(Problem::field("since", words.future));
     }
-    let options = ReportOptions { since, until, zone: time_zone::local(), rules: None, older: Vec::new() };
-    let Ok(report) = tokio::time::timeout(CHECK_MAX, Box::pin(Report::make(visit.node(), options, |_, _| ()))).await
-    else {
-        return check::too_long(visit, words.title, words.too_long);
+    let zone = time_zone::local();
+    let options = ReportOptions { since, until, zone, rules: None, older: Vec::new(), archives: Vec::new() };
+    let read = |node: Arc<Node>, progress| Box::pin(async move { Report::make(&node, options, progress).await });
+    let (reading, report) = match progress::result(visit, words.title, &visit.shared.reports, read).await? {
+        ControlFlow::Break(page) => return Ok(page),
+        ControlFlow::Continue(done) => done,
     };
-    let report = report.map_err(|error| not_proven(language, error))?;
+    let findings = visit.typed(FINDINGS);
     let period = Period { since: report.since.map(Timestamp::to_jiff), until: Some(report.until.to_jiff()) };
-    let json = report.to_json();
+    let json = with_findings(&report.to_json(), findings).map_err(|_| Problem::OldForm)?;
     let ask = match review_of(&json) {
         Err(NotSignable::Gap(_)) => Err(words.gap),
-        Err(NotSignable::NotAReport(_) | NotSignable::NotProven(_)) => Err(words.not_proven),
+        Err(NotSignable::NotAReport(_) | NotSignable::NotProven(_) | NotSignable::OtherFindings) => {
+            Err(words.not_proven)
+        }
         Ok(review) => {
-            let form =
-                CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.button));
+            let field = visit.field(FINDINGS, words.your_findings).hint(words.findings_hint).rows(4);
+            let confirm = Confirm::new(language, words.sentence, words.button);
+            let form = CompleteForm::new(visit.form(), vec![field.into()], confirm);
+            let form = form.hidden(READING, reading).hidden(IN_FILE, digest(findings.as_bytes()));
             Ok(form.hidden(REVIEW, String::from_utf8_lossy(&canonical::to_vec(&review))))
         }
     };
@@ -127,10 +156,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         facts: facts(visit, &report),
         proof,
         notes: notes(visit, &report),
+        is_complete: report.complete,
+        findings: findings.to_owned(),
         weeks: weeks(visit, &report),
         tables: tables::all(visit, &report),
         file: (format!("access-review-{}-{}.json", report.member, period.days().1), data),
-        digest: vec![Fact::new(words.digest, canonical::Hex32(comity_core::sha256(&json)).to_string())],
+        digest: vec![Fact::new(words.digest, digest(&json))],
         ask,
     };
     let caption = format!("{}, {}", language.member(report.member.as_str()), period.in_words(language));
@@ -140,9 +171,16 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let review: Review = serde_json::from_str(visit.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
+    if digest(visit.typed(FINDINGS).as_bytes()) != visit.typed(IN_FILE) {
+        return Ok(Done::show(show(visit).await?.cautions([Words::of(visit.language).not_yet.into()])));
+    }
     let signed = sign_off(visit.node(), &review).await?;
     let until = visit.language.time(Some(review.until.to_jiff()));
     Ok(Done::new("/audit", fill(Words::of(visit.language).signed, &[&until, &signed.leaf.to_string()])))
+}
+
+fn digest(bytes: &[u8]) -> String {
+    canonical::Hex32(comity_core::sha256(bytes)).to_string()
 }
 
 fn facts(visit: &Visit, report: &Report) -> Vec<Fact> {

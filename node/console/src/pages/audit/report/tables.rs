@@ -27,6 +27,19 @@ texts! { struct Words {
     new_keys: "Keys that were used for the first time", "Clés utilisées pour la première fois";
     losses: "Declared losses", "Pertes déclarées";
     anomalies: "Anomalies, which are not accusations", "Anomalies, qui ne sont pas des accusations";
+    exports: "Exports, erasures and archiving", "Exportations, effacements et archivage";
+    drafts_exported: "Drafts exported", "Projets exportés";
+    log_exports: "Extracts of this log", "Extraits de ce journal";
+    records_erased: "Records erased", "Documents effacés";
+    archive_files: "Archive files", "Fichiers d’archive";
+    leaves: "All entries of the period", "Toutes les entrées de la période";
+    action: "Action", "Action";
+    entries: "Entries", "Entrées";
+    above: "In the table “{}”", "Dans le tableau « {} »";
+    failed: "failed", "échec";
+    withheld: "not answered", "sans réponse";
+    total: "Total", "Total";
+    partial: "Unknown for the entries that were not read.", "Inconnu pour les entrées qui n’ont pas été lues.";
     partner: "Partner", "Partenaire";
     party: "State or body", "État ou organisme";
     authority: "Authority", "Autorité";
@@ -75,7 +88,10 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
     let table = |title: &str, columns: &[&'static str], mut rows: Vec<Vec<Cell>>| {
         let more = rows.len().saturating_sub(SHOWN);
         rows.truncate(SHOWN);
-        let note = if more > 0 { fill(words.more, &[&more.to_string()]) } else { String::new() };
+        let mut note = if more > 0 { fill(words.more, &[&more.to_string()]) } else { String::new() };
+        if !report.complete && !rows.is_empty() {
+            note = format!("{} {note}", words.partial);
+        }
         (Table::new(language, title, columns, rows), note)
     };
     let count = |Counted { figure, count }: &Counted| match count {
@@ -87,6 +103,7 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         let row = |row: &Vec<Counted>| {
             let named = row.iter().take(1).flat_map(|Counted { figure, .. }| match section {
                 Section::Dossiers => vec![figure.subject.as_str().into(), figure.object.as_str().into()],
+                Section::Exports => vec![who(visit, &figure.subject, words.own_node)],
                 _ => vec![Cell::from(language.member(&figure.subject))],
             });
             named.chain(row.iter().map(count)).collect()
@@ -116,17 +133,47 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
         let found = Cell::link(finding(words, it), about(&it.who, Some(it.from), it.to));
         vec![who(visit, &it.who.to_string(), ""), found, time(it.from).into()]
     });
+    let leaves = report.leaves.iter().map(|it| vec![leaves_of(visit, &it.figure), count(it)]);
+    let total = vec![Cell::from(words.total), Cell::from(report.total_leaves.to_string())];
+    // All its rows are shown, so that they add up.
+    let leaves = Table::new(language, words.leaves, &[words.action, words.entries], leaves.chain([total]).collect());
     vec![
         grid(Section::Sent, words.sent, &[words.partner]),
         grid(Section::Dossiers, words.dossiers, &[words.authority, words.entry]),
         grid(Section::RecallsMade, words.recalls_made, &[words.party]),
         grid(Section::RecallsReceived, words.recalls_received, &[words.partner]),
+        grid(Section::Exports, words.exports, &[words.who]),
         table(words.refusals, &[words.who, words.why, words.times], refusals.collect()),
         table(words.changes, &[words.who, words.what, words.change, words.times], changes.collect()),
         table(words.new_keys, &[words.who, words.keys], keys.collect()),
         table(words.losses, &[words.when, words.who, words.why], losses.collect()),
         table(words.anomalies, &[words.who, words.finding, words.when], findings.collect()),
+        (super::rules::table(language, &report.anomalies.rules), String::new()),
+        (leaves, if report.complete { "" } else { words.partial }.to_owned()),
     ]
+}
+
+/// The table that explains some entries, or else their action.
+fn leaves_of(visit: &Visit, figure: &Figure) -> Cell {
+    let words = Words::of(visit.language);
+    let table = match figure.subject.parse() {
+        Ok(Section::Sent) => words.sent,
+        Ok(Section::Dossiers) => words.dossiers,
+        Ok(Section::RecallsMade) => words.recalls_made,
+        Ok(Section::RecallsReceived) => words.recalls_received,
+        Ok(Section::Exports) => words.exports,
+        Ok(Section::Refusals) => words.refusals,
+        Ok(Section::Changes) => words.changes,
+        Ok(Section::Losses) => words.losses,
+        Ok(Section::Weeks | Section::Leaves) | Err(_) => {
+            return rows::action(visit.language, &figure.kind).note(match figure.object.as_str() {
+                "failed" => words.failed,
+                "withheld" => words.withheld,
+                _ => "",
+            });
+        }
+    };
+    fill(words.above, &[table]).into()
 }
 
 /// The heading of one of [`Section::kinds`].
@@ -145,6 +192,10 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
         "retained" => words.retained,
         "cannot_comply" => words.cannot_comply,
         "answered" => words.answered,
+        "drafts_exported" => words.drafts_exported,
+        "log_exports" => words.log_exports,
+        "records_erased" => words.records_erased,
+        "archive_files" => words.archive_files,
         other => other,
     }
 }
