@@ -29,7 +29,6 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use comity_core::RecordId;
 
 use self::filter::{Period, Person};
 use self::summary::By;
@@ -56,8 +55,8 @@ pub(crate) enum AuditCommand {
         after_long_help = "Examples:\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W --since 2026-11-01 -o json"
     )]
     WhoSaw {
-        /// The record, as FR-P-8K3M9QXT2V4N6R7W
-        record: RecordId,
+        /// The record, as FR-P-8K3M9QXT2V4N6R7W, or the first digits of a ballot
+        record: who_saw::RecordOrBallot,
         #[command(flatten)]
         time: Period,
     },

@@ -1,6 +1,8 @@
 //! `comity audit who-saw`: everybody who saw a record, as far as this node's log knows.
 
-use comity_client::accesses::{Part, Touch};
+use std::str::FromStr;
+
+use comity_client::accesses::{Part, Touch, Watched};
 use comity_core::RecordId;
 use comity_core::counted;
 use serde::Serialize;
@@ -11,18 +13,43 @@ use super::sections::Sections;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Style;
+use crate::refusal::Asked;
 use crate::session::Session;
-use crate::wire;
+use crate::{typed, wire};
 
 /// A note that is added to every result.
 const NOT_SHOWN: &str =
     "Not shown: who saw a copy at the node of a party that has it. Each party's own log knows that.";
 
-pub(super) async fn run(session: &mut Session<'_>, record: RecordId, time: Period) -> Result<(), Failure> {
+/// The id of a record, or the first digits of a ballot's.
+#[derive(Debug, Clone)]
+pub(crate) struct RecordOrBallot(String);
+
+impl FromStr for RecordOrBallot {
+    type Err = <RecordId as FromStr>::Err;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let digits = text.trim();
+        if !digits.is_empty() && digits.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Ok(Self(digits.to_ascii_lowercase()));
+        }
+        typed::word::<RecordId>(text).map(|id| Self(id.to_string()))
+    }
+}
+
+pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time: Period) -> Result<(), Failure> {
+    let RecordOrBallot(record) = record;
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
-    let filter = Filter { record: record.to_string().parse().ok(), time, ..Filter::default() };
-    let mut seen = WhoSaw::new(record);
-    each(session, &filter, |access| seen.take(access)).await?;
+    let watched = Watched::get(&session.node().await?, &record).await;
+    let watched = watched.map_err(|error| Asked::about(record.clone(), "comity audit log").refused(error))?;
+    if watched.lacks_ballots {
+        session.output.note("left out: who read only its name in a list of ballots. Upgrade the node to see them");
+    }
+    let mut seen = WhoSaw { watched: watched.clone(), rows: Tally::default() };
+    for id in &watched.ids {
+        let filter = Filter { record: id.parse().ok(), time: time.clone(), ..Filter::default() };
+        each(session, &filter, |access| seen.take(id, access)).await?;
+    }
     if seen.rows.is_empty() && !is_bounded {
         let message = format!("record {record}: the leaves at the node show no access to it, and no attempt");
         return Err(Failure::new(Exit::NotFound, message)
@@ -41,18 +68,14 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordId, time: Perio
 
 #[derive(Debug)]
 struct WhoSaw {
-    record: RecordId,
+    watched: Watched,
     rows: Tally<Touch>,
 }
 
 impl WhoSaw {
-    fn new(record: RecordId) -> Self {
-        Self { record, rows: Tally::default() }
-    }
-
-    fn take(&mut self, access: &Access) {
-        let id = self.record.to_string();
-        let touches = access.touches().into_iter().filter(|touch| touch.resource == id);
+    /// Takes an access from the search for one of the ids.
+    fn take(&mut self, id: &str, access: &Access) {
+        let touches = self.watched.touches(access).into_iter().filter(|touch| touch.resource == id);
         touches.for_each(|touch| self.rows.add(touch, access));
     }
 
@@ -62,7 +85,8 @@ impl WhoSaw {
         };
         let (dossiers, people) = of(Part::Person).into_iter().partition(|row| row.authority.is_some());
         WhoSawView {
-            record: self.record.to_string(),
+            record: self.watched.ids.first().cloned().unwrap_or_default(),
+            ballots: self.watched.ids.iter().skip(1).cloned().collect(),
             sent: of(Part::Sent),
             taken_back: of(Part::Withdrawn),
             dossiers,
@@ -78,6 +102,7 @@ impl WhoSaw {
 #[derive(Debug, Serialize)]
 struct WhoSawView {
     record: String,
+    ballots: Vec<String>,
     sent: Vec<Row>,
     dossiers: Vec<Row>,
     taken_back: Vec<Row>,
@@ -210,6 +235,10 @@ mod tests {
 
     const RECORD: &str = "FR-P-0000000000000000";
 
+    fn nobody() -> WhoSaw {
+        WhoSaw { watched: Watched::alone(RECORD), rows: Tally::default() }
+    }
+
     #[test]
     fn whoever_got_nothing_in_an_answered_call_was_refused() {
         let record: RecordId = RECORD.parse().unwrap();
@@ -221,8 +250,8 @@ mod tests {
             ("CaseService/GetNews", "no_title", 0),
             ("ApprovalService/ListApprovals", "title", 0),
         ] {
-            let mut seen = WhoSaw::new(record);
-            seen.take(&access(1, "operator/desk-1", action, vec![Touched::record(record, None).by(view)]));
+            let mut seen = nobody();
+            seen.take(RECORD, &access(1, "operator/desk-1", action, vec![Touched::record(record, None).by(view)]));
             assert_eq!((seen.view().refused.len(), seen.view().people.len()), (refused, 1 - refused), "{action}");
         }
     }
@@ -247,13 +276,13 @@ mod tests {
         );
         let mut denied = access(4, "approver/desk-2", "RecordService/GetRecord", vec![Touched::record(record, None)]);
         denied.record.outcome = Outcome::Denied;
-        let mut seen = WhoSaw::new(record);
-        [&page, &page, &back, &own, &denied].into_iter().for_each(|access| seen.take(access));
+        let mut seen = nobody();
+        [&page, &page, &back, &own, &denied].into_iter().for_each(|access| seen.take(RECORD, access));
         let mut tabled = page.clone();
         let ballot = "ab".repeat(32);
         tabled.record.touched = vec![touched("public_part", &[&ballot])];
-        let mut apart = WhoSaw::new(record);
-        apart.take(&tabled);
+        let mut apart = nobody();
+        apart.take(RECORD, &tabled);
         assert_eq!(apart.view().sent[0].policies(), "ballot abababababab");
         let view = seen.view();
         assert_eq!((view.sent.len(), view.sent[0].seen.times, view.sent[0].policies.join(" ")), (1, 2, "reads".into()));

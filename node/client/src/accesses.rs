@@ -8,6 +8,7 @@ pub(crate) mod in_file;
 mod leaf;
 mod logged;
 mod tally;
+mod watched;
 
 pub use self::access::{Access, InvalidAccess, Part, Touch};
 pub use self::calls::{
@@ -21,6 +22,7 @@ pub use self::leaf::InvalidLeaf;
 pub(crate) use self::leaf::SentLeaf;
 pub use self::logged::{LoggedAccess, LoggedResource};
 pub use self::tally::{Seen, Tally};
+pub use self::watched::Watched;
 use crate::connection::Node;
 use crate::refusal::CallError;
 

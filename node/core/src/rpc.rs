@@ -246,6 +246,8 @@ pub const RPCS: &[Rpc] = &[
         ["asked to sign off a review", "demande de visa d’une revue"]).repeatable(),
     Rpc::for_people("AuditService/GetLastSignOff", AUDITORS,
         ["looked up the last review", "consultation de la dernière revue"]),
+    Rpc::for_people("AuditService/GetAuditedBallots", AUDITORS,
+        ["looked up the numbers of a proposal’s ballots", "recherche des numéros des scrutins d’une proposition"]),
     Rpc::for_people("AuditService/ExportAccessLog", AUDITORS, ["exported a part of the access log, with its proof", "exportation d’une partie du journal des accès, avec sa preuve"]).stream(),
 
     Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY,

@@ -3374,6 +3374,20 @@ pub struct GetLastSignOffResponse {
     #[prost(message, optional, tag = "1")]
     pub sign_off: ::core::option::Option<SignOff>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetAuditedBallotsRequest {
+    /// The id of a proposal, or at least the first 4 digits of a ballot's.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetAuditedBallotsResponse {
+    /// Empty for a ballot on a motion, and if there are no ballots.
+    #[prost(string, tag = "1")]
+    pub proposal: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "2")]
+    pub ballots: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// Generated client implementations.
 pub mod audit_service_client {
     #![allow(
@@ -3745,6 +3759,31 @@ pub mod audit_service_client {
                 .insert(GrpcMethod::new("comity.v1.AuditService", "GetLastSignOff"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The ids of a proposal and of its ballots. Whoever read a ballot's name is logged under the ballot's id.
+        pub async fn get_audited_ballots(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetAuditedBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetAuditedBallotsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.AuditService/GetAuditedBallots",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.AuditService", "GetAuditedBallots"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -3865,6 +3904,14 @@ pub mod audit_service_server {
             request: tonic::Request<super::GetLastSignOffRequest>,
         ) -> std::result::Result<
             tonic::Response<super::GetLastSignOffResponse>,
+            tonic::Status,
+        >;
+        /// The ids of a proposal and of its ballots. Whoever read a ballot's name is logged under the ballot's id.
+        async fn get_audited_ballots(
+            &self,
+            request: tonic::Request<super::GetAuditedBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetAuditedBallotsResponse>,
             tonic::Status,
         >;
     }
@@ -4439,6 +4486,52 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetLastSignOffSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.AuditService/GetAuditedBallots" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetAuditedBallotsSvc<T: AuditService>(pub Arc<T>);
+                    impl<
+                        T: AuditService,
+                    > tonic::server::UnaryService<super::GetAuditedBallotsRequest>
+                    for GetAuditedBallotsSvc<T> {
+                        type Response = super::GetAuditedBallotsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetAuditedBallotsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AuditService>::get_audited_ballots(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetAuditedBallotsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -106,6 +106,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let ApprovalDetails { details, etag, pages, versions, is_superseded, gone } =
             self.node.approvals.approval_details(&caller.peer.id, &found, page as usize).await.map_err(status::of)?;
         // The documents of a set come with its items, and are recorded then.
+        scope.touch_all(found.named_ballots());
         scope.touch_all(found.set.iter().flat_map(|_| found.named_records()));
         // Each page has the conditions of all records.
         let elsewhere = BTreeSet::from_iter(found.with_conditions().filter(|id| versions.iter().all(|it| it.0 != *id)));
@@ -121,6 +122,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
         let consequences = self.node.approvals.consequences(&found).await;
         let mut answer = convert::with_attention(convert::approval(found, true, now()), attention);
+        scope.touch_all(already.iter().map(|other| Touched::resource(&other.id).by("name")));
         answer.listed_already = already.into_iter().map(listed_already).collect();
         answer.consequences = convert::consequences(&consequences);
         answer.etag = etag;

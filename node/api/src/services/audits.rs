@@ -182,6 +182,19 @@ impl v1::audit_service_server::AuditService for Audits {
         Ok(Response::new(v1::GetLastSignOffResponse { sign_off: last.map(sign_off) }))
     }
 
+    async fn get_audited_ballots(
+        &self,
+        request: Request<v1::GetAuditedBallotsRequest>,
+    ) -> Result<Response<v1::GetAuditedBallotsResponse>, Status> {
+        context(&request)?.1.touch(Touched::resource(LOG_RESOURCE));
+        let ids = self.node.ballots.ids_of_text(&request.into_inner().id);
+        let (proposal, ballots) = ids.map_err(|error| status::renamed(error, "ballot", "id"))?;
+        Ok(Response::new(v1::GetAuditedBallotsResponse {
+            proposal: proposal.filter(|_| !ballots.is_empty()).map(|id| id.to_string()).unwrap_or_default(),
+            ballots: ballots.iter().map(ToString::to_string).collect(),
+        }))
+    }
+
     async fn list_audited_titles(
         &self,
         request: Request<v1::ListTitlesRequest>,

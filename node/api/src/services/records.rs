@@ -337,6 +337,7 @@ impl v1::record_service_server::RecordService for Records {
             self.node.ballots.ask_table(&caller.peer.id, id, expected, amends).await
         };
         let asked = call.ask_once(ask).await.map_err(status::of)?;
+        scope.touch_all(asked.named_ballots());
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }

@@ -1,7 +1,7 @@
 //! Removes a name from the summaries of approvals when its text is gone. Summaries are stored as English texts.
 
 use comity_core::action::{Action, CommandAction};
-use comity_core::list::{Ballot, EntryId, ListState, is_ballot_of_annulled, is_proposal_of_annulled};
+use comity_core::list::{Ballot, BallotId, EntryId, ListState, is_ballot_of_annulled, is_proposal_of_annulled};
 
 use crate::approvals::Approvals;
 use crate::ballots::erased::has_lost_subject;
@@ -40,6 +40,13 @@ impl Approvals {
             },
         };
         Ok(new.filter(|new| new != summary))
+    }
+
+    /// The ballots of which the summary of a tabling warns, because they seem to be about the same subject.
+    pub(super) fn ballots_named_in(&self, summary: &str) -> Vec<BallotId> {
+        let Some((_, others)) = summary.split_once(LISTED_ALREADY) else { return Vec::new() };
+        let digits = others.split("ballot ").skip(1).filter_map(|rest| Some(rest.split_once(" (")?.0));
+        digits.filter_map(|digits| Some(self.ballots.ballot(digits).ok()?.id)).collect()
     }
 
     /// `others` is like `CW-2026-0001 (DOE, Ada), ballot 0123456789 (DOE, A.)`.

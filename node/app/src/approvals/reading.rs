@@ -80,7 +80,8 @@ impl Approvals {
         }
         warnings.markings.extend(of_dossiers);
         let set = self.set_view(&approval, &action).await?;
-        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis })
+        let named_ballots = self.ballots_named_in(&approval.summary);
+        Ok(ApprovalView { approval, action, act, signing, warnings, set, basis, named_ballots })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry

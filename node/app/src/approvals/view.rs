@@ -8,7 +8,7 @@ use comity_core::access::Touched;
 use comity_core::action::{Act, Action};
 use comity_core::approval::{Attention, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{EntryId, Motion};
+use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::{Marking, MemberId};
 use comity_store::approvals::Approval;
 
@@ -28,6 +28,8 @@ pub struct ApprovalView {
     pub warnings: ApprovalWarnings,
     pub set: Option<SetView>,
     pub(crate) basis: Basis,
+    /// The other ballots whose subjects its summary names.
+    pub(crate) named_ballots: Vec<BallotId>,
 }
 
 impl ApprovalView {
@@ -42,9 +44,10 @@ impl ApprovalView {
     /// Removes every text of a list that can name a subject.
     pub fn remove_names(&mut self) {
         (self.approval.summary, self.approval.outcome, self.act.subject, self.act.title) = Default::default();
+        self.named_ballots.clear();
     }
 
-    /// The records whose title or subject is in its summary and its act, for the access log. At most three.
+    /// The records and ballots whose title or subject is in its summary and its act, for the access log. At most five.
     pub fn named_records(&self) -> Vec<Touched> {
         let mut named = Vec::new();
         if let ([record], false) = (self.action.records().as_slice(), self.act.subject.is_empty()) {
@@ -56,7 +59,13 @@ impl ApprovalView {
         }
         let tabled = self.act.motion.as_ref().and_then(Motion::proposal).filter(|_| !self.act.subject.is_empty());
         named.extend(tabled.map(|proposal| Touched::record(proposal, None).by("name")));
+        named.extend(self.named_ballots());
         named
+    }
+
+    /// Only the ballots among them.
+    pub fn named_ballots(&self) -> impl Iterator<Item = Touched> {
+        self.named_ballots.iter().map(|ballot| Touched::resource(ballot.to_string()).by("name"))
     }
 }
 

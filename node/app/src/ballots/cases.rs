@@ -1,8 +1,8 @@
 //! The entry and the ballots of one subject, and the news.
 
-use comity_core::list::{Ballot, CaseId};
+use comity_core::list::{Ballot, BallotId, CaseId};
 use comity_core::news::{self, NewsEvent, NewsKind};
-use comity_core::{MemberId, SpiffeId};
+use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::agreed_list::EntryView;
 use crate::ballots::{BallotView, Ballots, subject_name};
@@ -51,6 +51,23 @@ impl Ballots {
             views.push(self.with_text(ballot).await?);
         }
         Ok((entry, views))
+    }
+
+    /// The proposal and all its ballots, by the id of either. A motion has only its own ballot.
+    ///
+    /// # Errors
+    /// It is no id of a record, and no ballot has these digits.
+    pub fn ids_of_text(&self, id: &str) -> Result<(Option<RecordId>, Vec<BallotId>), AppError> {
+        let proposal = match id.parse() {
+            Ok(proposal) => proposal,
+            Err(_) => {
+                let ballot = self.ballot(id)?;
+                let Some(proposal) = ballot.proposal() else { return Ok((None, vec![ballot.id])) };
+                proposal
+            }
+        };
+        let is_on_it = |ballot: &&Ballot| ballot.proposal() == Some(proposal);
+        Ok((Some(proposal), self.consensus.read(|list| list.ballots().filter(is_on_it).map(|it| it.id).collect())))
     }
 
     /// The news that a person may know, the newest first, and whether there was too much to read it all.

@@ -101,6 +101,17 @@ pub const READS: &[Read] = &[
         inquiries.list_fitting_records, |ids| ListFittingRecordsRequest { id: ids.concat(), }),
 ];
 
+/// The further calls that can show a tabled text.
+#[rustfmt::skip]
+pub const BALLOT_READS: &[Read] = &[
+    read!("BallotService/ListBallots", About::Nothing, ballots.list_ballots, |_| ListBallotsRequest {}),
+    read!("BallotService/GetBallot", EACH_RECORD, ballots.get_ballot, |ids| GetBallotRequest { id: ids.concat(), }),
+    read!("BallotService/CastVote", EACH_RECORD, ballots.cast_vote,
+        |ids| CastVoteRequest { ballot: ids.concat(), choice: v1::Choice::Yes.into(), }),
+    read!("RecordService/TableProposal", EACH_RECORD, records.table_proposal,
+        |ids| TableProposalRequest { id: ids.concat(), }),
+];
+
 /// The calls that steps make.
 const STEPS: &[&str] = &[
     "RecordService/CreateRecord",

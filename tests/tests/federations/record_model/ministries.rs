@@ -34,7 +34,7 @@ pub fn head(member: Member, role: Role) -> Person {
 }
 
 pub struct Ministries {
-    setup: Setup,
+    pub setup: Setup,
     nodes: HashMap<Person, Node>,
     /// The first leaf of each access log that was not read yet.
     next_leaf: [u64; 2],

@@ -21,6 +21,7 @@ mod model;
 mod plan;
 mod play;
 mod rules;
+mod tabled;
 
 use plan::{Actor, Decision, Edit, Kind, Level, Marking, Policy, Request, Sequence, Step, Target};
 use proptest::test_runner::{Config, TestCaseError, TestRunner};

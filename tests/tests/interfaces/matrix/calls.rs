@@ -543,6 +543,7 @@ impl Caller<'_> {
                 v1::ApplyPinsRequest { document: br#"{"enforced":false}"#.to_vec(), ..Default::default() }
                     .encode_to_vec()
             }
+            "AuditService/GetAuditedBallots" => v1::GetAuditedBallotsRequest { id: record }.encode_to_vec(),
             "AuditService/GetLastSignOff" => v1::GetLastSignOffRequest {}.encode_to_vec(),
             "AuditService/SignOffReview" => {
                 let (until, [root, report_sha256]) = (Some(Default::default()), ["00", "11"].map(|it| it.repeat(32)));

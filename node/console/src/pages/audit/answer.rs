@@ -35,6 +35,8 @@ texts! { struct Words {
     nothing: "No entries match your search", "Aucune entrée ne correspond à votre recherche";
     left_out: "There are too many results, so {} accesses are not shown. Choose a shorter period.", "Les résultats étant trop nombreux, {} accès ne sont pas affichés. Choisissez une période plus courte.";
     few_titles: "Titles are shown for the first {} records only. Choose a shorter period to see the others.", "Seuls les titres des {} premiers documents sont affichés. Choisissez une période plus courte pour voir les autres.";
+    no_ballots: "Those who read only its name in a list of ballots are not shown until your node is upgraded.",
+        "Ceux qui n’ont lu que son nom dans une liste de scrutins n’apparaîtront qu’après la mise à niveau du nœud.";
     others: "Access to a partner’s copy is recorded in that partner’s own log.", "Les accès à la copie d’un partenaire sont consignés dans le journal de ce partenaire.";
 } }
 
@@ -69,9 +71,10 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
     let mut page =
         Page { words, is_about_record: kind == Kind::Record, button, form: visit.form(), fields, answer: None };
     // A form with errors has no answer.
-    let Some(question) = Question::asked(visit, kind)?.filter(|_| visit.problem.is_none()) else {
+    let Some(mut question) = Question::asked(visit, kind)?.filter(|_| visit.problem.is_none()) else {
         return PageContent::new(kind.title(language), HighestMarking::default(), &page);
     };
+    question.follow_ballots(visit).await?;
     let (found, archived, left_out) = find(visit, &question).await?;
     let (titles, has_all_titles) = titles_of(visit, &found).await?;
     let names = Names { language, people: &visit.display_names, titles: &titles };
@@ -106,6 +109,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
     let notes = [
         (left_out > 0).then(|| fill(words.left_out, &[&left_out.to_string()])),
         (!has_all_titles).then(|| fill(words.few_titles, &[&TITLES_MAX.to_string()])),
+        question.watched.as_ref().filter(|it| it.lacks_ballots).map(|_| words.no_ballots.to_owned()),
         (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
     let notes = rows::notes(language, &titles, archived).chain(notes.into_iter().flatten()).collect();
@@ -151,12 +155,16 @@ fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, V
 /// and the number of accesses that are left out.
 async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>, u64, u64), Problem> {
     let mut tally = Tally::default();
-    let archived = each(visit.node(), &question.filter, |access| {
-        let times = if question.counts_entries() { 1 } else { access.record.count };
-        question.rows(access).into_iter().for_each(|row| tally.add_times(row, access, times));
-    })
-    .await
-    .map_err(|error| unverified::not_read(visit.language, error))?;
+    let mut archived = 0;
+    for filter in question.filters() {
+        // Several searches can find one entry.
+        let is_its = |row: &Touch| question.watched.is_none() || filter.resource.as_ref() == Some(&row.resource);
+        let search = each(visit.node(), &filter, |access| {
+            let times = if question.counts_entries() { 1 } else { access.record.count };
+            question.rows(access).into_iter().filter(is_its).for_each(|row| tally.add_times(row, access, times));
+        });
+        archived = search.await.map_err(|error| unverified::not_read(visit.language, error))?;
+    }
     let mut rows: Vec<(Touch, Seen)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);
     Ok((rows, archived, tally.left_out()))

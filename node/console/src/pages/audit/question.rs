@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
+use comity_client::accesses::{Access, AccessFilter, Part, Touch, Watched, host};
 use comity_client::audit_report::{Figure, Section, Selection};
 use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
@@ -150,6 +150,7 @@ pub(super) struct Question {
     figure: Option<(Figure, Selection)>,
     /// The one reader of a record whose details are wanted.
     reader: Option<String>,
+    pub(super) watched: Option<Watched>,
 }
 
 impl Question {
@@ -186,13 +187,29 @@ impl Question {
                 let (since, until) = (selection.start.since.map(|at| at.to_jiff()), Some(selection.until.to_jiff()));
                 (filter.since, filter.until) = (since.filter(|_| selection.start.late_from.is_none()), until);
                 let (period, figure) = (Period { since, until }, Some((figure, selection)));
-                return Ok(Self { kind, filter, period, figure, reader: None });
+                return Ok(Self { kind, filter, period, figure, reader: None, watched: None });
             }
             Kind::Refused => filter.outcome = Some(Outcome::Denied),
         }
         let period = Period::read(visit.language, fields)?;
         (filter.since, filter.until) = (period.since, period.until);
-        Ok(Self { kind, filter, period, figure: None, reader: fields.raw("reader").map(str::to_owned) })
+        Ok(Self { kind, filter, period, figure: None, reader: fields.raw("reader").map(str::to_owned), watched: None })
+    }
+
+    /// Adds the ballots of the record that the question is about.
+    pub(super) async fn follow_ballots(&mut self, visit: &Visit) -> Result<(), Problem> {
+        if let Some(id) = self.filter.resource.as_ref().filter(|id| *id != PINS) {
+            let watched = Watched::get(visit.node(), id).await?;
+            self.filter.resource = watched.ids.first().cloned();
+            self.watched = Some(watched);
+        }
+        Ok(())
+    }
+
+    /// The searches that together give the answer.
+    pub(super) fn filters(&self) -> Vec<AccessFilter> {
+        let Some(watched) = &self.watched else { return vec![self.filter.clone()] };
+        watched.ids.iter().map(|id| AccessFilter { resource: Some(id.clone()), ..self.filter.clone() }).collect()
     }
 
     /// Whether an entry that stands for several accesses counts once.
@@ -205,7 +222,7 @@ impl Question {
         let touches = match &self.figure {
             Some((figure, selection)) if selection.contains(access) => figure.rows(access, &time_zone::local()),
             Some(_) => Vec::new(),
-            None => access.touches(),
+            None => self.watched.as_ref().map_or_else(|| access.touches(), |watched| watched.touches(access)),
         };
         let is_wanted = |touch: &Touch| self.reader.as_ref().is_none_or(|key| readers::keys_of(touch).contains(key));
         touches.into_iter().filter_map(|touch| self.row(touch)).filter(is_wanted).collect()
@@ -217,7 +234,7 @@ impl Question {
             if is_policy || is_pin(&touch) || touch.authority().is_some() { touch.policies } else { BTreeSet::new() };
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
-            Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) && !is_pin(&touch) => None,
+            Kind::Record if self.watched.is_none() && touch.resource != PINS && !is_pin(&touch) => None,
             Kind::Refused if names_certificate(&touch.resource) => None,
             Kind::Person if touch.resource.is_empty() && !is_routine(&touch) => None,
             Kind::Partner if !is_policy => None,

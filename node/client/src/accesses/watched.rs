@@ -1,0 +1,66 @@
+//! The ids under which the log has those who saw one thing. Lists, tasks and searches show the name of a tabled
+//! proposal's subject, and log only its ballot.
+
+use comity_core::list::BallotId;
+use comity_core::reason::Reason;
+use comity_core::{RecordId, RecordKind};
+use comity_proto::v1;
+
+use super::access::{Access, Part, Touch};
+use crate::connection::Node;
+use crate::refusal::CallError;
+
+/// Something of which an auditor asks who saw it.
+#[derive(Debug, Clone)]
+pub struct Watched {
+    /// Its id, and then those of its ballots. Search the log for each.
+    pub ids: Vec<String>,
+    /// The node is older than 0.6.0, and cannot name the ballots of a proposal.
+    pub lacks_ballots: bool,
+}
+
+impl Watched {
+    /// Something without ballots.
+    pub fn alone(id: &str) -> Self {
+        Self { ids: vec![id.to_owned()], lacks_ballots: false }
+    }
+
+    /// A ballot's id, or its first digits, stands for its proposal.
+    pub async fn get(node: &Node, id: &str) -> Result<Self, CallError> {
+        let is_proposal = id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal);
+        if !is_proposal && !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            return Ok(Self::alone(id));
+        }
+        let is_whole = is_proposal || id.parse::<BallotId>().is_ok();
+        let answer = node.audit().get_audited_ballots(v1::GetAuditedBallotsRequest { id: id.to_owned() }).await;
+        match answer.map(tonic::Response::into_inner).map_err(CallError::from) {
+            Ok(found) if found.ballots.is_empty() => Ok(Self::alone(id)),
+            Ok(found) => {
+                let ids = [found.proposal].into_iter().filter(|id| !id.is_empty()).chain(found.ballots).collect();
+                Ok(Self { ids, lacks_ballots: false })
+            }
+            Err(error) if is_whole && error.reason() == Some(Reason::NotFound) => Ok(Self::alone(id)),
+            Err(error) if is_whole && error.reason() == Some(Reason::MethodUnknown) => {
+                Ok(Self { lacks_ballots: true, ..Self::alone(id) })
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The rows of an access under all ids. A ballot adds none if the leaf says what was shown of its proposal.
+    pub fn touches(&self, access: &Access) -> Vec<Touch> {
+        let mut touches = access.touches();
+        touches.retain(|touch| self.ids.contains(&touch.resource));
+        let is_of_ballot = |touch: &Touch| self.ids.first() != Some(&touch.resource);
+        if touches.iter().any(|touch| !is_of_ballot(touch) && ["public_part", "name"].contains(&touch.view.as_str())) {
+            touches.retain(|touch| !is_of_ballot(touch));
+        }
+        for touch in touches.iter_mut().filter(|touch| is_of_ballot(touch)) {
+            if touch.part == Part::Person && ["", "title"].contains(&touch.view.as_str()) {
+                "name".clone_into(&mut touch.view);
+            }
+            touch.policies.insert(touch.resource.clone());
+        }
+        touches
+    }
+}
