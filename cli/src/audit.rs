@@ -11,6 +11,7 @@ mod from_files;
 mod heads;
 mod log;
 mod offline;
+mod parts;
 mod person;
 mod reconcile;
 mod remembered;

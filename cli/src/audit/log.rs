@@ -9,6 +9,7 @@ use comity_client::accesses::{LoggedAccess, LoggedResource, NewestAccesses};
 use serde::Serialize;
 
 use super::filter::Filter;
+use super::parts;
 use super::walk::{Reach, note_archived, walk};
 use crate::failure::Failure;
 use crate::output::Format;
@@ -40,6 +41,9 @@ pub(crate) struct LogOptions {
     /// file begins with the oldest leaf, or at --since
     #[arg(long, value_name = "FILE", requires = "follow")]
     cursor: Option<PathBuf>,
+    /// With --follow, split each leaf into numbered parts whose lines of JSON are below 8 kB
+    #[arg(long, requires = "follow")]
+    split: bool,
     /// With --follow, give up when the node has been unreachable for this long
     #[arg(long, alias = "patience-s", default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
     reconnect_timeout_s: u64,
@@ -110,7 +114,13 @@ async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Fa
         session.output.flush()?;
     }
     walk(session, &options.filter, reach, |session, view| {
-        session.output.show_next(&view, || line(&cells(&view)))?;
+        if options.split {
+            for part in parts::split(view) {
+                session.output.show_next(&part, || line(&cells(&part.access)))?;
+            }
+        } else {
+            session.output.show_next(&view, || line(&cells(&view)))?;
+        }
         left -= 1;
         Ok(if left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })
@@ -176,6 +186,7 @@ mod tests {
             touched: vec![touched; 9],
             request_id: String::new(),
             count: 1,
+            log: Some("fr.example/access-log/1".into()),
         }
     }
 
@@ -188,6 +199,32 @@ mod tests {
             assert!(text.contains("\\u{a}99") && text.contains("and 5 more"), "{text}");
         }
         assert_eq!(shown.lines().count(), 2, "{shown}");
+    }
+
+    #[test]
+    fn parts_are_below_8_kb_and_have_everything_in_order() {
+        let mut access = hostile();
+        access.touched = vec![access.touched[0].clone(); 1_000];
+        for (n, thing) in access.touched.iter_mut().enumerate() {
+            thing.because = vec![format!("policy-{n}"); if n == 500 { 2_000 } else { 1 }];
+        }
+        let parts = parts::split(access.clone());
+        for (n, part) in parts.iter().enumerate() {
+            let line = serde_json::to_string(part).unwrap();
+            assert!(line.len() < 8_000);
+            assert!(line.ends_with(&format!(r#""part":{},"parts":{}}}"#, n + 1, parts.len())));
+        }
+        let joined = parts.iter().flat_map(|part| &part.access.touched).flat_map(|thing| &thing.because);
+        assert!(joined.eq(access.touched.iter().flat_map(|thing| &thing.because)));
+        assert_eq!(parts::split(LoggedAccess { touched: Vec::new(), ..access }).len(), 1);
+    }
+
+    #[test]
+    fn the_manual_has_every_field_of_a_line() {
+        let line = serde_json::json!(parts::split(hostile())[0]);
+        for field in [&line, &line["touched"][0]].into_iter().flat_map(|it| it.as_object().unwrap().keys()) {
+            assert!(include_str!("../../../docs/audit-review.md").contains(&format!("`{field}`")), "{field}");
+        }
     }
 
     #[test]

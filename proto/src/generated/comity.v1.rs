@@ -3163,6 +3163,9 @@ pub struct WatchAccessRecordsResponse {
     /// In the first message: leaves before this one are in archive files and are not searched.
     #[prost(uint64, tag = "4")]
     pub archived: u64,
+    /// In the first message: the origin of the log, such as fr.comity.example/access-log/1.
+    #[prost(string, tag = "5")]
+    pub log: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadAccessLeavesRequest {

@@ -239,7 +239,8 @@ impl v1::audit_service_server::AuditService for Audits {
         let reach = WatchRange { from, follow, only_new };
         let watch = self.node.access_log.watch_access_log(reader, filter, reach).await.map_err(status::of)?;
         let (next, archived) = (watch.position(), watch.archived());
-        let begins = v1::WatchAccessRecordsResponse { next, archived, ..Default::default() };
+        let log = self.node.access_log.access_log_origin();
+        let begins = v1::WatchAccessRecordsResponse { next, archived, log, ..Default::default() };
         let answers = try_unfold(Some(watch), |watch: Option<AccessWatch>| async move {
             let Some(mut watch) = watch else { return Ok(None) };
             let Some(batch) = watch.next().await? else {

@@ -40,7 +40,11 @@ impl NewestAccesses {
 
 /// The accesses that match a filter, oldest first. Check their order with [`InOrder`](super::InOrder).
 #[derive(Debug)]
-pub struct AccessWatch(Streaming<v1::WatchAccessRecordsResponse>);
+pub struct AccessWatch {
+    answers: Streaming<v1::WatchAccessRecordsResponse>,
+    /// The origin of a log that is followed.
+    log: Option<String>,
+}
 
 /// Which leaves are searched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -71,13 +75,19 @@ impl AccessWatch {
             WatchRange::FollowNew => (0, true, true),
         };
         let request = v1::WatchAccessRecordsRequest { filter: Some(filter.to_proto()), from, follow, only_new };
-        Ok(Self(node.audit().watch_access_records(request).await?.into_inner()))
+        // A node before 0.6.0 does not name the incarnation.
+        let log = follow.then(|| format!("{}/access-log", node.row().trust_domain));
+        Ok(Self { answers: node.audit().watch_access_records(request).await?.into_inner(), log })
     }
 
     /// `None` if the node has closed the stream.
     pub async fn next(&mut self) -> Result<Option<AccessBatch>, CallError> {
-        Ok(self.0.message().await?.map(|batch| AccessBatch {
-            accesses: batch.records.into_iter().map(LoggedAccess::from).collect(),
+        let Some(batch) = self.answers.message().await? else { return Ok(None) };
+        if self.log.is_some() && !batch.log.is_empty() {
+            self.log = Some(batch.log);
+        }
+        Ok(Some(AccessBatch {
+            accesses: batch.records.into_iter().map(|it| LoggedAccess { log: self.log.clone(), ..it.into() }).collect(),
             next: batch.next,
             is_last: batch.done,
             archived: batch.archived,

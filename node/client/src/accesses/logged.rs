@@ -21,6 +21,9 @@ pub struct LoggedAccess {
     pub touched: Vec<LoggedResource>,
     pub request_id: String,
     pub count: u64,
+    /// The origin of the log. Only a follower gets it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub log: Option<String>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -53,6 +56,7 @@ impl LoggedAccess {
             touched: touched.collect(),
             request_id: record.request_id.unwrap_or_default(),
             count: record.count,
+            log: None,
         }
     }
 }
@@ -78,6 +82,7 @@ impl From<v1::AccessRecord> for LoggedAccess {
             reason: record.reason,
             request_id: record.request_id,
             count: record.count,
+            log: None,
         }
     }
 }
