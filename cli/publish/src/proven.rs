@@ -96,6 +96,11 @@ impl Proven {
         Ok(proven)
     }
 
+    /// The export that was verified.
+    pub const fn verified_export(&self) -> &ListExport {
+        &self.export
+    }
+
     /// Finds the new publications in an export. Returns the export as an error if it must be parsed from its beginning.
     pub(crate) fn newer(&self, export: Vec<u8>) -> Result<NewerExport, Vec<u8>> {
         if self.export.annulments.is_some() || !self.list.list.annulled_texts().is_empty() {

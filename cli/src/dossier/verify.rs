@@ -126,8 +126,9 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         older: proof.older.as_ref(),
         newer_list,
         changes: newer.as_ref().map(|newer| {
-            let view = |Change { what, time }| ChangeView { message: what.to_string(), what, time };
-            signed.changes(&proof.list, &newer.list().list).into_iter().map(view).collect()
+            let view = |Change { what, time, .. }| ChangeView { message: what.in_words(), what, time };
+            let changes = signed.changes(&genesis, &proof.list, &newer.list().list, newer.verified_export());
+            changes.into_iter().map(view).collect()
         }),
     };
     session.output.show(&view, |style| view.page(style))?;
@@ -182,6 +183,14 @@ fn signed_files(session: &mut Session<'_>, dir: &Path, genesis: &Genesis) -> Res
     Ok((signed, report.files.len()))
 }
 
+impl ChangeView {
+    fn lines(&self) -> impl Iterator<Item = String> {
+        let published = self.time.map(|time| format!(", published {}", when::local_core(time))).unwrap_or_default();
+        let differences = self.what.differences().iter().map(|difference| format!("- {difference}"));
+        std::iter::once(format!("{}{published}", self.what)).chain(differences)
+    }
+}
+
 impl View<'_> {
     fn page(&self, style: &Style) -> String {
         let mut page = Page::new(style);
@@ -195,20 +204,16 @@ impl View<'_> {
         page.field("written", when::local_core(self.cover.written));
         page.field("sha256", self.sha256.to_string());
         let checked = |list: &NewerList| {
-            let time = list.fresh_as_of.map_or_else(|| "at an unknown time".to_owned(), when::local_core);
-            format!("not revoked or suspended in the list that was cosigned {time}")
+            let time = list.fresh_as_of.map_or_else(|| "an unknown time".to_owned(), when::local_core);
+            format!("not revoked or suspended in the list, which was current as of {time}")
         };
         page.field(
             "signer",
             self.newer_list.as_ref().map_or_else(|| "revocation and suspension are UNCHECKED".to_owned(), checked),
         );
-        let change = |it: &ChangeView| match it.time {
-            Some(time) => format!("{}: {}", when::local_core(time), it.message),
-            None => it.message.clone(),
-        };
         match self.changes.as_deref() {
-            Some([]) => page.field("since then", "the list says nothing new of the entry"),
-            changes => page.fields("CHANGED SINCE", changes.into_iter().flatten().map(change)),
+            Some([]) => page.field("since then", "the list says nothing new of the entry, its measures or its network"),
+            changes => page.fields("CHANGED SINCE", changes.into_iter().flatten().flat_map(ChangeView::lines)),
         }
         page.finish()
     }

@@ -5,13 +5,16 @@
 mod cautions;
 pub(crate) mod export;
 pub(crate) mod given;
+mod list_changes;
 pub(crate) mod omissions;
 pub(crate) mod selection;
 
 use comity_consensus::Consensus;
 use comity_core::KnownSync;
 use comity_store::NationalStore;
+use tokio::sync::Mutex;
 
+use self::list_changes::ListChanges;
 use crate::agreed_list::AgreedList;
 use crate::members::Members;
 use crate::policies::Policies;
@@ -31,6 +34,7 @@ pub struct Fields {
     agreed_list: AgreedList,
     policies: Policies,
     records: Records,
+    list_changes: Mutex<ListChanges>,
 }
 
 impl Dossiers {
@@ -42,6 +46,7 @@ impl Dossiers {
         policies: Policies,
         records: Records,
     ) -> Self {
-        Self(KnownSync::new(Fields { members, store, consensus, agreed_list, policies, records }))
+        let list_changes = Mutex::new(ListChanges::new(members.genesis()));
+        Self(KnownSync::new(Fields { members, store, consensus, agreed_list, policies, records, list_changes }))
     }
 }

@@ -2,13 +2,16 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod differences;
+
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::differences::{Difference, Differences};
 use crate::clearance::Clearance;
 use crate::document::IntendedUse;
-use crate::list::{EntryId, Ground, PublishedEvent};
+use crate::list::{EntryId, Ground};
 use crate::subject::{Subject, check_text};
 use crate::{RecordId, Timestamp, VersionId, Violations};
 
@@ -147,20 +150,26 @@ crate::code::codes! {
     /// What has happened after a dossier was written.
     #[derive(thiserror::Error)]
     pub enum DossierChange {
-        #[error("{entry} was amended: it has another text now")]
-        Amended = "AMENDED" { entry: EntryId },
+        #[error("{entry} was amended")]
+        Amended = "AMENDED" { entry: EntryId, differences: Differences },
         #[error("{entry} was delisted ({ground})")]
-        Delisted = "DELISTED" { entry: EntryId, ground: Ground },
+        Delisted = "DELISTED" { entry: EntryId, ground: Ground, differences: Differences },
         #[error("{entry} was ANNULLED: a court decided so, or the wrong person was listed")]
         Annulled = "ANNULLED" { entry: EntryId },
         #[error("{entry} was merged into {into}")]
-        Merged = "MERGED" { entry: EntryId, into: EntryId },
+        Merged = "MERGED" { entry: EntryId, into: EntryId, differences: Differences },
         #[error("{entry}, which is in its network, was ANNULLED")]
         NetworkAnnulled = "NETWORK_ANNULLED" { entry: EntryId },
+        #[error("a decision on {entry} concerns its network")]
+        NetworkChanged = "NETWORK_CHANGED" { entry: EntryId, differences: Differences },
+        #[error("the members have erased all texts of {entry}, with its name")]
+        TextsErased = "TEXTS_ERASED" { entry: EntryId },
+        #[error("the sender has another address")]
+        ContactChanged = "CONTACT_CHANGED" { differences: Differences },
         #[error("the national measure {measure} was attached")]
-        MeasureAttached = "MEASURE_ATTACHED" { measure: String },
+        MeasureAttached = "MEASURE_ATTACHED" { measure: String, differences: Differences },
         #[error("the national measure {measure} has ended")]
-        MeasureEnded = "MEASURE_ENDED" { measure: String },
+        MeasureEnded = "MEASURE_ENDED" { measure: String, differences: Differences },
         #[error("exhibit {exhibit} was changed")]
         ExhibitChanged = "EXHIBIT_CHANGED" { exhibit: u32, record: RecordId },
         #[error("exhibit {exhibit} was withdrawn or recalled")]
@@ -171,24 +180,28 @@ crate::code::codes! {
 }
 
 impl DossierChange {
-    /// `None` for a publication that changes nothing in a dossier on its entry.
-    pub fn of_event(event: &PublishedEvent) -> Option<Self> {
-        Some(match event.clone() {
-            PublishedEvent::Amended { entry } => Self::Amended { entry },
-            PublishedEvent::Delisted { entry, ground } if ground.annuls() => Self::Annulled { entry },
-            PublishedEvent::Delisted { entry, ground } => Self::Delisted { entry, ground },
-            PublishedEvent::Merged { entry, into } => Self::Merged { entry, into },
-            PublishedEvent::MeasureAttached { measure, .. } => {
-                Self::MeasureAttached { measure: measure.id.to_string() }
-            }
-            PublishedEvent::MeasureEnded { measure, .. } => Self::MeasureEnded { measure: measure.to_string() },
-            _ => return None,
-        })
+    /// Old beside new. Empty if one of the two texts is erased.
+    pub fn differences(&self) -> &[Difference] {
+        match self {
+            Self::Amended { differences, .. }
+            | Self::Delisted { differences, .. }
+            | Self::Merged { differences, .. }
+            | Self::NetworkChanged { differences, .. }
+            | Self::ContactChanged { differences }
+            | Self::MeasureAttached { differences, .. }
+            | Self::MeasureEnded { differences, .. } => differences.as_slice(),
+            Self::Annulled { .. }
+            | Self::NetworkAnnulled { .. }
+            | Self::TextsErased { .. }
+            | Self::ExhibitChanged { .. }
+            | Self::ExhibitWithdrawn { .. }
+            | Self::NewEvidence { .. } => &[],
+        }
     }
 
-    /// Whether the ministry must tell the authority. Measures come and go without a bearing on its case.
-    pub const fn is_task(&self) -> bool {
-        !matches!(self, Self::MeasureAttached { .. } | Self::MeasureEnded { .. })
+    /// What has happened and its differences, in English.
+    pub fn in_words(&self) -> String {
+        self.differences().iter().fold(self.to_string(), |words, difference| format!("{words}. {difference}"))
     }
 }
 

@@ -52,7 +52,7 @@ crate::code::codes! {
             has_other_cases: bool,
         },
         /// `approval` is that of the dossier.
-        #[error("tell {authority} ({case}) what has changed since its dossier: {change}")]
+        #[error("tell {authority} ({case}) what has changed since its dossier: {}", change.in_words())]
         TellAuthority = "TELL_AUTHORITY" {
             approval: String,
             authority: String,

@@ -2,10 +2,14 @@
 
 use comity_core::Timestamp;
 use comity_core::code::ToArgument;
+use comity_core::contact::Contact;
 use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
+use comity_core::list::AttachedMeasure;
 use comity_core::marking::Handling;
+use comity_core::network::Tie;
 use comity_core::proposal::{PublicPart, Reliability, SubjectEvent};
-use comity_core::subject::{NameKind, NameQuality, state_name};
+use comity_core::subject::{NameKind, NameQuality, Subject, state_name};
+use serde_json::{Value, json};
 
 use crate::exhibit::Exhibit;
 
@@ -14,11 +18,15 @@ use crate::exhibit::Exhibit;
 pub(crate) struct Facts(pub(crate) Vec<(&'static str, Vec<Vec<String>>)>);
 
 impl Facts {
-    fn add(&mut self, label: &'static str, values: impl IntoIterator<Item = impl ToString>) {
+    pub(crate) fn add(&mut self, label: &'static str, values: impl IntoIterator<Item = impl ToString>) {
         self.lines(label, values.into_iter().map(|value| [Some(value.to_string())]));
     }
 
-    fn lines<const N: usize>(&mut self, label: &'static str, lines: impl IntoIterator<Item = [Option<String>; N]>) {
+    pub(crate) fn lines<const N: usize>(
+        &mut self,
+        label: &'static str,
+        lines: impl IntoIterator<Item = [Option<String>; N]>,
+    ) {
         let lines: Vec<Vec<String>> = lines.into_iter().map(|parts| parts.into_iter().flatten().collect()).collect();
         self.0.extend((!lines.is_empty()).then_some((label, lines)));
     }
@@ -79,6 +87,20 @@ impl Facts {
         facts
     }
 
+    /// The same, with the name in the index's heading, and with what only `dossier.json` has.
+    pub(crate) fn of_whole_entry(text: &PublicPart) -> Self {
+        let mut facts = Self::default();
+        let Subject { names, gender, contacts, programmes, craft, .. } = &text.subject;
+        facts.add("Name", names.iter().filter(|name| name.kind == NameKind::Primary).map(|name| &name.full));
+        facts.0.extend(Self::of_entry(text).0);
+        facts.add("Gender", gender);
+        facts.add("Contact details", contacts.iter().map(|it| plainly(&json!(it))));
+        facts.add("Programmes", programmes.iter().map(|it| plainly(&json!(it))));
+        facts.add("Ship or aircraft", craft.iter().map(|it| plainly(&json!(it))));
+        facts.add("Measures sought", text.measures.iter().map(|it| plainly(&json!(it))));
+        facts
+    }
+
     pub(crate) fn of_exhibit(exhibit: &Exhibit) -> Self {
         let mut facts = Self::default();
         facts.lines("Marking", [[Some(exhibit.marking.to_string()), exhibit.marking.national.clone()]]);
@@ -128,6 +150,35 @@ impl Facts {
             }
         }
         facts
+    }
+}
+
+pub(crate) fn measure_row(attached: &AttachedMeasure, at: Timestamp) -> [String; 5] {
+    let AttachedMeasure { member, measure, ended, .. } = attached;
+    let imposes: Vec<String> = measure.imposes.iter().map(|kind| words(kind)).collect();
+    let status = measure.standing(*ended, at).to_string();
+    [state(member), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
+}
+
+pub(crate) fn tie_row(Tie { relation, end, period }: &Tie) -> [String; 3] {
+    let [english, ..] = relation.words();
+    let entry = end.entry.as_ref().map(|entry| format!("{entry}, {}", end.status.as_str()));
+    [english + &period.suffix(), end.name.clone(), entry.unwrap_or_else(|| "Named only".to_owned())]
+}
+
+pub(crate) fn addresses(contact: Option<&Contact>) -> Vec<&String> {
+    contact.into_iter().flat_map(|it| [&it.post, &it.email, &it.web]).flatten().collect()
+}
+
+/// A JSON value without its quotes and brackets.
+fn plainly(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Array(items) => Vec::from_iter(items.iter().map(plainly)).join(", "),
+        Value::Object(fields) => {
+            Vec::from_iter(fields.iter().map(|(name, value)| format!("{}: {}", words(name), plainly(value)))).join("; ")
+        }
+        other => other.to_string(),
     }
 }
 

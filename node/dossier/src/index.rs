@@ -11,7 +11,7 @@ use comity_core::network::Tie;
 use crate::contents::{Cover, EntryFacts};
 use crate::dossier::Dossier;
 use crate::exhibit::Exhibit;
-use crate::facts::{Facts, state, time, words};
+use crate::facts::{Facts, addresses, measure_row, state, tie_row, time, words};
 
 #[derive(Template)]
 #[template(path = "index.html")]
@@ -34,7 +34,7 @@ impl<'a> Index<'a> {
         Self {
             genesis: dossier.genesis,
             member: state(dossier.member),
-            contact: dossier.contact.iter().flat_map(|it| [&it.post, &it.email, &it.web]).flatten().collect(),
+            contact: addresses(dossier.contact.as_ref()),
             cover: &dossier.cover,
             entry: &dossier.entry,
             delisting: dossier.delisting.as_deref(),
@@ -65,21 +65,11 @@ impl<'a> Index<'a> {
     }
 
     fn measure_rows(&self) -> Vec<[String; 5]> {
-        let cells = |AttachedMeasure { member, measure, ended, .. }: &AttachedMeasure| {
-            let imposes: Vec<String> = measure.imposes.iter().map(|kind| words(kind)).collect();
-            let status = measure.standing(*ended, self.cover.written).to_string();
-            [state(member), imposes.join(", "), measure.legal_act.clone(), measure.from.to_string(), status]
-        };
-        self.measures.iter().map(cells).collect()
+        self.measures.iter().map(|measure| measure_row(measure, self.cover.written)).collect()
     }
 
     fn tie_rows(&self) -> Vec<[String; 3]> {
-        let cells = |Tie { relation, end, period }: &Tie| {
-            let [english, ..] = relation.words();
-            let entry = end.entry.as_ref().map(|entry| format!("{entry}, {}", end.status.as_str()));
-            [english + &period.suffix(), end.name.clone(), entry.unwrap_or_else(|| "Named only".to_owned())]
-        };
-        self.ties.iter().map(cells).collect()
+        self.ties.iter().map(tie_row).collect()
     }
 }
 

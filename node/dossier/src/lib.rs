@@ -4,18 +4,24 @@
 //! May use `comity-core`, but no files, clock or network.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod changes;
+mod compare;
 mod contents;
 mod dossier;
 mod exhibit;
 mod facts;
 mod files;
+mod history;
 mod index;
+mod replay;
 #[cfg(test)]
 mod tests;
 mod verify;
 
+pub use self::changes::{Change, Given};
 pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
 pub use self::dossier::Dossier;
 pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
-pub use self::verify::{Change, Signed, Unproven};
+pub use self::history::ListHistory;
+pub use self::verify::{Signed, Unproven};

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
 use comity_core::document::{Document, IntendedUse};
-use comity_core::dossier::{Addressee, Chosen, DossierChange, Selection};
+use comity_core::dossier::{Addressee, Chosen, Selection};
 use comity_core::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::network::Network;
@@ -134,26 +134,76 @@ fn a_file_that_is_changed_added_or_removed_is_found() {
     assert_eq!(read(&history, &files).err(), Some(Unproven::Changed(CONTENTS.to_owned())));
 }
 
+/// What the check of a dossier reports, with the list as it was `then` and as it is `now`.
+fn changes(then: &History, now: &History, entry: &EntryId) -> Vec<String> {
+    let signed = read(then, &files(then, entry, false)).unwrap();
+    let export = now.export(Depth::Public, &now.federation.voters());
+    let changes = signed.changes(&now.federation.genesis, &proven(then).list, &proven(now).list, &export);
+    let year = format!("{}-", entry.to_string().rsplit_once('-').unwrap().0);
+    changes.iter().map(|change| change.what.in_words().replace(&year, "")).collect()
+}
+
 #[test]
 fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
     let (mut history, [unit, commander, superior]) = chain();
     history.amend_text(france(), commander.clone(), text("DARWAN, Samir Ali", &[&unit]));
-    let (signed, proof) = (read(&history, &files(&history, &commander, false)).unwrap(), proven(&history));
-    let changes = |history: &History| {
-        Vec::from_iter(signed.changes(&proof.list, &proven(history).list).into_iter().map(|it| it.what))
-    };
-    history.amend_text(france(), unit.clone(), text("Brigade 90", &[]));
-    assert_eq!(changes(&history), []);
+    let then = history.clone();
+    history.list_text(france(), text("A stranger", &[&unit]));
+    assert_eq!(changes(&then, &history, &commander), [""; 0]);
+    let signed = read(&then, &files(&then, &commander, false)).unwrap();
     assert_eq!(signed.check_proof(&proven(&history)), Err(Unproven::OtherEntry));
-    history.amend_text(france(), commander.clone(), text("DARWAN, Samir", &[]));
+
+    history.amend_text(france(), commander.clone(), text("DARWAN, Samir", &[&unit]));
+    let renamed = "0002 was amended. Name: was “DARWAN, Samir Ali”, now “DARWAN, Samir”";
+    assert_eq!(changes(&then, &history, &commander), [renamed]);
+
     delist(&mut history, &superior, Ground::MistakenIdentity);
     delist(&mut history, &commander, Ground::CourtAnnulment);
     let expected = [
-        DossierChange::Amended { entry: commander.clone() },
-        DossierChange::Annulled { entry: commander },
-        DossierChange::NetworkAnnulled { entry: superior },
+        "0002 was amended",
+        "0002 was ANNULLED: a court decided so, or the wrong person was listed",
+        "0003, which is in its network, was ANNULLED",
     ];
-    assert_eq!(changes(&history), expected);
+    assert_eq!(changes(&then, &history, &commander), expected);
+}
+
+/// The comparison looks only at a part of the list. The reference is the network of the whole.
+#[test]
+fn each_decision_on_another_entry_is_a_change_exactly_if_the_index_would_have_another_network() {
+    let mut changed = 0;
+    for seed in 0..8u8 {
+        let (mut history, entries) = chain();
+        let mut entries = entries.to_vec();
+        let own = entries[1].clone();
+        for step in 0..16 {
+            let dice = sha256(&[seed, step]).map(usize::from);
+            let pick = |die: usize| entries[dice[die] % entries.len()].clone();
+            let record = |die: usize| json!({ "list": "us", "id": (dice[die] % 4).to_string() });
+            let mut part: Value = serde_json::from_slice(&text(&format!("Name {}", dice[0] % 2), &[])).unwrap();
+            part["subject"]["source_records"] = json!([record(1)]);
+            part["subject"]["links"] = json!([
+                { "relation": "commands", "name": pick(2) },
+                { "relation": "owns", "name": "A firm", "record": record(3) },
+            ]);
+            let part = comity_core::canonical::to_vec(&part);
+            let then = history.clone();
+            let [entry, into] = [pick(4), pick(5)];
+            let is_listed = |id: &EntryId| then.state.entry(id).unwrap().is_listed();
+            match dice[6] % 6 {
+                0 if entry != own && is_listed(&entry) => delist(&mut history, &entry, Ground::CriteriaNoLongerMet),
+                1 if entry != own && entry != into && is_listed(&entry) && is_listed(&into) => {
+                    history.decide(france(), Motion::Merge { entry, into });
+                }
+                2..5 if is_listed(&entry) => drop(history.amend_text(france(), entry, part)),
+                _ => entries.push(history.list_text(france(), part)),
+            }
+            let ties = |history: &History| Network::of(&proven(history).list).ties_also_if_delisted(&own);
+            let is_told = changes(&then, &history, &own).concat().contains("Network: ");
+            assert_eq!(is_told, ties(&then) != ties(&history), "seed {seed}, step {step}");
+            changed += usize::from(is_told);
+        }
+    }
+    assert!((20..110).contains(&changed), "{changed}");
 }
 
 #[test]

@@ -3,17 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::dossier::DossierChange;
 use comity_core::dsse::Envelope;
-use comity_core::export::{KeyStanding, ListDigest, PublicList, PublishedStatus, VerifiedList};
+use comity_core::export::{KeyStanding, ListDigest, ListExport, PublicList, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_core::list::{EntryId, Publication};
-use comity_core::network::{EndStatus, Network};
+use comity_core::list::{Authority, Publication};
 use comity_core::roster::MemberStatus;
-use comity_core::{MemberId, Timestamp, sha256};
+use comity_core::{MemberId, sha256};
 
+use crate::changes::{Change, Given};
 use crate::contents::{CONTENTS, Contents, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
-use crate::files::named_entries;
+use crate::history::ListHistory;
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
@@ -44,14 +43,6 @@ pub struct Signed {
     pub contents: Contents,
     /// The hash of the statement's file. It depends on every other file.
     pub sha256: Hex32,
-}
-
-/// What has happened on the list since a dossier was written.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Change {
-    pub what: DossierChange,
-    /// In list time, if it was published about the entry.
-    pub time: Option<Timestamp>,
 }
 
 fn malformed<E: ToString>(file: &'static str) -> impl Fn(E) -> Unproven {
@@ -114,28 +105,36 @@ impl Signed {
         }
     }
 
-    /// What a newer list has published about the entry after the dossier's own proof, in that order, and then who in
-    /// its network was annulled. It follows the entry into one with which it was merged.
-    pub fn changes(&self, proof: &PublicList, newer: &PublicList) -> Vec<Change> {
-        let id = &self.contents.entry.id;
-        let entries = std::iter::successors(newer.get(id), |entry| match &entry.status {
-            PublishedStatus::Merged(into) => newer.get(into),
-            _ => None,
-        });
-        let later = entries.flat_map(|entry| &entry.history).filter(|(leaf, _)| *leaf >= self.statement.list_size);
-        let later: BTreeMap<_, _> = later.map(|(leaf, publication)| (leaf, publication)).collect();
-        let change =
-            |it: &Publication| Some(Change { what: DossierChange::of_event(&it.event)?, time: Some(it.list_time) });
-        let mut changes = Vec::from_iter(later.into_values().filter_map(change));
-        let now = Network::of(newer);
-        let is_annulled = |entry: &EntryId| now.end(entry).is_some_and(|end| end.status == EndStatus::Annulled);
-        // A list withholds the text before the annulment has its cosignatures.
-        if is_annulled(id) && !changes.iter().any(|it| matches!(it.what, DossierChange::Annulled { .. })) {
-            changes.push(Change { what: DossierChange::Annulled { entry: id.clone() }, time: None });
+    /// What has changed after the dossier's own proof. `export` must be that from which `newer` was proven.
+    pub fn changes(
+        &self,
+        genesis: &Genesis,
+        proof: &PublicList,
+        newer: &PublicList,
+        export: &ListExport,
+    ) -> Vec<Change> {
+        // The newer list may have erased the texts from which the dossier was made.
+        let own_texts = proof.entries().filter_map(|it| Some((it.texts().digests.pop()?, it.public_part.as_ref()?)));
+        let own_texts = BTreeMap::from_iter(own_texts);
+        let annulled = BTreeSet::from_iter(newer.entries().map(|it| it.id.clone()).filter(|id| newer.is_annulled(id)));
+        let mut history = ListHistory::new(genesis);
+        for (leaf, exported) in (0..).zip(&export.publications) {
+            let Ok(publication) = Publication::from_bytes(exported.leaf.as_bytes()) else { continue };
+            let is_annulled = publication.event.entry().is_some_and(|id| annulled.contains(id));
+            let text = match (&exported.text, &publication.by) {
+                (Some(found), _) if !is_annulled => Some(found.text.as_bytes().to_vec()),
+                (_, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
+                (_, Authority::Member(_)) => None,
+            };
+            history.push(leaf, publication, text.as_deref());
         }
-        let named = named_entries(&Network::of(proof).ties_also_if_delisted(id)).into_iter().filter(is_annulled);
-        changes.extend(named.map(|entry| Change { what: DossierChange::NetworkAnnulled { entry }, time: None }));
-        changes
+        let given = Given {
+            entry: self.contents.entry.id.clone(),
+            sender: self.statement.member,
+            list_size: self.statement.list_size,
+            named: BTreeSet::new(),
+        };
+        given.changes(&history, &annulled, usize::MAX)
     }
 
     /// What a list says of the signer.

@@ -156,7 +156,7 @@ fn dossier(view: DossierView) -> v1::Dossier {
     let marking = view.marking.into_iter().chain(of_evidence).reduce(|all, next| all.combine(&next));
     let changes = view.changes.into_iter().map(|it| v1::DossierChange {
         code: Some(convert::code(&it.change)),
-        message: it.change.to_string(),
+        message: it.change.in_words(),
         task: it.task,
         is_told: it.told.is_some(),
     });

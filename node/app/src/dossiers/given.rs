@@ -6,18 +6,18 @@ use comity_core::action::{Action, RecordAction};
 use comity_core::approval::ApprovalKind;
 use comity_core::canonical::{self, Hex32};
 use comity_core::dossier::{Addressee, DossierChange, Selection, WhyOmitted};
-use comity_core::list::{Delisting, EntryId, ListState, Publication};
+use comity_core::list::EntryId;
 use comity_core::network::Tie;
 use comity_core::task::Tick;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
-use comity_dossier::named_entries;
+use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
-use crate::dossiers::omissions::{OmittedRecord, with_successors};
+use crate::dossiers::omissions::OmittedRecord;
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::records::notes::Note;
@@ -111,12 +111,14 @@ impl Dossiers {
             let is_given = written.is_some() || self.may_lack_note(approved).await?;
             let mut changes = Vec::new();
             if is_given {
+                let was_told = |key: &str| ticks.contains_key(&task_id(&approval, key));
+                let of_list = self.changes_of_list(&selection.entry, written.as_ref(), approved, &was_told).await?;
                 let mut add = |key: &str, change, evidence| {
                     let task = task_id(&approval, key);
                     changes.push(ChangeView { told: ticks.remove(&task), task, change, evidence });
                 };
-                for (key, change) in self.changes_of_list(&selection.entry, written.as_ref(), approved).await? {
-                    add(&key, change, None);
+                for Change { key, what, .. } in of_list {
+                    add(&key, what, None);
                 }
                 for (key, change) in self.changes_of_exhibits(&selection).await? {
                     add(&key, change, None);
@@ -145,31 +147,22 @@ impl Dossiers {
         Ok(views)
     }
 
-    /// Each with a text that no other change has. Without a note, what came after the approval counts.
+    /// Without a note, what came after the approval counts. `was_told` gets the key of a change.
     async fn changes_of_list(
         &self,
         entry: &EntryId,
         written: Option<&Written>,
         approved: Timestamp,
-    ) -> Result<Vec<(String, DossierChange)>, AppError> {
-        let network = match written {
-            Some(written) => written.network.clone(),
-            None => {
-                let ties = self.agreed_list.network().await?.ties_also_if_delisted(entry);
-                ties.into_iter().filter_map(|tie| tie.end.entry).collect()
-            }
-        };
-        Ok(self.consensus.read(|list| {
-            let mut changes = published_since(list, entry, written, approved);
-            for entry in network {
-                let Some(delisting) = Delisting::of(list, &entry) else { continue };
-                // A note has only entries that were not annulled when the dossier was written.
-                if delisting.ground.annuls() && (written.is_some() || delisting.at >= approved) {
-                    changes.push((entry.to_string(), DossierChange::NetworkAnnulled { entry }));
-                }
-            }
-            changes
-        }))
+        was_told: &(dyn Fn(&str) -> bool + Sync),
+    ) -> Result<Vec<Change>, AppError> {
+        let mut list = self.list_changes.lock().await;
+        list.catch_up(&self.consensus, self.members.genesis()).await?;
+        let list_size = written.map_or_else(|| list.history.first_leaf_since(approved), |written| written.list_size);
+        let mut named = written.map(|written| written.network.clone()).unwrap_or_default();
+        // Once a text is erased, only the tick shows that the authority has heard of its entry.
+        let told = list.history.without_text().filter(|(leaf, _)| *leaf >= list_size && was_told(&leaf.to_string()));
+        named.extend(told.map(|(_, entry)| entry.clone()));
+        Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named }))
     }
 
     async fn changes_of_exhibits(&self, selection: &Selection) -> Result<Vec<(String, DossierChange)>, AppError> {
@@ -297,31 +290,4 @@ fn task_id(approval: &Approval, key_of_change: &str) -> String {
 fn versions_given(dossiers: &[DossierView], to: &Addressee) -> BTreeSet<VersionId> {
     let given = dossiers.iter().filter(|dossier| dossier.is_given && dossier.selection.to == *to);
     given.flat_map(|dossier| &dossier.selection.exhibits).map(|exhibit| exhibit.version).collect()
-}
-
-/// What was published after a dossier about its entry, or about those into which that was merged. Each with its leaf.
-fn published_since(
-    list: &ListState,
-    entry: &EntryId,
-    written: Option<&Written>,
-    approved: Timestamp,
-) -> Vec<(String, DossierChange)> {
-    let entries = with_successors(list, entry);
-    let histories = entries.iter().filter_map(|id| list.entry(id)).map(|entry| &entry.history);
-    let leaves: BTreeSet<u64> = histories.flatten().copied().collect();
-    let mut changes = Vec::new();
-    for leaf in leaves {
-        let Some(Ok(publication)) = list.publication(leaf).map(Publication::from_bytes) else { continue };
-        let is_later = match written {
-            Some(written) => leaf >= written.list_size,
-            None => publication.list_time >= approved,
-        };
-        if let Some(change) = DossierChange::of_event(&publication.event)
-            && is_later
-            && change.is_task()
-        {
-            changes.push((leaf.to_string(), change));
-        }
-    }
-    changes
 }

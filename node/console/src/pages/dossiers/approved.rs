@@ -80,7 +80,7 @@ fn next_step(language: Language, dossier: &Dossier) -> Cell {
     };
     match Vec::from_iter(dossier.changes.iter().filter(|change| !change.is_told).map(in_words)) {
         untold if untold.is_empty() => Cell::default(),
-        untold => Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(" ")),
+        untold => Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(". ")),
     }
 }
 

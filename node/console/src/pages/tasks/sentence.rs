@@ -321,17 +321,26 @@ impl Describing<'_> {
 /// What has changed since a dossier was written. `title` is that of new evidence, if it is known.
 pub(in crate::pages) fn dossier_change(language: Language, change: &DossierChange, title: Option<&String>) -> String {
     let words = Words::of(language);
-    match change {
-        DossierChange::Amended { entry } => fill(words.dossier_amended, &[&entry.to_string()]),
+    let what = match change {
+        DossierChange::Amended { entry, .. } => fill(words.dossier_amended, &[&entry.to_string()]),
         DossierChange::Delisted { entry, .. } => fill(words.dossier_delisted, &[&entry.to_string()]),
         DossierChange::Annulled { entry } => fill(words.dossier_annulled, &[&entry.to_string()]),
-        DossierChange::Merged { entry, into } => fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()]),
+        DossierChange::Merged { entry, into, .. } => {
+            fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()])
+        }
         DossierChange::NetworkAnnulled { entry } => fill(words.dossier_network, &[&entry.to_string()]),
-        DossierChange::MeasureAttached { measure } | DossierChange::MeasureEnded { measure } => {
+        DossierChange::NetworkChanged { entry, .. } => fill(words.dossier_neighbour, &[&entry.to_string()]),
+        DossierChange::TextsErased { entry } => fill(words.dossier_erased, &[&entry.to_string()]),
+        DossierChange::ContactChanged { .. } => words.dossier_contact.to_owned(),
+        DossierChange::MeasureAttached { measure, .. } | DossierChange::MeasureEnded { measure, .. } => {
             fill(words.dossier_measure, &[measure])
         }
         DossierChange::ExhibitChanged { exhibit, .. } => fill(words.exhibit_changed, &[&exhibit.to_string()]),
         DossierChange::ExhibitWithdrawn { exhibit, .. } => fill(words.exhibit_withdrawn, &[&exhibit.to_string()]),
         DossierChange::NewEvidence { record } => fill(words.new_evidence, &[title.unwrap_or(&record.to_string())]),
+    };
+    match Vec::from_iter(change.differences().iter().map(ToString::to_string)).join(". ") {
+        differences if differences.is_empty() => what,
+        differences => fill(words.dossier_differences, &[&what, &differences]),
     }
 }

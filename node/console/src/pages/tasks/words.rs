@@ -75,6 +75,11 @@ texts! { pub(super) struct Words {
     dossier_annulled: "Entry {} was annulled", "L’inscription {} a été annulée";
     dossier_merged: "Entry {} was merged into {}", "L’inscription {} a été fusionnée avec {}";
     dossier_network: "Entry {}, which is in its network, was annulled", "L’inscription liée {} a été annulée";
+    dossier_neighbour: "A decision on entry {} concerns its network",
+        "Une décision relative à l’inscription {} touche son réseau";
+    dossier_erased: "All texts of entry {} were erased", "Tous les textes de l’inscription {} ont été effacés";
+    dossier_contact: "Your state has another contact address", "Votre État a changé d’adresse de contact";
+    dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
     dossier_measure: "National measure {} has changed", "La mesure nationale {} a changé";
     exhibit_changed: "Exhibit {} was changed", "La pièce {} a été modifiée";
     exhibit_withdrawn: "Exhibit {} was withdrawn or recalled", "La pièce {} a été retirée ou rappelée";

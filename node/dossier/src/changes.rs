@@ -1,0 +1,156 @@
+//! What the list has changed in a dossier. The prosecutor's check and the ministry's tasks both come from here.
+//!
+//! The dossier's public facts are worked out before and after each later publication. So a change that was undone is
+//! told twice, as it must be: the authority may have heard of the first.
+
+use std::collections::BTreeSet;
+
+use comity_core::dossier::{Differences, DossierChange};
+use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::{MemberId, Timestamp};
+
+use crate::compare::differences;
+use crate::files::named_entries;
+use crate::history::{ListHistory, Step};
+use crate::replay::Replay;
+
+/// A dossier that has left its ministry.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Given {
+    pub entry: EntryId,
+    pub sender: MemberId,
+    /// How many publications it reflects.
+    pub list_size: u64,
+    /// Entries that are known to be in its network, although the texts that show this may be erased.
+    pub named: BTreeSet<EntryId>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Change {
+    pub what: DossierChange,
+    /// No other change of the dossier has it. INVARIANT: it is the same in every version, because ticks depend on it.
+    pub key: String,
+    /// When it was published, in list time.
+    pub time: Option<Timestamp>,
+}
+
+struct Comparison<'a> {
+    replay: Replay<'a>,
+    /// The entries that the dossier or a change has named so far.
+    named: BTreeSet<EntryId>,
+    annulled: &'a BTreeSet<EntryId>,
+    max_chars: usize,
+}
+
+impl Given {
+    /// In the order of the list, and then who in its network is among the `annulled` of today. The differences of one
+    /// change are abridged to `max_chars`.
+    pub fn changes(&self, history: &ListHistory, annulled: &BTreeSet<EntryId>, max_chars: usize) -> Vec<Change> {
+        let (earlier, later) = history.steps.split_at(history.steps.partition_point(|it| it.leaf < self.list_size));
+        let mut replay = Replay::new(history, &self.entry, self.sender);
+        earlier.iter().for_each(|step| replay.apply(step));
+        let named = &self.named | &named_entries(&replay.ties(&self.entry));
+        let mut comparison = Comparison { replay, named, annulled, max_chars };
+        let mut changes = Vec::new();
+        for step in later {
+            if let Some(what) = comparison.follow(step) {
+                changes.push(Change { what, key: step.leaf.to_string(), time: Some(step.time) });
+            }
+        }
+        let own = comparison.replay.entry;
+        // A list withholds the text before the annulment has its cosignatures.
+        if annulled.contains(own) && !history.steps.iter().any(|step| annuls(step, own)) {
+            let what = DossierChange::Annulled { entry: own.clone() };
+            changes.push(Change { what, key: own.to_string(), time: None });
+        }
+        for entry in comparison.named.intersection(annulled).filter(|entry| ![own, &self.entry].contains(entry)) {
+            let time = later.iter().find(|step| annuls(step, entry)).map(|step| step.time);
+            let what = DossierChange::NetworkAnnulled { entry: entry.clone() };
+            changes.push(Change { what, key: entry.to_string(), time });
+        }
+        changes
+    }
+}
+
+impl<'a> Comparison<'a> {
+    /// Applies a step. `None` if the dossier would say the same afterwards.
+    fn follow(&mut self, step: &'a Step) -> Option<DossierChange> {
+        let own = self.replay.entry;
+        let Some(id) = step.event.entry() else {
+            self.replay.new_contact(step)?;
+            let differences = self.compare(step, own);
+            return (!differences.as_slice().is_empty()).then_some(DossierChange::ContactChanged { differences });
+        };
+        let entry = id.clone();
+        let is_own = id == own || matches!(&step.event, PublishedEvent::Merged { into, .. } if into == own);
+        Some(match &step.event {
+            PublishedEvent::Reviewed { .. } => return None,
+            PublishedEvent::TextsErased { count, .. } => {
+                let are_all = *count >= self.replay.text_count(id);
+                (are_all && (is_own || self.named.contains(id))).then_some(DossierChange::TextsErased { entry })?
+            }
+            _ if !is_own => self.follow_other(step, id)?,
+            PublishedEvent::Amended { .. } => DossierChange::Amended { entry, differences: self.compare_texts(step) },
+            PublishedEvent::Merged { into, .. } => {
+                DossierChange::Merged { entry, into: into.clone(), differences: self.compare_texts(step) }
+            }
+            &PublishedEvent::Delisted { ground, .. } if !ground.annuls() => {
+                DossierChange::Delisted { entry, ground, differences: self.compare(step, own) }
+            }
+            PublishedEvent::MeasureAttached { measure, .. } => {
+                DossierChange::MeasureAttached { measure: measure.id.to_string(), differences: self.compare(step, own) }
+            }
+            PublishedEvent::MeasureEnded { measure, .. } => {
+                DossierChange::MeasureEnded { measure: measure.to_string(), differences: self.compare(step, own) }
+            }
+            _ => {
+                self.replay.apply(step);
+                annuls(step, id).then_some(DossierChange::Annulled { entry })?
+            }
+        })
+    }
+
+    /// The same for a step about another entry.
+    fn follow_other(&mut self, step: &'a Step, id: &EntryId) -> Option<DossierChange> {
+        let is_named = self.named.contains(id);
+        let is_measure =
+            matches!(step.event, PublishedEvent::MeasureAttached { .. } | PublishedEvent::MeasureEnded { .. });
+        if is_measure || !(is_named || self.replay.is_neighbour(id)) {
+            self.replay.apply(step);
+            return None;
+        }
+        let own = self.replay.entry;
+        let is_unknown = step.lacks_text() || self.replay.lacks_text(id) || self.replay.lacks_text(own);
+        let differences = self.compare(step, id);
+        let differs = !differences.as_slice().is_empty();
+        // An annulment is told by itself, and outweighs what its erasure has made unknowable.
+        let is_outweighed = is_unknown && (self.annulled.contains(id) || self.annulled.contains(own));
+        if is_outweighed || (is_named && annuls(step, id)) {
+            return None;
+        }
+        // INVARIANT: what cannot be compared counts as a change.
+        let is_change = differs || (is_unknown && is_named);
+        let differences = if is_unknown { Differences::default() } else { differences };
+        is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), differences })
+    }
+
+    /// Applies a step that can give the dossier's entry another text. Without both texts there are no differences.
+    fn compare_texts(&mut self, step: &'a Step) -> Differences {
+        let lacked_text = self.replay.lacks_text(self.replay.entry);
+        let differences = self.compare(step, self.replay.entry);
+        if lacked_text || self.replay.lacks_text(self.replay.entry) { Differences::default() } else { differences }
+    }
+
+    /// Applies a step about the entry `decided`.
+    fn compare(&mut self, step: &'a Step, decided: &EntryId) -> Differences {
+        let before = self.replay.facts(&self.replay.ties(decided), step.time);
+        self.replay.apply(step);
+        let ties = self.replay.ties(decided);
+        self.named.extend(named_entries(&ties));
+        Differences::new(differences(&before, &self.replay.facts(&ties, step.time)), self.max_chars)
+    }
+}
+
+fn annuls(step: &Step, id: &EntryId) -> bool {
+    matches!(&step.event, PublishedEvent::Delisted { entry, ground } if entry == id && ground.annuls())
+}

@@ -1,0 +1,133 @@
+//! The publications that can change what a dossier says, each with its text if that is still known.
+
+use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::Arc;
+
+use comity_core::contact::Contact;
+use comity_core::genesis::Genesis;
+use comity_core::list::{Authority, EntryId, Publication, PublishedEvent, Statement};
+use comity_core::network::LinkedText;
+use comity_core::proposal::PublicPart;
+use comity_core::subject::Link;
+use comity_core::{MemberId, Timestamp};
+
+#[derive(Debug, Clone)]
+pub struct ListHistory {
+    pub(crate) first_contacts: BTreeMap<MemberId, Contact>,
+    pub(crate) steps: Vec<Step>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Step {
+    pub(crate) leaf: u64,
+    pub(crate) time: Timestamp,
+    pub(crate) event: PublishedEvent,
+    /// Who acted, or tabled the ballot.
+    pub(crate) member: MemberId,
+    /// Of a listing or an amendment.
+    pub(crate) text: Option<Arc<EntryText>>,
+    /// Of a delisting.
+    pub(crate) reasons: Option<String>,
+}
+
+#[derive(Debug)]
+pub(crate) struct EntryText {
+    pub(crate) part: PublicPart,
+    pub(crate) linked: Arc<LinkedText>,
+    /// The entries that its links name by number.
+    numbers: Vec<EntryId>,
+}
+
+/// The entries on which the ties of one entry have ever depended.
+pub(crate) struct Neighbourhood {
+    /// The entry, and those that decide where its links and the links to it lead.
+    pub(crate) near: BTreeSet<EntryId>,
+    /// Those that link to it. Unless it is near, each decides only its own ties.
+    pub(crate) linking: BTreeSet<EntryId>,
+}
+
+impl Step {
+    pub(crate) fn lacks_text(&self) -> bool {
+        sets_text(&self.event) && self.text.is_none()
+    }
+}
+
+const fn sets_text(event: &PublishedEvent) -> bool {
+    matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. })
+}
+
+impl ListHistory {
+    pub fn new(genesis: &Genesis) -> Self {
+        let founders = genesis.document().members.iter();
+        let first_contacts = founders.filter_map(|row| Some((row.member, row.contact.clone()?))).collect();
+        Self { first_contacts, steps: Vec::new() }
+    }
+
+    /// Adds the next publication, with the text of its ballot unless that is erased.
+    pub fn push(&mut self, leaf: u64, publication: Publication, text: Option<&[u8]>) {
+        let Publication { event, by, list_time } = publication;
+        let member = match by {
+            Authority::Ballot(decided) => decided.proposer,
+            Authority::Member(consent) => consent.member,
+        };
+        let is_delisting = matches!(event, PublishedEvent::Delisted { .. });
+        let reasons = text.filter(|_| is_delisting).and_then(|text| Some(Statement::from_json(text).ok()?.statement));
+        let part = text.filter(|_| sets_text(&event)).and_then(|text| PublicPart::from_json(text).ok());
+        let text = part.map(|part| {
+            let numbers = part.subject.links.iter().filter_map(Link::number).collect();
+            Arc::new(EntryText { linked: LinkedText::of(&part.subject), numbers, part })
+        });
+        self.steps.push(Step { leaf, time: list_time, event, member, text, reasons });
+    }
+
+    /// The first leaf that is not older than this time.
+    pub fn first_leaf_since(&self, time: Timestamp) -> u64 {
+        self.steps.iter().find(|step| step.time >= time).map_or(u64::MAX, |step| step.leaf)
+    }
+
+    /// The listings and amendments whose texts are not known, by their leaves.
+    pub fn without_text(&self) -> impl Iterator<Item = (u64, &EntryId)> {
+        self.steps.iter().filter(|step| step.lacks_text()).filter_map(|step| Some((step.leaf, step.event.entry()?)))
+    }
+
+    pub(crate) fn neighbourhood(&self, entry: &EntryId) -> Neighbourhood {
+        let own = self.with_merged([entry.clone()].into());
+        let mut near = own.clone();
+        let mut own_records = HashSet::new();
+        let mut linked_records = HashSet::new();
+        for (_, text) in self.texts().filter(|(id, _)| own.contains(id)) {
+            near.extend(text.numbers.iter().cloned());
+            own_records.extend(&text.part.subject.source_records);
+            linked_records.extend(text.part.subject.links.iter().flat_map(|link| &link.record));
+        }
+        let mut linking = BTreeSet::new();
+        for (id, text) in self.texts() {
+            let subject = &text.part.subject;
+            if subject.source_records.iter().any(|it| own_records.contains(it) || linked_records.contains(it)) {
+                near.insert(id.clone());
+            }
+            let by_record = subject.links.iter().flat_map(|link| &link.record).any(|it| own_records.contains(it));
+            if by_record || text.numbers.iter().any(|number| own.contains(number)) {
+                linking.insert(id.clone());
+            }
+        }
+        Neighbourhood { near: self.with_merged(near), linking }
+    }
+
+    fn texts(&self) -> impl Iterator<Item = (&EntryId, &EntryText)> {
+        self.steps.iter().filter_map(|step| Some((step.event.entry()?, step.text.as_deref()?)))
+    }
+
+    /// These entries, and all that merges have joined with them.
+    fn with_merged(&self, mut entries: BTreeSet<EntryId>) -> BTreeSet<EntryId> {
+        // Forwards finds those that remain, and backwards all that went into them.
+        for step in self.steps.iter().chain(self.steps.iter().rev()) {
+            if let PublishedEvent::Merged { entry, into } = &step.event
+                && (entries.contains(entry) || entries.contains(into))
+            {
+                entries.extend([entry.clone(), into.clone()]);
+            }
+        }
+        entries
+    }
+}

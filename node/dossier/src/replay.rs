@@ -1,0 +1,130 @@
+//! The public facts of a dossier on one entry, at each position of the list.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::contact::Contact;
+use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
+use comity_core::network::{Network, Standing, Tie};
+use comity_core::{MemberId, Timestamp};
+
+use crate::facts::{Facts, addresses, measure_row, tie_row};
+use crate::history::{EntryText, ListHistory, Neighbourhood, Step};
+
+pub(crate) struct Replay<'a> {
+    /// The dossier's entry, or the one into which that was merged.
+    pub(crate) entry: &'a EntryId,
+    sender: MemberId,
+    contact: Option<&'a Contact>,
+    neighbourhood: Neighbourhood,
+    entries: BTreeMap<&'a EntryId, EntryState<'a>>,
+}
+
+#[derive(Default)]
+struct EntryState<'a> {
+    /// `None` while it is listed.
+    end: Option<Standing>,
+    /// The last one that is known.
+    text: Option<&'a EntryText>,
+    /// How many it has had.
+    texts: u32,
+    reasons: Option<&'a str>,
+    measures: Vec<AttachedMeasure>,
+}
+
+impl<'a> Replay<'a> {
+    /// Before the first publication.
+    pub(crate) fn new(history: &'a ListHistory, entry: &'a EntryId, sender: MemberId) -> Self {
+        let contact = history.first_contacts.get(&sender);
+        Self { entry, sender, contact, neighbourhood: history.neighbourhood(entry), entries: BTreeMap::new() }
+    }
+
+    pub(crate) fn apply(&mut self, step: &'a Step) {
+        self.contact = self.new_contact(step).or(self.contact);
+        let Some(id) = step.event.entry() else { return };
+        let state = self.entries.entry(id).or_default();
+        match &step.event {
+            PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
+                state.text = step.text.as_deref().or(state.text);
+                state.texts += 1;
+            }
+            PublishedEvent::Delisted { ground, .. } => {
+                state.end = Some(if ground.annuls() { Standing::Annulled } else { Standing::Delisted });
+                state.reasons = step.reasons.as_deref();
+            }
+            PublishedEvent::Merged { into, .. } => {
+                state.end = Some(Standing::MergedInto(into.clone()));
+                let measures = std::mem::take(&mut state.measures);
+                self.entries.entry(into).or_default().measures.extend(measures);
+                if self.entry == id {
+                    self.entry = into;
+                }
+            }
+            PublishedEvent::MeasureAttached { measure, .. } => state.measures.push(AttachedMeasure {
+                member: step.member,
+                measure: measure.clone(),
+                attached_at: step.time,
+                ended: None,
+            }),
+            PublishedEvent::MeasureEnded { measure, ended, .. } => {
+                let mut in_force = state.measures.iter_mut().filter(|it| it.ended.is_none());
+                if let Some(found) = in_force.find(|it| it.member == step.member && it.measure.id == *measure) {
+                    found.ended = Some(*ended);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The address of the dossier's sender, if a step states it.
+    pub(crate) fn new_contact(&self, step: &'a Step) -> Option<&'a Contact> {
+        match &step.event {
+            PublishedEvent::ContactChanged { member, contact } if *member == self.sender => Some(contact),
+            PublishedEvent::Admitted { member: row }
+            | PublishedEvent::KeysReplaced { member: row }
+            | PublishedEvent::KeysRotated { member: row }
+            | PublishedEvent::NodeReplaced { member: row } => {
+                row.contact.as_ref().filter(|_| row.member == self.sender)
+            }
+            _ => None,
+        }
+    }
+
+    pub(crate) fn is_neighbour(&self, id: &EntryId) -> bool {
+        self.neighbourhood.near.contains(id) || self.neighbourhood.linking.contains(id)
+    }
+
+    /// Whether the entry exists, and none of its texts so far is known.
+    pub(crate) fn lacks_text(&self, id: &EntryId) -> bool {
+        self.entries.get(id).is_some_and(|state| state.text.is_none())
+    }
+
+    pub(crate) fn text_count(&self, id: &EntryId) -> u32 {
+        self.entries.get(id).map_or(0, |state| state.texts)
+    }
+
+    /// At least those of the entry's ties that a decision on `decided` can change. A hub has thousands of others.
+    pub(crate) fn ties(&self, decided: &EntryId) -> Vec<Tie> {
+        let Neighbourhood { near, linking } = &self.neighbourhood;
+        let mut ids = BTreeSet::from_iter(near);
+        if !ids.insert(decided) {
+            ids.extend(linking);
+        }
+        let parts = ids.into_iter().filter_map(|id| {
+            let state = self.entries.get(id)?;
+            let text = state.text.map(|text| text.linked.clone()).unwrap_or_default();
+            Some((id.clone(), state.end.clone().unwrap_or(Standing::Listed), text))
+        });
+        Network::new(parts).ties_also_if_delisted(self.entry)
+    }
+
+    /// What a dossier with these ties says at this time.
+    pub(crate) fn facts(&self, ties: &[Tie], time: Timestamp) -> Facts {
+        let Some(state) = self.entries.get(self.entry) else { return Facts::default() };
+        let mut facts = state.text.map(|text| Facts::of_whole_entry(&text.part)).unwrap_or_default();
+        facts.add("Reasons for the delisting", state.reasons);
+        facts.lines("National measures", state.measures.iter().map(|it| measure_row(it, time).map(Some)));
+        facts.lines("Network", ties.iter().map(|tie| tie_row(tie).map(Some)));
+        facts.add("Contact", addresses(self.contact));
+        facts
+    }
+}
