@@ -5,7 +5,7 @@ use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
 use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
-use comity_core::list::AttachedMeasure;
+use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::network::Tie;
 
 use crate::contents::{Cover, EntryFacts};
@@ -19,6 +19,8 @@ pub struct Dossier<'a> {
     pub contact: Option<Contact>,
     pub cover: Cover,
     pub entry: EntryFacts,
+    /// Those of `entry.history`, with who decided them.
+    pub publications: &'a [Publication],
     /// The members' statement of reasons, if they have delisted the entry.
     pub delisting: Option<String>,
     pub measures: &'a [AttachedMeasure],

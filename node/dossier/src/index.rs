@@ -5,7 +5,7 @@ use comity_core::csv::{guarded, row};
 use comity_core::document::IntendedUse;
 use comity_core::export::ListDigest;
 use comity_core::genesis::Genesis;
-use comity_core::list::{AttachedMeasure, PublishedEvent};
+use comity_core::list::{AttachedMeasure, Authority, Decided, Publication, PublishedEvent, PublishedProcedure};
 use comity_core::network::Tie;
 
 use crate::contents::{Cover, EntryFacts};
@@ -22,6 +22,7 @@ pub(crate) struct Index<'a> {
     contact: Vec<&'a String>,
     cover: &'a Cover,
     entry: &'a EntryFacts,
+    publications: &'a [Publication],
     delisting: Option<&'a str>,
     measures: &'a [AttachedMeasure],
     ties: &'a [Tie],
@@ -37,6 +38,7 @@ impl<'a> Index<'a> {
             contact: addresses(dossier.contact.as_ref()),
             cover: &dossier.cover,
             entry: &dossier.entry,
+            publications: dossier.publications,
             delisting: dossier.delisting.as_deref(),
             measures: dossier.measures,
             ties: dossier.ties,
@@ -51,7 +53,8 @@ impl<'a> Index<'a> {
 
     /// Measures have a table of their own.
     fn decisions(&self) -> Vec<String> {
-        let decisions = self.entry.history.iter().filter_map(|(at, event)| {
+        let decisions = self.publications.iter().filter_map(|Publication { event, by, list_time }| {
+            let Authority::Ballot(decided) = by else { return None };
             let what = match event {
                 PublishedEvent::Listed { .. } => "Listed".to_owned(),
                 PublishedEvent::Amended { .. } => "Amended".to_owned(),
@@ -59,7 +62,7 @@ impl<'a> Index<'a> {
                 PublishedEvent::Merged { entry, .. } => format!("Merged with {entry}"),
                 _ => return None,
             };
-            Some(format!("{what}, {}", time(at)))
+            Some(format!("{what} on {}. {}", time(list_time), consents(decided)))
         });
         decisions.collect()
     }
@@ -71,6 +74,24 @@ impl<'a> Index<'a> {
     fn tie_rows(&self) -> Vec<[String; 3]> {
         self.ties.iter().map(tie_row).collect()
     }
+}
+
+/// Who consented to a decision, and how.
+fn consents(decided: &Decided) -> String {
+    let voted = Vec::from_iter(decided.consents.iter().map(|consent| state(consent.member)));
+    let silent = decided.silent.iter().map(|consent| state(consent.member));
+    let silent = Vec::from_iter(silent.filter(|member| !voted.contains(member)));
+    let mut sentences = Vec::new();
+    for (members, how) in [(voted, "voted for it"), (silent, "consented by silence")] {
+        if !members.is_empty() {
+            let share = format!("{} of {} members", members.len(), decided.electorate.len());
+            sentences.push(format!("{share} {how}: {}.", members.join(", ")));
+        }
+    }
+    if let PublishedProcedure::ReverseSilence { days } = decided.procedure {
+        sentences.push(format!("It was adopted because not all others voted to keep the entry within {days} days."));
+    }
+    sentences.join(" ")
 }
 
 /// With a byte order mark, for Excel.
@@ -95,4 +116,24 @@ pub(crate) fn csv(exhibits: &[Exhibit]) -> String {
     std::iter::once(head)
         .chain(rows)
         .fold("\u{FEFF}".to_owned(), |text, cells| text + &row(cells.iter().map(String::as_str), ',') + "\r\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::canonical::Hex32;
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_decision_names_only_those_who_consented_and_says_how() {
+        let digest = Hex32([0; 32]);
+        let consent = |member| json!({ "member": member, "command": digest });
+        let decided = json!({
+            "ballot": digest, "proposer": "FR", "public_part": digest, "procedure": { "rule": "unanimity" },
+            "electorate": ["CA", "DE", "FR"], "consents": [consent("FR")], "silent": [consent("DE"), consent("FR")],
+        });
+        let expected = "1 of 3 members voted for it: France. 1 of 3 members consented by silence: Germany.";
+        assert_eq!(consents(&serde_json::from_value(decided).unwrap()), expected);
+    }
 }

@@ -49,7 +49,8 @@ impl Dossiers {
         let size_before = self.consensus.read(|list| list.public_log().size());
         let view = self.agreed_list.entry(&selection.entry).await?;
         let network = self.agreed_list.network().await?;
-        let (list, history) = self.consensus.read(|list| (digest_of(list), history_of(list, &view.entry)));
+        let published = self.consensus.read(|list| Vec::from_iter(publications(list, &view.entry)));
+        let list = self.consensus.read(digest_of);
         // INVARIANT: an old proof cannot hide a delisting or an ended measure.
         if [size_before, list.size] != [enclosures.proof_size; 2] {
             let problem = "the latest decisions are not in the proof: try again when enough members have cosigned them"
@@ -76,8 +77,9 @@ impl Dossiers {
             entry: EntryFacts {
                 id: selection.entry.clone(),
                 text: view.public_part.ok_or(AppError::NotFound("entry"))?,
-                history,
+                history: published.iter().map(|it| (it.list_time, it.event.clone())).collect(),
             },
+            publications: &published,
             measures: &view.entry.measures,
             ties: &ties,
             exhibits,
@@ -129,10 +131,6 @@ fn digest_of(list: &ListState) -> ListDigest {
 
 fn publications<'a>(list: &'a ListState, entry: &'a Entry) -> impl Iterator<Item = Publication> + 'a {
     entry.history.iter().filter_map(|leaf| Publication::from_bytes(list.publication(*leaf)?).ok())
-}
-
-fn history_of(list: &ListState, entry: &Entry) -> Vec<(Timestamp, PublishedEvent)> {
-    publications(list, entry).map(|publication| (publication.list_time, publication.event)).collect()
 }
 
 /// The digest of the statement with which an entry was delisted.
