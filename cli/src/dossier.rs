@@ -1,6 +1,7 @@
 //! `comity dossier`: this member's evidence on an entry, for a prosecutor.
 
 mod list;
+mod received;
 mod verify;
 mod write;
 

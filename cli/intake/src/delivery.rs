@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::path::Path;
 
+use comity_core::bag::PayloadFile;
 use comity_core::canonical::Hex32;
 use comity_system::file::folder_of;
 use comity_system::parallel::map_in_parallel;
@@ -14,7 +15,7 @@ use crate::folder::{Folder, Stamp};
 use crate::hashing::{Algorithm, Hasher};
 use crate::listing::Listing;
 use crate::new_bag::NewBag;
-use crate::report::{Format, PayloadFile, Problem, Report};
+use crate::report::{Format, Problem, Report};
 use crate::{manifests, nested, other_lists};
 
 const STEP_BYTES: usize = 64 * 1024;

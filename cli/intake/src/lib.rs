@@ -19,8 +19,10 @@ mod report;
 mod sums;
 mod sums_format;
 
+pub use comity_core::bag::PayloadFile;
+
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;
 pub use self::material::{Found, Material};
 pub use self::new_bag::NewBag;
-pub use self::report::{Finding, Format, PayloadFile, Problem, Report, Warning};
+pub use self::report::{Finding, Format, Problem, Report, Warning};

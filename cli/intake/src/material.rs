@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use comity_core::bag::PayloadFile;
 use comity_core::canonical::Hex32;
 
 use crate::bag::DECLARATION;
@@ -10,7 +11,7 @@ use crate::delivery::Delivery;
 use crate::error::IntakeError;
 use crate::folder::Folder;
 use crate::new_bag::NewBag;
-use crate::report::{PayloadFile, Report};
+use crate::report::Report;
 
 const MANIFEST: &str = "manifest-sha256.txt";
 

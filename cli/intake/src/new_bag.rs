@@ -6,13 +6,13 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
+use comity_core::bag::{PayloadFile, in_one_line, tag_files};
 use comity_system::file::{folder_of, rename};
 use tempfile::TempDir;
 
 use crate::bag::PAYLOAD;
 use crate::error::IntakeError;
 use crate::listing::is_within;
-use crate::report::{PayloadFile, in_one_line, tag_files};
 
 /// A bag under a temporary name, which only its owner can open. It is removed unless it is finished.
 #[derive(Debug)]

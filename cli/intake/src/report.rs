@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::bag::{PayloadFile, payload_sha256};
 use comity_core::canonical::Hex32;
-use comity_core::{sha256, words};
+use comity_core::words;
 use serde::Serialize;
 
 words! {
@@ -66,26 +67,11 @@ pub struct Finding<T> {
     pub line: Option<usize>,
 }
 
-/// A file that was delivered. Manifests, and a bag's other files outside `data`, only describe these.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct PayloadFile {
-    /// As its manifest has it, without a bag's `data/`.
-    pub name: String,
-    pub sha256: Hex32,
-    pub bytes: u64,
-}
-
-impl PayloadFile {
-    pub(crate) fn of(name: &str, bytes: &[u8]) -> Self {
-        Self { name: name.to_owned(), sha256: Hex32(sha256(bytes)), bytes: bytes.len() as u64 }
-    }
-}
-
 #[derive(Debug, Default)]
 pub struct Report {
     pub files: Vec<PayloadFile>,
     /// The files that are not payload.
-    pub(crate) tags: Vec<PayloadFile>,
+    pub tags: Vec<PayloadFile>,
     pub problems: BTreeSet<Finding<Problem>>,
     pub warnings: BTreeSet<Finding<Warning>>,
 }
@@ -101,16 +87,7 @@ impl Report {
 
     /// The SHA-256 of the `manifest-sha256.txt` of a new bag with these files.
     pub fn sha256(&self) -> Hex32 {
-        Hex32(sha256(manifest("data/", &self.files).as_bytes()))
-    }
-
-    /// The first file outside the payload that a new bag of these files would not have exactly so.
-    pub fn tag_unlike_a_new_bags(&self) -> Option<String> {
-        let new: BTreeSet<_> = tag_files(&self.files, Vec::new())
-            .iter()
-            .map(|(name, text)| PayloadFile::of(name, text.as_bytes()))
-            .collect();
-        new.symmetric_difference(&self.tags.iter().cloned().collect()).next().map(|file| file.name.clone())
+        payload_sha256(&self.files)
     }
 
     pub(crate) fn problem(&mut self, code: Problem, path: &str) {
@@ -131,32 +108,4 @@ impl Report {
     pub(crate) fn warn(&mut self, code: Warning, path: &str) {
         self.warnings.insert(Finding { code, path: path.to_owned(), line: None });
     }
-}
-
-/// The names and texts that make a bag of a payload and other tag files.
-///
-/// INVARIANT: they never change, because a dossier with other ones is not proven.
-pub(crate) fn tag_files(payload: &[PayloadFile], mut tags: Vec<PayloadFile>) -> Vec<(&'static str, String)> {
-    // Version 1.0 would need `%25`, which neither `sha256sum` nor the Library of Congress's Python library reads.
-    let version = if payload.iter().chain(&tags).any(|file| file.name.contains('%')) { "0.97" } else { "1.0" };
-    let bytes: u64 = payload.iter().map(|file| file.bytes).sum();
-    let mut files = vec![
-        ("manifest-sha256.txt", manifest("data/", payload)),
-        ("bag-info.txt", format!("Payload-Oxum: {bytes}.{}\n", payload.len())),
-        ("bagit.txt", format!("BagIt-Version: {version}\nTag-File-Character-Encoding: UTF-8\n")),
-    ];
-    tags.extend(files.iter().map(|(name, text)| PayloadFile::of(name, text.as_bytes())));
-    files.push(("tagmanifest-sha256.txt", manifest("", &tags)));
-    files
-}
-
-/// INVARIANT: these bytes never change, because evidence references store their hash.
-pub(crate) fn manifest(prefix: &str, files: &[PayloadFile]) -> String {
-    let mut files: Vec<&PayloadFile> = files.iter().collect();
-    files.sort();
-    files.iter().map(|file| format!("{}  {prefix}{}\n", hex::encode(file.sha256.0), in_one_line(&file.name))).collect()
-}
-
-pub(crate) fn in_one_line(name: &str) -> String {
-    name.replace('\r', "%0D").replace('\n', "%0A")
 }

@@ -74,7 +74,7 @@ impl Proven {
     ///
     /// # Errors
     /// The export is not valid.
-    pub(crate) fn after(
+    pub fn after(
         bytes: &[u8],
         genesis: &Arc<Genesis>,
         known: &Known,

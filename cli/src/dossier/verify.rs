@@ -1,43 +1,36 @@
 //! `comity dossier verify`.
 
-use std::collections::BTreeMap;
-use std::fmt::Display;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use comity_client::{read_bounded, read_genesis};
+use comity_client::read_genesis;
 use comity_core::canonical::Hex32;
 use comity_core::dossier::DossierChange;
 use comity_core::export::{KeyStanding, Older};
-use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
 use comity_core::network::{EndStatus, Network};
 use comity_core::{MemberId, Timestamp, counted};
-use comity_dossier::{CONTENTS, Change, Cover, PROOF, STATEMENT, Signed, Unproven};
-use comity_intake::{Delivery, IntakeError, PayloadFile, Report};
+use comity_dossier::{Change, Cover};
 use serde::Serialize;
 
-use crate::exit::Exit;
+use super::received::{Received, unproven};
 use crate::failure::Failure;
 use crate::known_voters::{self, ComparedOption, OlderOption};
-use crate::list::{ProvenEntries, accept_as_current, proven_file, proven_folder};
-use crate::output::in_shell;
-use crate::page::{Page, Style, one_line};
+use crate::list::{ProvenEntries, accept_as_current, proven_folder};
+use crate::page::{Page, Style};
 use crate::session::Session;
-use crate::{intake, when};
-
-const CONTENTS_MAX_BYTES: u64 = 16 * 1024 * 1024;
+use crate::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct VerifyOptions {
-    /// The dossier
+    /// The dossier: a folder or a ZIP file
     dir: PathBuf,
     /// The federation's genesis; get it in another way than the dossier
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
-    /// The published list of today, which says what has changed since, and whether the key was revoked
-    #[arg(long, value_name = "FOLDER")]
+    /// Today's published folder or its proof.json, which says what has changed since, and whether the key was revoked
+    #[arg(long, value_name = "LIST")]
     list: Option<PathBuf>,
     #[command(flatten)]
     compared: ComparedOption,
@@ -83,11 +76,16 @@ struct NewerList {
 pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<(), Failure> {
     let VerifyOptions { dir, genesis: genesis_file, list, compared, older } = options;
     let genesis = Arc::new(read_genesis(genesis_file)?);
-    let (signed, files) = signed_files(session, dir, &genesis)?;
+    let received = Received::open(session.output, dir)?;
+    let signed = received.signed(&genesis)?;
     session.output.working("verifying the list");
     let mut current = |list: &PathBuf| {
         let known = compared.known(session, (&genesis, genesis_file), list)?;
-        let entries = ProvenEntries::Folder(Box::new(proven_folder(list, &genesis, &known)?));
+        let entries = if list.is_file() {
+            ProvenEntries::of_file(list, &genesis, &known)?
+        } else {
+            ProvenEntries::Folder(Box::new(proven_folder(list, &genesis, &known)?))
+        };
         accept_as_current(session, list, &entries, *older).map(|()| entries)
     };
     let newer = list.as_ref().map(&mut current).transpose()?;
@@ -109,7 +107,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         let (fresh_as_of, older) = (newer.list().fresh_as_of(comity_system::now()), newer.list().older.clone());
         newer_list = Some(NewerList { cosigned: newer.cosigned(), fresh_as_of, older, key });
     }
-    let proof = proven_file(&dir.join("data").join(PROOF), &genesis, &known)?;
+    let proof = received.proof(&genesis, &known)?;
     signed.check_proof(&proof).map_err(|error| unproven(dir, error))?;
     if newer.is_none() {
         known_voters::warn(session.output, Path::new("the dossier's own proof"), &proof);
@@ -121,7 +119,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         name: entry.text.subject.primary_name(),
         entry_status: Network::of(&latest.list).end(&entry.id).map(|end| end.status),
         cover: &signed.contents.cover,
-        files,
+        files: received.files.len(),
         sha256: signed.sha256,
         older: proof.older.as_ref(),
         newer_list,
@@ -134,53 +132,6 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
     session.output.show(&view, |style| view.page(style))?;
     view.warnings().for_each(|warning| session.output.note(&format!("warning: {warning}")));
     Ok(())
-}
-
-fn unproven(dir: &Path, problem: impl Display) -> Failure {
-    Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {problem}", dir.display()))
-        .next("keep the folder as it is, and ask the ministry that sent it")
-}
-
-/// The dossier directly in or above a folder that is none.
-fn dossier_nearby(dir: &Path) -> Option<PathBuf> {
-    let is_dossier = |dir: &Path| dir.join("data").join(STATEMENT).is_file();
-    let below = dir.read_dir().ok()?.filter_map(|entry| Some(entry.ok()?.path()));
-    let above = dir.ends_with("data").then(|| dir.join("..").canonicalize().ok()).flatten();
-    below.chain(above).filter(|it| is_dossier(it)).min().filter(|_| !is_dossier(dir))
-}
-
-/// The statement and the number of files, if it covers all of them.
-fn signed_files(session: &mut Session<'_>, dir: &Path, genesis: &Genesis) -> Result<(Signed, usize), Failure> {
-    if let Some(meant) = dossier_nearby(dir) {
-        let next = format!("name the dossier's own folder:  {}", one_line(&in_shell(&meant.to_string_lossy())));
-        return Err(unproven(dir, "this folder is not a dossier").next(next));
-    }
-    let delivery = Delivery::open(dir).map_err(|error| match error {
-        IntakeError::Unsupported { .. } | IntakeError::Empty(_) => unproven(dir, error),
-        error => Failure::error(error),
-    })?;
-    let report = intake::checked(session.output, dir, delivery)?;
-    if let Some(name) = report.tag_unlike_a_new_bags() {
-        return Err(unproven(dir, format!("{name}: missing, added or changed")));
-    }
-    let read = |name: &str| match report.files.iter().any(|file| file.name == name) {
-        true => Ok(read_bounded(&dir.join("data").join(name), CONTENTS_MAX_BYTES)?),
-        false => Err(unproven(dir, Unproven::Missing(name.to_owned()))),
-    };
-    let signed = Signed::read(&read(STATEMENT)?, &read(CONTENTS)?, genesis).map_err(|error| unproven(dir, error))?;
-    let (mut found, mut folders) = (BTreeMap::new(), BTreeMap::<&str, Report>::new());
-    for file in &report.files {
-        let folder = file.name.match_indices('/').nth(1).map(|(at, _)| file.name.split_at(at + 1));
-        match folder {
-            Some((folder, name)) => {
-                folders.entry(folder).or_default().files.push(PayloadFile { name: name.to_owned(), ..*file })
-            }
-            None => drop(found.insert(file.name.clone(), file.sha256)),
-        }
-    }
-    found.extend(folders.into_iter().map(|(name, folder)| (name.to_owned(), folder.sha256())));
-    signed.check_files(&found).map_err(|error| unproven(dir, error))?;
-    Ok((signed, report.files.len()))
 }
 
 impl ChangeView {

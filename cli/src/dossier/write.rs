@@ -2,33 +2,26 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::Duration;
 
-use comity_client::Node;
 use comity_client::answer::Approval;
+use comity_client::dossier;
+use comity_client::list_export::NoList;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::{ApprovalId, Details};
-use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::counted;
 use comity_core::dossier::Selection;
-use comity_core::export::ListExport;
 use comity_core::reason::Reason;
-use comity_core::{counted, sha256};
-use comity_dossier::{PROOF, STATEMENT, is_ending, material_path};
+use comity_dossier::{STATEMENT, is_ending, material_path};
 use comity_intake::{Material, NewBag};
 use serde_json::json;
 
 use crate::approve::dossier::warn_of_omissions;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::list::export;
 use crate::output::Output;
 use crate::page::one_line;
 use crate::refusal::Asked;
 use crate::session::Session;
-
-/// How often the list is exported, a second apart, until its latest decisions are cosigned.
-const TRIES: usize = 10;
 
 pub(super) async fn run(
     session: &mut Session<'_>,
@@ -52,7 +45,8 @@ pub(super) async fn run(
     for (number, found) in &material {
         files.extend(found.copy(&bag, &material_path(*number, &ending(found))).map_err(Failure::error)?);
     }
-    for (name, bytes) in fetch(session, &node, id, &material).await? {
+    let endings = Vec::from_iter(material.iter().map(|(number, found)| (*number, ending(found))));
+    for (name, bytes) in dossier::files(&node, id, &endings).await.map_err(|error| not_written(id, error))? {
         files.push(bag.add(&name, &bytes).map_err(Failure::error)?);
     }
     let statement =
@@ -75,29 +69,15 @@ fn asked(id: &ApprovalId) -> Asked {
     Asked::about(format!("dossier {id}"), format!("comity approve show {id}"))
 }
 
-/// The node's files and the proof.
-async fn fetch(
-    session: &Session<'_>,
-    node: &Node,
-    id: &ApprovalId,
-    material: &BTreeMap<u32, Material>,
-) -> Result<Vec<(String, Vec<u8>)>, Failure> {
-    let mut tries = 1..TRIES;
-    loop {
-        let proof = export::collect(session).await?.map_err(|failure| *failure)?;
-        let size = ListExport::from_bytes(&proof).map_err(Failure::error)?.publications.len() as u64;
-        let endings = material.iter().map(|(number, found)| (*number, ending(found))).collect();
-        let error = match comity_client::dossier::export(node, id, (Hex32(sha256(&proof)), size), endings).await {
-            Ok(files) => return Ok(files.into_iter().chain([(PROOF.to_owned(), proof)]).collect()),
-            Err(error) => error,
-        };
-        match error.reason() {
-            Some(Reason::NothingAgreed) if tries.next().is_some() => tokio::time::sleep(Duration::from_secs(1)).await,
-            Some(Reason::VersionChanged | Reason::ApprovalExpired) => {
-                return Err(asked(id).refused(error).next("ask again:  comity dossier make --help"));
-            }
-            _ => return Err(asked(id).refused(error)),
+fn not_written(id: &ApprovalId, error: NoList) -> Failure {
+    let NoList::Call(error) = error else {
+        return Failure::error(format!("export: {error}")).next("comity node status");
+    };
+    match error.reason() {
+        Some(Reason::VersionChanged | Reason::ApprovalExpired) => {
+            asked(id).refused(error).next("ask again:  comity dossier make --help")
         }
+        _ => asked(id).refused(error),
     }
 }
 
@@ -108,12 +88,7 @@ fn find(
     details: &Details,
     selection: &Selection,
 ) -> Result<BTreeMap<u32, Material>, Failure> {
-    let wanted = selection.numbered().filter(|(_, chosen)| chosen.with_sources).filter_map(|(number, chosen)| {
-        let record = details.records.iter().find(|record| record.id == chosen.record)?;
-        let Document::Evidence(evidence) = record.own_document()? else { return None };
-        Some((number, record.id, evidence))
-    });
-    let wanted: Vec<_> = wanted.collect();
+    let wanted = dossier::evidence_with_sources(details, selection);
     if wanted.is_empty() {
         output.note("warning: no evidence was approved with its sources, so no material is enclosed");
         return Ok(BTreeMap::new());

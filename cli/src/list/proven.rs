@@ -3,7 +3,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_client::list_file;
+use comity_client::list_export::LIST_MAX_BYTES;
+use comity_client::{list_file, read_bounded};
 use comity_core::canonical::{self, Hex32};
 use comity_core::export::{Known, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
@@ -78,19 +79,26 @@ pub(crate) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -
 /// The entries of a published folder, and what else is proven of it.
 pub(crate) enum ProvenEntries {
     Folder(Box<VerifiedFolder>),
-    /// The folder has this edition, which a later version wrote.
-    OnlyProof(Box<Proven>, u32),
+    /// A file alone, or a folder of this edition, which a later version wrote.
+    OnlyProof(Box<Proven>, Option<u32>),
 }
 
 impl ProvenEntries {
     pub(crate) fn of(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
         let proven = match comity_publish::verify(dir, genesis, known) {
             Err(UnprovenFolder::Edition(edition)) => {
-                comity_publish::verify_proof(dir, genesis, known).map(|it| Self::OnlyProof(Box::new(it), edition))
+                comity_publish::verify_proof(dir, genesis, known).map(|it| Self::OnlyProof(Box::new(it), Some(edition)))
             }
             folder => folder.map(|folder| Self::Folder(Box::new(folder))),
         };
         proven.map_err(|unproven| unproven_folder(dir, genesis, unproven))
+    }
+
+    /// Of a `proof.json` or an export.
+    pub(crate) fn of_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
+        let bytes = read_bounded(file, LIST_MAX_BYTES)?;
+        let list = proven(file, genesis, Proven::after(&bytes, genesis, known, None))?;
+        Ok(Self::OnlyProof(Box::new(list), None))
     }
 
     pub(crate) fn proven(&self) -> &Proven {
@@ -101,7 +109,7 @@ impl ProvenEntries {
     }
 
     pub(crate) fn warning(&self, dir: &Path) -> Option<String> {
-        let Self::OnlyProof(_, edition) = self else { return None };
+        let Self::OnlyProof(_, Some(edition)) = self else { return None };
         Some(format!(
             "{} is of edition {edition}, which this version does not know. Its entries are proven, and its other files \
              are not: upgrade comity",

@@ -1,12 +1,16 @@
 //! The calls of `DossierService`.
 
-use comity_core::RecordId;
+use std::time::Duration;
+
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
-use comity_core::document::IntendedUse;
-use comity_core::dossier::{Addressee, DossierChange, Omitted, WhyOmitted};
+use comity_core::document::{Document, Evidence, IntendedUse};
+use comity_core::dossier::{Addressee, DossierChange, Omitted, Selection, WhyOmitted};
+use comity_core::export::ListExport;
 use comity_core::list::EntryId;
+use comity_core::reason::Reason;
+use comity_core::{RecordId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -15,11 +19,14 @@ use tonic::Code;
 use crate::answer::{Approval, OmittedRecord};
 use crate::coded::Coded;
 use crate::connection::Node;
+use crate::list_export::{NoList, exported_list};
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
 use crate::wire::{instant, parse, text_or_empty};
 
 const OMISSIONS_PER_CALL: usize = 1_000;
+/// How often the list is exported, a second apart, until its latest decisions are cosigned.
+const EXPORT_TRIES: usize = 10;
 
 /// What the requester chooses for single records.
 #[derive(Debug, Clone, Default)]
@@ -55,8 +62,40 @@ pub async fn request(
     node.dossiers().request_dossier(request).await?.into_inner().try_into()
 }
 
-/// The names and contents of the node's files. `material` has numbers of exhibits, and the endings of their material's names.
-pub async fn export(
+/// The names and contents of the node's files and of the proof, which is `proof.json`. `material` has numbers of
+/// exhibits, and the endings of their material's names.
+pub async fn files(
+    node: &Node,
+    approval: &ApprovalId,
+    material: &[(u32, String)],
+) -> Result<Vec<(String, Vec<u8>)>, NoList> {
+    let mut tries = 1..EXPORT_TRIES;
+    loop {
+        let proof = exported_list(node).await?;
+        let list = ListExport::from_bytes(&proof).map_err(|_| CallError::InvalidAnswer { field: "export" })?;
+        let size = list.publications.len() as u64;
+        match export(node, approval, (Hex32(sha256(&proof)), size), material.to_vec()).await {
+            Ok(files) => return Ok(files.into_iter().chain([("proof.json".to_owned(), proof)]).collect()),
+            Err(error) if error.reason() == Some(Reason::NothingAgreed) && tries.next().is_some() => {
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+}
+
+/// The evidence whose material may travel with a dossier, by the number of its exhibit.
+pub fn evidence_with_sources(details: &Details, selection: &Selection) -> Vec<(u32, RecordId, Box<Evidence>)> {
+    let with_sources = selection.numbered().filter(|(_, chosen)| chosen.with_sources);
+    let evidence = with_sources.filter_map(|(number, chosen)| {
+        let record = details.records.iter().find(|record| record.id == chosen.record)?;
+        let Document::Evidence(evidence) = record.own_document()? else { return None };
+        Some((number, record.id, evidence))
+    });
+    evidence.collect()
+}
+
+async fn export(
     node: &Node,
     approval: &ApprovalId,
     (proof_sha256, proof_size): (Hex32, u64),

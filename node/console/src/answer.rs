@@ -11,7 +11,7 @@ use comity_client::answer::DisplayNames;
 
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
-use crate::page::{Done, File, Page, PageContent};
+use crate::page::{File, Page, PageContent};
 use crate::person::Person;
 use crate::problem::Problem;
 use crate::refused_page;
@@ -44,12 +44,15 @@ pub(crate) async fn answer(
             None => Err(Problem::Missing),
         };
         match sent {
-            Ok(Done { page: Some(shown), .. }) => return Box::pin(frame.page(*shown, &visit)).await,
             Ok(done) => {
                 if !done.message.is_empty() {
                     visit.shared.sign_in.set_result(&visit.session.id, done.message, done.marking);
                 }
-                return Redirect::to(&done.to).into_response();
+                return match done.page.map(|page| *page) {
+                    Some(PageContent { file: Some(file), .. }) => saved(file),
+                    Some(shown) => Box::pin(frame.page(shown, &visit)).await,
+                    None => Redirect::to(&done.to).into_response(),
+                };
             }
             Err(problem) => {
                 refused_page::record(&visit, page.path, &problem).await;

@@ -135,7 +135,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::NotCleared => ["You do not have the clearance for this.", "Vous ne disposez pas de l’habilitation requise."],
         Reason::SegmentsMissing => ["Your node is still fetching the history of the list. Try again later.", "Votre nœud récupère encore l’historique de la liste. Réessayez plus tard."],
         Reason::NodeKeyNeeded => ["The node’s key cannot be replaced while too few nodes confirm the list, because an annulment could then not be published. Approve this once they do. Your administrator can revoke a stolen key at once.", "La clé du nœud ne peut pas être remplacée tant que trop peu de nœuds confirment la liste, car une annulation ne pourrait alors pas être publiée. Approuvez dès qu’ils le font. Votre administrateur peut révoquer immédiatement une clé volée."],
-        Reason::NothingAgreed => ["The members’ nodes have not confirmed any version of the list yet.", "Les nœuds des membres n’ont encore confirmé aucune version de la liste."],
+        Reason::NothingAgreed => [
+            "Too few members’ nodes have confirmed the present list. Try again later.",
+            "Trop peu de nœuds des membres ont confirmé la liste actuelle. Réessayez plus tard.",
+        ],
         Reason::ConditionsUnseen => [
             "The evidence has a condition that you cannot read. A colleague with a higher clearance must decide.",
             "La pièce est assortie d’une condition que vous ne pouvez pas lire. Un collègue habilité doit décider.",

@@ -12,6 +12,7 @@ pub mod anomaly;
 pub mod approval;
 mod approval_kind;
 pub mod attack;
+pub mod bag;
 pub mod calendar;
 pub mod canonical;
 pub mod checkpoint;

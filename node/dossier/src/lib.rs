@@ -17,6 +17,7 @@ mod replay;
 #[cfg(test)]
 mod tests;
 mod verify;
+mod zipped;
 
 pub use self::changes::{Change, Given};
 pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
@@ -25,3 +26,4 @@ pub use self::exhibit::{Exhibit, is_ending, material_path};
 pub use self::files::named_entries;
 pub use self::history::ListHistory;
 pub use self::verify::{Signed, Unproven};
+pub use self::zipped::{UnreadableZip, Unzipped, ZIP_MAX_BYTES, zipped};

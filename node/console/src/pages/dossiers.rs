@@ -1,6 +1,7 @@
 //! Dossiers for prosecutors.
 
 mod approved;
+mod download;
 mod request;
 
 use comity_core::rpc::Rpc;
@@ -14,6 +15,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: Some(|language| approved::Words::of(language).title),
         show: |visit| Box::pin(approved::list(visit)),
         send: None,
+    },
+    Page {
+        path: "/dossiers/{id}",
+        call: Rpc::named("DossierService/ExportDossier"),
+        in_navigation: None,
+        show: |visit| Box::pin(download::show(visit)),
+        send: Some(|visit| Box::pin(download::send(visit))),
     },
     Page {
         path: "/list/{id}/dossier",

@@ -87,7 +87,7 @@ async fn evidence_and_incidents(setup: &Setup, visitor: &Visitor, entry: &str, p
     }
     assert_eq!(titles(text), ["Photo", "Tellban", "Tape"]);
     visitor.send(&approval, "approve=yes");
-    shown(visitor, &approval, "can export the dossier within 14 days").await;
+    shown(visitor, &approval, "can download it within 14 days").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

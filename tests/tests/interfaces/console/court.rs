@@ -65,7 +65,7 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
     desk.fill("[name='authority']", "The prosecutor").fill("[name='case']", "17/26").fill("[value='proceedings']", "");
     desk.fill("[name='with_sources']", "").click(CONFIRM).says("With its sources");
     approve(desk, "FR", CONDITION).await;
-    desk.open("/dossiers").says("comity dossier write A-").look("dossiers");
+    desk.open("/dossiers").says("Its requester can download it").look("dossiers");
 
     desk.setup
         .ok("FR", Operator, &["release", "grant", &tape, "--to", "OPCW", "--purpose", "Inquiry", "--use", "lead"])

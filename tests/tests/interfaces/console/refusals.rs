@@ -16,7 +16,7 @@ const ROLES: [(Role, &str); 5] = [
 /// Fills a path with ids of the right form that do not exist.
 fn example(path: &str) -> String {
     let id = match path {
-        path if path.starts_with("/approvals") => "A-7K3M9QXT",
+        path if path.starts_with("/approvals") || path.starts_with("/dossiers") => "A-7K3M9QXT",
         path if path.starts_with("/proposals") => "FR-P-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/records") || path.starts_with("/recalls") => "DE-P-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/evidence") => "FR-E-8K3M9QXT2V4N6R7W",

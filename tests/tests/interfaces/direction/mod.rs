@@ -72,7 +72,10 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("comity-publish", &["comity-core", "comity-system", "comity-design"]),
     ("comity-screen", &["comity-core", "comity-system", "comity-names", "comity-import", "comity-publish"]),
     ("comity-client", &["comity-core", "comity-names", "comity-system", "comity-identity", "comity-proto"]),
-    ("comity-console", &["comity-core", "comity-names", "comity-system", "comity-client", "comity-design"]),
+    (
+        "comity-console",
+        &["comity-core", "comity-names", "comity-system", "comity-client", "comity-design", "comity-dossier"],
+    ),
     (
         "comity-cli",
         &[

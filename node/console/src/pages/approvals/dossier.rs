@@ -40,7 +40,7 @@ texts! { pub(in crate::pages) struct Words {
         "Il a été retiré ou rappelé, ou une restauration a fait perdre sa correction.";
 } }
 
-pub(super) fn facts(language: Language, selection: &Selection) -> Vec<Fact> {
+pub(in crate::pages) fn facts(language: Language, selection: &Selection) -> Vec<Fact> {
     let words = Words::of(language);
     vec![
         Fact::new(words.authority, &selection.to.authority),
@@ -66,7 +66,7 @@ pub(super) fn records(language: Language, details: &Details) -> Option<Table> {
 }
 
 /// `None` if there are none.
-pub(super) fn omissions(language: Language, omissions: &[OmittedRecord]) -> Option<Table> {
+pub(in crate::pages) fn omissions(language: Language, omissions: &[OmittedRecord]) -> Option<Table> {
     let words = Words::of(language);
     let row = |it: &OmittedRecord| {
         let why = match &it.why.code {

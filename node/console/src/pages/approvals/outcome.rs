@@ -11,7 +11,9 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    dossier: "The requester can export the dossier within 14 days.", "L’auteur de la demande peut exporter le dossier dans un délai de 14 jours.";
+    dossier: "The requester can download it within 14 days, under More, Dossiers for prosecutors.",
+        "L’auteur de la demande peut le télécharger dans les 14 jours, sous Plus, Dossiers pour les autorités de \
+        poursuite.";
     withdrawn: "The request was withdrawn by its author.", "La demande a été retirée par son auteur.";
     expired: "The request expired before a decision was taken.", "La demande a expiré avant qu’une décision soit prise.";
     uncertain: "It was approved, but it is not certain that it was carried out. Approve it again to be sure: nothing will be done twice.", "La demande a été approuvée, mais son exécution n’est pas confirmée. Approuvez-la de nouveau : rien ne sera exécuté deux fois.";

@@ -1,9 +1,10 @@
 //! The dossiers that were approved, and what has changed since each was given.
 
 use comity_client::dossier::{self, Change, Dossier};
-use comity_core::Timestamp;
 use comity_core::dossier::has_expired;
+use comity_core::{Role, Timestamp};
 
+use super::download;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -27,9 +28,8 @@ texts! { pub(super) struct Words {
     not_written: "Not written", "Non exporté";
     approved: "approved on {}", "approuvé le {}";
     next: "What to do", "À faire";
-    how: "Its requester runs this within 14 days of the approval, on the computer that has the material.",
-        "L’auteur de la demande lance cette commande dans les 14 jours suivant l’approbation, sur l’ordinateur qui \
-        contient les pièces.";
+    how: "Its requester can download it within 14 days of the approval.",
+        "L’auteur de la demande peut le télécharger dans les 14 jours suivant l’approbation.";
     again: "Request it again", "Le demander à nouveau";
     expired: "It was not written within 14 days of its approval.",
         "Il n’a pas été exporté dans les 14 jours suivant son approbation.";
@@ -38,13 +38,14 @@ texts! { pub(super) struct Words {
 
 pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (words, dossiers) = (Words::of(visit.language), dossier::list(visit.node(), None).await?);
-    let listings = vec![visit.listing(table(visit.language, &dossiers))];
+    let listings = vec![visit.listing(table(visit, &dossiers))];
     let page = RecordPage { lead: words.lead.to_owned(), listings, ..RecordPage::default() };
     PageContent::new(words.title, HighestMarking::of(dossiers.iter().map(|it| it.banner.as_str())), &page)
 }
 
 /// The newest first.
-pub(super) fn table(language: Language, dossiers: &[Dossier]) -> Table {
+pub(super) fn table(visit: &Visit, dossiers: &[Dossier]) -> Table {
+    let language = visit.language;
     let (words, labels) = (Words::of(language), approvals::dossier::Words::of(language));
     let rows = dossiers.iter().rev().map(|it| {
         let status = match it.is_given {
@@ -58,29 +59,31 @@ pub(super) fn table(language: Language, dossiers: &[Dossier]) -> Table {
             Cell::link(it.entry.to_string(), format!("/list/{}", it.entry)).note(exhibits),
             status,
             Cell::marking(&it.banner),
-            next_step(language, it),
+            next_step(language, visit.person.role, it),
         ]
     });
     let columns = [labels.authority, words.entry, record_page::Words::of(language).status, labels.marking, words.next];
     Table::new(language, words.caption, &columns, rows.collect())
 }
 
-fn next_step(language: Language, dossier: &Dossier) -> Cell {
+fn next_step(language: Language, role: Role, dossier: &Dossier) -> Cell {
     let words = Words::of(language);
-    if !dossier.is_given {
-        if dossier.approve_time.is_some_and(|at| has_expired(Timestamp::from_jiff(at), comity_system::now())) {
-            return Cell::link(words.again, format!("/list/{}", dossier.entry)).note(words.expired);
-        }
-        return Cell::from(format!("comity dossier write {} NEW-FOLDER --material FOLDER", dossier.approval))
-            .note(words.how);
-    }
     let in_words = |change: &Change| match &change.known {
         Some(known) => dossier_change(language, known, None),
         None => language.in_english(&change.message),
     };
-    match Vec::from_iter(dossier.changes.iter().filter(|change| !change.is_told).map(in_words)) {
-        untold if untold.is_empty() => Cell::default(),
-        untold => Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(". ")),
+    let untold = Vec::from_iter(dossier.changes.iter().filter(|change| !change.is_told).map(in_words));
+    if !untold.is_empty() {
+        return Cell::link(words.tell, "/tasks?kind=tell_authority").note(untold.join(". "));
+    }
+    let is_late = dossier.approve_time.is_some_and(|at| has_expired(Timestamp::from_jiff(at), comity_system::now()));
+    match (is_late, dossier.is_given) {
+        (false, _) if role == Role::Operator => {
+            Cell::link(download::Words::of(language).title, format!("/dossiers/{}", dossier.approval)).note(words.how)
+        }
+        (false, false) => Cell::from(words.how),
+        (true, false) => Cell::link(words.again, format!("/list/{}", dossier.entry)).note(words.expired),
+        (_, true) => Cell::default(),
     }
 }
 
@@ -89,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_is_offered_only_while_the_node_would_write_the_dossier() {
+    fn the_download_is_offered_only_while_the_node_would_write_the_dossier() {
         for (days, is_offered) in [(13, true), (15, false)] {
             let dossier = Dossier {
                 approval: "A-7K3M9QXT".parse().unwrap(),
@@ -104,8 +107,8 @@ mod tests {
                 is_given: false,
                 changes: Vec::new(),
             };
-            let step = format!("{:?}", next_step(Language::English, &dossier));
-            assert_eq!([step.contains("dossier write"), step.contains("Request it again")], [is_offered, !is_offered]);
+            let step = format!("{:?}", next_step(Language::English, Role::Operator, &dossier));
+            assert_eq!([step.contains("/dossiers/A-"), step.contains("Request it again")], [is_offered, !is_offered]);
         }
     }
 }

@@ -94,9 +94,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
     let page = RecordPage {
         lead: words.lead.to_owned(),
-        listings: Vec::from_iter(
-            (!earlier.is_empty()).then(|| visit.listing(super::approved::table(language, &earlier))),
-        ),
+        listings: Vec::from_iter((!earlier.is_empty()).then(|| visit.listing(super::approved::table(visit, &earlier)))),
         form: Some(CompleteForm::new(visit.form(), items.into_iter().flatten().collect(), confirm)),
         ..RecordPage::default()
     };
