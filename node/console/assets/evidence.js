@@ -54,7 +54,9 @@
 
   const box = document.getElementById("evidence-file");
   const picker = box.querySelector("input"), progress = box.querySelector("progress"), status = box.querySelector("[aria-live]");
-  const fill = (values) => Object.entries(values).forEach(([name, value]) => (picker.form.elements[name].value = value));
+  const fill = (values) => {
+    for (const field of picker.form.elements) if (Object.hasOwn(values, field.name)) field.value = values[field.name];
+  };
   let choices = 0;
   picker.addEventListener("change", async () => {
     const file = picker.files[0], choice = ++choices;

@@ -1,6 +1,7 @@
 //! References to evidence: registering, listing, editing, attaching and sharing them.
 
 mod attach;
+mod check;
 mod conditions;
 mod edit;
 mod form;
@@ -43,6 +44,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: Some(|visit| Box::pin(show::send(visit))),
+    },
+    Page {
+        path: "/evidence/{id}/check",
+        call: Rpc::named("RecordService/GetRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(check::show(visit)),
+        send: Some(|visit| Box::pin(check::send(visit))),
     },
     Page {
         path: "/evidence/{id}/edit",

@@ -16,12 +16,12 @@ use crate::problem::{Problem, invalid_field};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-texts! { struct Words {
+texts! { pub(super) struct Words {
     intro: "The file is never uploaded. You register a description and the file’s fingerprint, which lets anyone check later that it has not been altered.", "Le fichier n’est jamais transmis. Vous enregistrez une description et l’empreinte du fichier, qui permettra de vérifier plus tard qu’il n’a pas été altéré.";
     file: "The file", "Le fichier";
     choose_file: "Choose the file", "Choisissez le fichier";
-    file_hint: "Your browser reads it on this computer and completes the three fields below.", "Votre navigateur le lit sur cet ordinateur et remplit les trois champs ci-dessous.";
-    reading: "Reading the file. Wait until this has finished before you register it.", "Lecture du fichier en cours. Attendez la fin avant de l’enregistrer.";
+    file_hint: "Your browser reads it on this computer and completes the fields below.", "Votre navigateur le lit sur cet ordinateur et remplit les champs ci-dessous.";
+    reading: "Reading the file. Wait until this has finished before you continue.", "Lecture du fichier en cours. Attendez la fin avant de continuer.";
     read: "The fingerprint has been calculated. The file has not left this computer.", "L’empreinte a été calculée. Le fichier n’a pas quitté cet ordinateur.";
     unreadable: "The file could not be read. Choose it again, or enter its fingerprint below.", "Le fichier n’a pas pu être lu. Choisissez-le de nouveau ou saisissez son empreinte ci-dessous.";
     sha256: "Fingerprint (SHA-256)", "Empreinte (SHA-256)";

@@ -6,7 +6,7 @@ use comity_core::document::{Document, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
 use super::targets::{self, Target};
-use super::{attach, conditions};
+use super::{attach, check, conditions};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -88,7 +88,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         },
         about: about(language, &record, own.as_ref(), targets),
         change_marking: marking::link(language, &record, &visit.path),
-        actions: changes.chain(custody).chain(record_actions::links(visit, &record)).collect(),
+        actions: changes
+            .chain(custody)
+            .chain(check::link(language, &record))
+            .chain(record_actions::links(visit, &record))
+            .collect(),
         can_share: share.is_some(),
         share: share.flatten(),
     };
