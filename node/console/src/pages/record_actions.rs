@@ -1,8 +1,9 @@
-//! What can be done with a record of any kind: withdraw, recall or erase an own one; retain a partner's, or request its
-//! onward release.
+//! What can be done with a record of any kind: release, withdraw, recall or erase an own one; retain a partner's, or
+//! request its onward release.
 
 mod consent;
 mod erase;
+mod grant;
 mod recall;
 mod release;
 mod retain;
@@ -47,6 +48,13 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |visit| Box::pin(release::show(visit)),
         send: Some(|visit| Box::pin(release::send(visit))),
+    },
+    Page {
+        path: "/records/{id}/grant",
+        call: Rpc::named("ReleaseService/AnswerRelease"),
+        in_navigation: None,
+        show: |visit| Box::pin(grant::show(visit)),
+        send: Some(|visit| Box::pin(grant::send(visit))),
     },
     Page {
         path: "/records/{id}/retain",
@@ -101,8 +109,9 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
             Handling::Free => record.intended_use == Some(IntendedUse::Lead),
             handling => IntendedUse::Proceedings.is_allowed_by(handling),
         });
-    actions
-        .into_iter()
+    let grant = grant::is_offered(visit, record).then(|| (grant::Words::of(visit.language).title, "grant"));
+    std::iter::once(grant)
+        .chain(actions)
         .chain([needs_consent.then(|| (consent::title(visit.language), "consent"))])
         .flatten()
         .map(|(text, page)| Cell::link(text, format!("/records/{}/{page}", record.id)))

@@ -67,9 +67,8 @@ async fn a_recipient_asks_two_members_and_gets_consent_to_use_a_record_in_court(
     approve(desk, "FR", CONDITION).await;
     desk.open("/dossiers").says("Its requester can download it").look("dossiers");
 
-    desk.setup
-        .ok("FR", Operator, &["release", "grant", &tape, "--to", "OPCW", "--purpose", "Inquiry", "--use", "lead"])
-        .await;
+    desk.act_as(FRANCE).open(&page).click("a[href$='/grant']").look("grant");
+    desk.fill("[name='to']", "OPCW").fill("[name='purpose']", "Inquiry").fill("[value='lead']", "").click(CONFIRM);
     approve(desk, "FR", "until now: Trial in Koblenz").await;
     desk.open(&release).says("later terms have replaced it");
     desk.act_as(ASKER).until(&release, "later terms have replaced it").await;

@@ -1,6 +1,7 @@
 //! The request that a partner release its record to a third party.
 
 use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
+use comity_core::RecordId;
 use comity_core::document::IntendedUse;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -39,13 +40,31 @@ pub(super) async fn received(visit: &Visit) -> Result<Record, Problem> {
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let language = visit.language;
+    let words = Words::of(language);
     let record = received(visit).await?;
+    let originator = record.originator.as_str();
+    let to_originator = language.to_state(originator);
+    let decider = if language == Language::French { to_originator.clone() } else { language.the(originator) };
+    let sentence = fill(words.sentence, &[&to_originator]);
+    let page = terms_page(visit, &record, fill(words.lead, &[&decider]), words.purpose_hint, sentence).await?;
+    page.below(visit, words.title, &record).await
+}
+
+/// The form for the recipient and the terms of a release. `sentence` says what sending it does.
+pub(super) async fn terms_page(
+    visit: &Visit,
+    record: &Record,
+    lead: String,
+    purpose_hint: &'static str,
+    sentence: String,
+) -> Result<RecordPage, Problem> {
+    let language = visit.language;
+    let words = Words::of(language);
     let mut parties = roster::others(visit).await?;
     parties.retain(|party| *party != record.originator);
     if parties.is_empty() {
-        let page = RecordPage { lead: words.nobody.to_owned(), ..RecordPage::default() };
-        return page.below(visit, words.title, &record).await;
+        return Ok(RecordPage { lead: words.nobody.to_owned(), ..RecordPage::default() });
     }
     let parties = parties.iter().map(|party| Choice::new(party.as_str(), language.member(party.as_str())));
     let parties = [Choice::new("", words.select)].into_iter().chain(parties).collect();
@@ -56,24 +75,24 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let use_hint = if uses.len() < IntendedUse::ALL.len() { words.never } else { "" };
     let items = vec![
         Item::Select(visit.choices("to", words.to, parties)),
-        visit.field("purpose", words.purpose).hint(words.purpose_hint).rows(3).into(),
+        visit.field("purpose", words.purpose).hint(purpose_hint).rows(3).into(),
         visit.choices("intended_use", words.used, uses).hint(use_hint).into(),
         visit.field("until", words.until).hint(words.until_hint).into(),
     ];
-    let originator = record.originator.as_str();
-    let to_originator = language.to_state(originator);
-    let decider = if language == Language::French { to_originator.clone() } else { language.the(originator) };
-    let button = record_page::Words::of(language).request_approval;
-    let confirm = Confirm::new(language, fill(words.sentence, &[&to_originator]), button);
-    let form = Some(CompleteForm::new(visit.form(), items, confirm));
-    RecordPage { lead: fill(words.lead, &[&decider]), form, ..RecordPage::default() }
-        .below(visit, words.title, &record)
-        .await
+    let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
+    Ok(RecordPage { lead, form: Some(CompleteForm::new(visit.form(), items, confirm)), ..RecordPage::default() })
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let new = typed_terms(visit, received(visit).await?.id)?;
+    let approval = OnwardRelease::request(visit.node(), new).await?;
+    // There is no signed command for sharing.
+    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+}
+
+/// Reads the form of [`terms_page`].
+pub(super) fn typed_terms(visit: &Visit, record: RecordId) -> Result<NewReleaseRequest, Problem> {
     let words = Words::of(visit.language);
-    let record = received(visit).await?.id;
     let to = visit.typed("to").parse().map_err(|_| words.no_to);
     let purpose = Some(visit.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);
     let intended_use = visit.typed("intended_use").parse().map_err(|_| words.no_use);
@@ -88,10 +107,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         let errors = errors.into_iter().filter_map(|(field, error)| Some(invalid_field(field, error?)));
         return Err(Problem::Fields(errors.collect()));
     };
-    let new = NewReleaseRequest { record, to, purpose: purpose.to_owned(), intended_use: Some(intended_use), until };
-    let approval = OnwardRelease::request(visit.node(), new).await?;
-    // There is no signed command for sharing.
-    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+    Ok(NewReleaseRequest { record, to, purpose: purpose.to_owned(), intended_use: Some(intended_use), until })
 }
 
 /// The end of a typed last day. `None` if none was typed.

@@ -1,0 +1,49 @@
+//! The release of an own record to a party that has not asked for it.
+
+use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record, ReleaseTerms};
+use comity_core::RecordKind;
+
+use super::release::{terms_page, typed_terms};
+use crate::page::{Done, PageContent};
+use crate::pages::record_page::{for_operator, page_of};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    title: "Release for a stated purpose", "Communiquer pour une finalité précise";
+    lead: "The recipient gets as much of this record as your policy for it allows, even if the marking does not name \
+        it. These terms replace any that it has now.",
+        "Le destinataire reçoit de ce document ce que votre politique à son égard autorise, même si le marquage ne le \
+        nomme pas. Ces conditions remplacent celles dont il bénéficie déjà.";
+    purpose_hint: "The recipient reads this.", "Le destinataire en prend connaissance.";
+    sentence: "the record is sent once a second person in your ministry has approved it.",
+        "le document est transmis après l’approbation d’une seconde personne de votre ministère.";
+} }
+
+/// Other kinds are requests and answers, which have their own addressees.
+pub(super) fn is_offered(visit: &Visit, record: &Record) -> bool {
+    record.originator == visit.person.member
+        && !record.is_withdrawn_or_recalled()
+        && matches!(record.kind, RecordKind::Proposal | RecordKind::Evidence | RecordKind::Incident)
+}
+
+async fn own(visit: &Visit) -> Result<Record, Problem> {
+    Some(for_operator(visit).await?).filter(|record| is_offered(visit, record)).ok_or(Problem::Missing)
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let record = own(visit).await?;
+    let page = terms_page(visit, &record, words.lead.to_owned(), words.purpose_hint, words.sentence.to_owned()).await?;
+    page.below(visit, words.title, &record).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let record = own(visit).await?;
+    let NewReleaseRequest { to, purpose, intended_use, until, .. } = typed_terms(visit, record.id)?;
+    let terms = ReleaseTerms { to: Some(to), purpose: Some(purpose), intended_use, until };
+    let approval = OnwardRelease::grant(visit.node(), record.id, terms).await?;
+    Box::pin(signatures::deferred(visit, page_of(&record), approval, |_| false)).await
+}
