@@ -25,6 +25,7 @@ mod decided_meanwhile;
 mod delistings;
 mod demo;
 mod doctor;
+mod dossier_changes;
 mod dossiers;
 mod entries;
 mod exchange_bad_input;

@@ -12,6 +12,7 @@ mod court;
 mod demonstration;
 mod design;
 mod desk;
+mod dossier;
 mod drafts;
 mod evidence;
 mod gaps;
