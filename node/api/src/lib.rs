@@ -30,6 +30,7 @@ pub mod status;
 mod strangers;
 pub mod table;
 mod tally;
+mod typed_id;
 mod witnessing;
 
 pub use caller::{AccessScope, Caller};

@@ -321,8 +321,8 @@ async fn hostile_input_makes_one_record_each_and_prints_no_terminal_codes() {
     assert_eq!(of_people(&after), before + 8, "{after:?}");
     assert!(after.iter().all(|record| record.to_string().len() < 2_000), "{after:?}");
     let words = |record: &Value| record["touched"][0]["view"].as_str().unwrap_or_default().to_owned();
-    assert!(after.iter().any(|record| words(record) == format!("record=… action={hostile}")));
-    assert_eq!(after.iter().filter(|record| words(record).contains("sha256")).count(), 1);
+    assert!(after.iter().any(|record| words(record) == "record=… action=…"));
+    assert_eq!(after.iter().filter(|record| words(record).contains("ops-1")).count(), 0);
     // Ask for exactly as many as there are, because a follower would wait for more.
     let all = after.len().to_string();
     for arguments in [

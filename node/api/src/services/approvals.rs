@@ -23,12 +23,13 @@ use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 use crate::table::Listener;
+use crate::typed_id::is_id;
 
 service!(Approvals);
 
 pub(super) fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
     let id = convert::parse::<ApprovalId>("id", text)?.to_string();
-    scope.touch(Touched::resource(&id));
+    scope.touch_all(is_id(&id).then(|| Touched::resource(&id)));
     Ok(id)
 }
 

@@ -8,9 +8,7 @@ use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, N
 use comity_core::access::review::{REVIEW, Review, SignOff};
 use comity_core::access::{Outcome, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::list::EntryId;
-use comity_core::subject::SourceRecord;
-use comity_core::{Cause, FieldProblem, MemberId, RecordId, Role, SpiffeId};
+use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
 use comity_proto::v1;
 use comity_store::access_log::{AccessFilter, ActionFilter};
 use comity_store::witness::Conflict;
@@ -24,6 +22,8 @@ use crate::paging::{page, position};
 use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
+use crate::table::RPCS;
+use crate::typed_id::is_id;
 use crate::{status, witnessing};
 
 service!(Audits);
@@ -49,29 +49,18 @@ fn outcome(text: &str) -> Result<Option<Outcome>, Status> {
     }
 }
 
-/// Whether a text has the form of the id of a record, an entry, a party, an approval, a ballot or an official record.
-fn is_id(text: &str) -> bool {
-    let is_approval = text
-        .strip_prefix("A-")
-        .is_some_and(|rest| rest.len() == 8 && rest.bytes().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit()));
-    let is_ballot = text.len() >= 10 && text.bytes().all(|c| c.is_ascii_hexdigit());
-    let is_official = text.parse::<SourceRecord>().is_ok_and(|it| it.id.contains(|c: char| c.is_ascii_digit()));
-    let is_own =
-        text.parse::<RecordId>().is_ok() || text.parse::<EntryId>().is_ok() || text.parse::<MemberId>().is_ok();
-    is_approval || is_ballot || is_official || is_own
-}
-
 /// The filter as text, for the access record of this search. That stays for ever, so it gets no typed name.
 fn words(filter: &v1::AccessRecordFilter) -> String {
     fn only_if(is_id: bool, text: &str) -> &str {
         if is_id || text.is_empty() { text } else { "…" }
     }
+    let is_call = RPCS.iter().any(|rpc| rpc.name.starts_with(filter.action.trim_end_matches('*')));
     let texts = [
         ("person", only_if(filter.who.parse::<SpiffeId>().is_ok(), &filter.who)),
         ("role", only_if(filter.role.parse::<Role>().is_ok(), &filter.role)),
         ("partner", only_if(filter.member.parse::<MemberId>().is_ok(), &filter.member)),
         ("record", only_if(is_id(&filter.resource), &filter.resource)),
-        ("action", &filter.action),
+        ("action", only_if(is_call, &filter.action)),
         ("outcome", only_if(outcome(&filter.outcome).is_ok(), &filter.outcome)),
     ];
     let mut words: Vec<String> =

@@ -18,6 +18,7 @@ use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
 use crate::services::service::service;
+use crate::typed_id::is_id;
 use crate::{paging, status};
 
 service!(Dossiers);
@@ -31,7 +32,7 @@ impl Dossiers {
         scope: &AccessScope,
     ) -> Result<(ApprovalView, Selection), Status> {
         let id = parse::<ApprovalId>("approval", id)?.to_string();
-        scope.touch(Touched::resource(&id));
+        scope.touch_all(is_id(&id).then(|| Touched::resource(&id)));
         let found = self.node.approvals.approval(person, &id).await.map_err(status::of)?;
         match found.action.clone() {
             Action::Record(RecordAction::Dossier(selection)) => Ok((found, *selection)),

@@ -19,6 +19,7 @@ use crate::repeated::Repeatable;
 use crate::services::approvals::{approval_id, attention_count};
 use crate::services::service::service;
 use crate::status;
+use crate::typed_id::is_id;
 
 service!(Sets);
 
@@ -43,7 +44,9 @@ impl Sets {
             approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
         }
         let view = |reason| if reason == Reason::NotFound { NOTHING_SHOWN } else { "left_out" };
-        scope.touch_all(left_out.iter().map(|left| Touched::resource(&left.id).by(view(left.reason))));
+        let is_typed = |reason| matches!(reason, Reason::NotFound | Reason::FieldInvalid);
+        let named = left_out.iter().filter(|left| !is_typed(left.reason) || is_id(&left.id));
+        scope.touch_all(named.map(|left| Touched::resource(&left.id).by(view(left.reason))));
         Ok(Response::new(v1::RequestedSet {
             approval,
             left_out: left_out.into_iter().map(convert::left_out).collect(),
