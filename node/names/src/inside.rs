@@ -167,7 +167,9 @@ impl Piece<'_> {
         let is_object = self.is_object(first, last);
         let is_craft = listed.class == Class::Craft && self.sort != Sort::NameOfKind;
         let is_rare_ship = is_craft && first == last && self.is_rare_and_alone(first);
-        let is_of_shipping = is_craft && self.beside(first, last).any(|word| minor_words::OF_SHIPPING.has(word));
+        let is_of_shipping = is_craft && self.is_of_shipping(first, last);
+        // A fleet makes its word frequent among ships, but not in texts: `ALVENNA V`.
+        let is_of_fleet = is_craft && first < last && words.iter().any(is_long_and_rare);
         let run = self.runs.entry((first, last)).or_insert_with(|| Name::new(plain(words), listed.class));
         let comparison = Comparison::new(run, listed);
         let (cost, lacks) = comparison.cost_of_common_words()?;
@@ -193,6 +195,7 @@ impl Piece<'_> {
             _ if is_of_shipping && cost == 0.0 && words.iter().any(|it| it.written.contains(char::is_alphabetic)) => {
                 true
             }
+            (_, 2..) if is_of_fleet && cost == 0.0 => true,
             (class, ..=1) => {
                 // People write their family name in capitals, too.
                 let may_stand_out = self.has_lower_case && !is_continued && other_words > 2;
@@ -236,6 +239,18 @@ impl Piece<'_> {
 
     fn beside(&self, first: usize, last: usize) -> impl Iterator<Item = &Token> {
         [first.checked_sub(1), Some(last + 1)].into_iter().flatten().filter_map(|at| self.words.get(at))
+    }
+
+    /// As in `M/V TERN`, `TERN VOYAGE 12` and `CREW WAGES TERN`.
+    fn is_of_shipping(&self, first: usize, last: usize) -> bool {
+        let is_shipping_word = |word: &Token| minor_words::OF_SHIPPING.has(word);
+        let is_introduced = match self.words.get(..first).unwrap_or_default() {
+            // `MT` is also a mountain, and a unit of weight.
+            [.., prefix] if matches!(prefix.letters.as_slice(), b"mv" | b"vessel" | b"tanker") => true,
+            [.., what, next] => is_shipping_word(what) && minor_words::OF_CHARGES.has(next),
+            _ => false,
+        };
+        is_introduced || self.beside(first, last).any(is_shipping_word)
     }
 
     /// Whether a word is rare, and no part of the name of a person or a street.
@@ -302,6 +317,10 @@ fn is_of_sentences(word: &Token) -> bool {
 /// Whether it is known neither as a word, nor as a place or a part of people's names.
 fn is_rare(word: &Token) -> bool {
     !(dictionary::is_english(&word.letters) || dictionary::is_proper_noun(&word.letters) || is_of_people(word))
+}
+
+fn is_long_and_rare(word: &Token) -> bool {
+    word.letters.len() > SYLLABLE_LETTERS && !word.written.contains(char::is_numeric) && is_rare(word)
 }
 
 /// Whether a word can be a part of a person's name, unlike `Trust` and `Erbengemeinschaft`.

@@ -33,6 +33,9 @@ const SHIPPING_WORDS: &str = "cargo, freight, voyage, voy, vsl, charter, hire, b
     pilotage, towage, drydock, crew, aboard, onboard, imo, schiff, fracht, seefracht, ladung, navire, fret, cargaison, \
     buque, flete";
 
+/// What can stand between such a word and the ship.
+const CHARGE_WORDS: &str = "payment, wages, charges, costs, fee, fees, dues, invoice, mt";
+
 /// What stands beside the name of somebody who has died, or has a foundation.
 const ESTATE_WORDS: &str = "estate, heirs, family, trust, foundation, fund, erben, nachlass, familie, stiftung, \
     succession, indivision, héritiers, famille, fondation, herederos, sucesión, eredi, deceased";
@@ -47,6 +50,7 @@ const STATUS_WORDS: &str = "success, failure, alert, safe, clear, active, open, 
 
 pub(crate) static OF_ESTATES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[ESTATE_WORDS]));
 pub(crate) static OF_SHIPPING: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIPPING_WORDS]));
+pub(crate) static OF_CHARGES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[CHARGE_WORDS]));
 pub(crate) static OF_SENTENCES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[PREPOSITIONS]));
 pub(crate) static OF_STATUSES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[STATUS_WORDS]));
 pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));

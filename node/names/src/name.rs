@@ -176,7 +176,9 @@ pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
             }
             _ => words.push(token),
         }
-        follows_letter = is_letter;
+        // A ship's name can begin with a letter, too: `M.T. S-Tern`.
+        let is_prefix = |word: &Token| class == Class::Craft && matches!(word.letters.as_slice(), b"mv" | b"mt");
+        follows_letter = is_letter && !words.last().is_some_and(is_prefix);
     }
     words
 }

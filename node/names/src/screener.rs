@@ -82,6 +82,12 @@ pub fn joint_parties(customer: &Customer) -> Vec<String> {
     parties.map(|it| it.text.into_owned()).collect()
 }
 
+/// Whether the name of a firm must be compared with this `other` class: a column of companies can have `M/V Tern`.
+fn is_ship_as_firm(tokens: &[Token], class: Option<Class>, other: Class) -> bool {
+    let is_prefix = |word: &Token| matches!(word.letters.as_slice(), b"mv" | b"mt" | b"vessel" | b"tanker");
+    class == Some(Class::Organization) && other == Class::Craft && merged(tokens.to_vec(), other).iter().any(is_prefix)
+}
+
 impl NameIndex {
     /// The first half of [`Screener::screen`].
     pub fn leads(&self, customer: &Customer, min_score: u8) -> Leads {
@@ -167,6 +173,7 @@ impl NameIndex {
         // is found as well by comparing all of it.
         let may_be_there = |other: Class| match tokens.len() {
             0 | 1 => false,
+            _ if is_ship_as_firm(&tokens, class, other) => true,
             3 if other == Class::Person => class != Some(Class::Person),
             2 | 3 => other != Class::Person && class.is_none_or(|class| class == other),
             4 if is_plain => class.is_none_or(|class| class == other || other == Class::Person),
@@ -202,7 +209,8 @@ impl NameIndex {
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
         let needs_more_than_a_word = name.is_text && !merged(tokens.clone(), Class::Craft).iter().any(marks_a_name);
-        for names in self.classes().filter(|names| class.is_none_or(|class| class == names.index.class)) {
+        let may_be = |other| class.is_none_or(|class| class == other) || is_ship_as_firm(&tokens, class, other);
+        for names in self.classes().filter(|names| may_be(names.index.class)) {
             let index = names.index;
             let asked = if name.is_text { index.text(tokens.clone()) } else { Name::new(tokens.clone(), index.class) };
             if !has_word(&asked) {

@@ -88,6 +88,7 @@ proptest! {
 fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
     for (file, expected) in [
         ("id,name,Reference\n1,Helga Brandt,Oskar Dravenne", &["p C"][..]),
+        ("Type,Company\ncompany,M/V Silver Tern", &["v -"]),
         ("id,name\n9074729,Helga Brandt", &["v A"]),
         ("name,Billing,Delivery\nHelga Brandt,Oskar Dravenne,Oskar Dravenne", &["p B"]),
         ("name,Account Title,Mail\nOskar Dravenne,\"DRAVENNE, Mr Oskar savings\",oskar.dravenne@example.org", &["p -"]),
