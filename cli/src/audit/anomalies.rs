@@ -36,8 +36,14 @@ pub(super) async fn run(
     let (since_text, until) = (since.map(|at| at.to_string()), time.until.map(|Last(at)| at.to_string()));
     let filter = Filter { time: Period { since: scan_start(&rules, since).map(When), ..time }, ..Filter::default() };
     let mut search = AnomalySearch::new(rules, Start { since: since.map(Timestamp::from_jiff), late_from: None });
-    each(session, &filter, |access| search.take(access)).await?;
-    let view = AnomaliesView { since: since_text, until, found: search.finish() };
+    let mut first_leaf = None;
+    each(session, &filter, |access| {
+        first_leaf.get_or_insert(access.leaf);
+        search.take(access);
+    })
+    .await?;
+    let history_from = first_leaf.filter(|leaf| *leaf > 0 && filter.time.since.is_none());
+    let view = AnomaliesView { since: since_text, until, found: Anomalies { history_from, ..search.finish() } };
     session.output.show(&view, |style| page(&view.found, style))?;
     let Anomalies { left_out, forgotten, .. } = view.found;
     if left_out > 0 {
@@ -54,6 +60,13 @@ pub(super) async fn run(
         ));
     }
     Ok(())
+}
+
+pub(super) fn without_history(leaf: u64) -> String {
+    format!(
+        "INCOMPLETE: keys and readers were not compared with the archives before leaf {leaf}: run  comity audit report \
+         --in FOLDER"
+    )
 }
 
 /// The rules of a file, or the defaults.
@@ -81,6 +94,7 @@ fn page(found: &Anomalies, style: &Style) -> String {
         many => counted(many, "finding"),
     };
     let mut page = Sections::new(style, &title);
+    found.history_from.iter().for_each(|leaf| page.line(&without_history(*leaf)));
     for finding in &found.findings {
         page.line("");
         page.line(&format!("{}  {}", finding.rule, finding.sentence));

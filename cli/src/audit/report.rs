@@ -188,7 +188,16 @@ fn page(report: &Report, style: &Style) -> String {
     });
     list(&mut page, report, title(Section::Losses), &["LEAF", "TIME", "BY", "REASON"], losses);
     let findings = report.anomalies.findings.iter().map(|it| vec![time(it.from), it.sentence.clone()]);
-    list(&mut page, report, "Anomalies, which are no accusations", &["FROM", "FINDING"], findings);
+    let heading = "Anomalies, which are no accusations";
+    if report.anomalies.history_from.is_some() && report.anomalies.findings.is_empty() {
+        page.line("");
+        page.line(&format!("{heading}: unknown"));
+    } else {
+        list(&mut page, report, heading, &["FROM", "FINDING"], findings);
+    }
+    if let Some(leaf) = report.anomalies.history_from {
+        page.line(&format!("  {}", super::anomalies::without_history(leaf)));
+    }
     rules(&mut page, report);
     leaves(&mut page, report);
     page.line("");
@@ -240,7 +249,7 @@ fn head(report: &Report) -> Vec<String> {
     let lost = match report.log.lost_leaves {
         None => String::new(),
         Some(0) => " except for a declared loss of an unknown number of leaves".to_owned(),
-        Some(lost) => format!(" except for a declared loss of at least {}", counted(lost, "leaf")),
+        Some(lost) => format!(" except for a declared loss ({} lost or unconfirmed)", counted(lost, "leaf")),
     };
     let lines = [
         Some(match &report.log.problem {

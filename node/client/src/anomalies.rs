@@ -25,6 +25,8 @@ pub struct Anomalies {
     pub left_out: u64,
     /// How often the rules discarded state to limit memory.
     pub forgotten: u64,
+    /// Set if the rules began at this leaf, because those before it are archived. Then findings can be missing.
+    pub history_from: Option<u64>,
     /// They are no findings.
     pub new_keys: Vec<NewKey>,
 }
@@ -128,16 +130,20 @@ mod tests {
     }
 
     #[test]
-    fn one_export_in_the_night_is_the_first_finding() {
-        let record = AccessRecord {
-            who: "spiffe://fr.example/operator/desk-7".parse().ok(),
-            touched: (0..90).map(|n| Touched::resource(format!("FR-P-{n:016}"))).collect(),
-            ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", "RecordService/ExportDrafts")
-        };
-        let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), Start::default());
-        search.take(&Access { leaf: 0, record });
-        let found = Vec::from_iter(search.finish().findings.iter().map(|it| (it.rule, it.count)));
-        assert_eq!(found, [(Rule::OutOfHours, 90), (Rule::FirstTimeReader, 1)]);
+    fn one_export_or_list_of_ballots_in_the_night_is_the_first_finding() {
+        for (action, prefix, digits) in
+            [("RecordService/ExportDrafts", "FR-P-", 16), ("BallotService/ListBallots", "", 64)]
+        {
+            let record = AccessRecord {
+                who: "spiffe://fr.example/operator/desk-7".parse().ok(),
+                touched: (0..90).map(|n| Touched::resource(format!("{prefix}{n:0digits$}"))).collect(),
+                ..AccessRecord::new("2026-11-24T03:00:00Z".parse().unwrap(), "x", action)
+            };
+            let mut search = AnomalySearch::new(thresholds::parse("").unwrap(), Start::default());
+            search.take(&Access { leaf: 0, record });
+            let found = Vec::from_iter(search.finish().findings.iter().map(|it| (it.rule, it.count)));
+            assert_eq!(found, [(Rule::OutOfHours, 90), (Rule::FirstTimeReader, 1)]);
+        }
     }
 
     #[test]

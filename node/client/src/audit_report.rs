@@ -269,6 +269,7 @@ impl Report {
             counting = begin(counting.selection.size);
         }
         let unread_archives = counting.unread_archives();
+        let history_from = counting.archived.map(|archived| archived.before_leaf);
         let Counting { mut selection, figures, losses, anomalies, late, ahead, total, leaves, .. } = counting;
         let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| Counted { figure, count }));
         leaves.sort_by_key(|row| row.figure.subject.is_empty());
@@ -295,7 +296,7 @@ impl Report {
                 .map(|(figure, seen)| Counted { figure: figure.clone(), count: seen.times })
                 .collect(),
             losses,
-            anomalies: anomalies.finish(),
+            anomalies: Anomalies { history_from, ..anomalies.finish() },
             selection,
             check,
         })

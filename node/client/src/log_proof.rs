@@ -57,7 +57,7 @@ impl Losses {
             .find_map(|declared| declared.loss.lost.iter().find(|lost| lost.covers(head)).map(|lost| (declared, lost)))
     }
 
-    /// How many leaves that were in cosigned checkpoints are lost. Nobody knows how many came after those.
+    /// How many leaves of cosigned checkpoints are lost or unconfirmed. Nobody knows how many came after those.
     pub fn leaves(&self) -> u64 {
         // The ranges of different witnesses overlap.
         let mut widest = BTreeMap::new();

@@ -84,7 +84,7 @@ impl Detector {
         let mut findings = Vec::new();
         let access = Access::of(leaf, record);
         let person = access.reading_person();
-        let records = || access.records.iter().copied().map(Weight::Record);
+        let records = || access.shown().map(Weight::Record);
         if let (Some(rule), Some(who)) = (self.rules.first_time_reader, access.reader()) {
             findings.extend(self.readers.take(rule, who, leaf, record.at));
         } else {

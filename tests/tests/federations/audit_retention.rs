@@ -126,6 +126,10 @@ async fn a_report_reads_the_archives_or_says_unknown(setup: &Setup, first_file: 
     assert!(log.contains(&comity_core::canonical::Hex32(comity_core::sha256(saved.as_bytes())).to_string()));
     assert!(log.contains("archives_unread"));
     assert!(!log.contains("Orlo"));
+
+    let next = setup.read("FR", Role::Auditor, &["audit", "report"]).await;
+    assert!(next.contains("Declared losses: none"), "{next}");
+    assert!(next.contains("keys and readers were not compared"), "{next}");
 }
 
 fn gzip(bytes: &[u8]) -> Vec<u8> {

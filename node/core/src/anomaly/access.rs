@@ -2,6 +2,8 @@
 
 use crate::access::{AccessRecord, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT, Touched};
 use crate::anomaly::finding::Identity;
+use crate::anomaly::track::Shown;
+use crate::list::BallotId;
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::spiffe::Role;
@@ -29,6 +31,7 @@ pub(super) struct Access<'a> {
     pub(super) record: &'a AccessRecord,
     /// The records that were read or sent. Empty if the access was refused.
     pub(super) records: Vec<RecordId>,
+    ballots: Vec<BallotId>,
     pub(super) sent_to: Option<MemberId>,
 }
 
@@ -47,7 +50,11 @@ impl<'a> Access<'a> {
             records.sort_unstable();
             records.dedup();
         }
-        Self { leaf, record, sent_to: sent_to.filter(|_| !records.is_empty()), records }
+        Self { leaf, record, sent_to: sent_to.filter(|_| !records.is_empty()), records, ballots: ballots_shown(record) }
+    }
+
+    pub(super) fn shown(&self) -> impl Iterator<Item = Shown> {
+        self.records.iter().copied().map(Shown::Record).chain(self.ballots.iter().copied().map(Shown::Ballot))
     }
 
     pub(super) fn is_refusal(&self) -> bool {
@@ -63,7 +70,7 @@ impl<'a> Access<'a> {
 
     /// The person, if the access read records.
     pub(super) fn reading_person(&self) -> Option<Identity> {
-        let who = self.record.who.as_ref().filter(|who| who.role() != Role::Node && !self.records.is_empty())?;
+        let who = self.record.who.as_ref().filter(|who| who.role() != Role::Node && self.shown().next().is_some())?;
         Some(Identity::Id(who.clone()))
     }
 
@@ -82,4 +89,16 @@ impl<'a> Access<'a> {
             }),
         }
     }
+}
+
+/// Lists and tasks show the name on a ballot, and log only its id. A leaf that names the proposal counts that instead.
+fn ballots_shown(record: &AccessRecord) -> Vec<BallotId> {
+    let may_read = record.who.as_ref().is_some_and(|who| matches!(who.role(), Role::Operator | Role::Approver));
+    let names_proposal = record.touched.iter().any(|it| matches!(it.view.as_deref(), Some("public_part" | "name")));
+    if !may_read || names_proposal || record.outcome != Outcome::Allowed {
+        return Vec::new();
+    }
+    // The length spares nearly every leaf a failed parse.
+    let digests = record.touched.iter().filter(|touched| touched.resource.len() == 2 * size_of::<BallotId>());
+    digests.filter_map(|touched| touched.resource.parse().ok()).collect()
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
 use crate::anomaly::rules::Rule;
+use crate::list::BallotId;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 
@@ -21,7 +22,14 @@ pub(super) enum Measure {
 pub(super) enum Weight {
     /// This many accesses.
     Many(u64),
+    Record(Shown),
+}
+
+/// What counts as one record that was read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Shown {
     Record(RecordId),
+    Ballot(BallotId),
 }
 
 /// A period in which the count stayed above the threshold.
@@ -61,7 +69,7 @@ struct Event {
 struct Track {
     window: VecDeque<Event>,
     sum: u64,
-    distinct: BTreeMap<RecordId, usize>,
+    distinct: BTreeMap<Shown, usize>,
     /// The latest time so far. Records of the same moment can be written out of order.
     now: Option<Timestamp>,
     last_leaf: u64,

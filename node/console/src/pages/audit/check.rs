@@ -38,8 +38,8 @@ texts! { struct Words {
     index: "The entries are intact, but the node’s search index does not match them.", "Les entrées sont intactes, mais l’index de recherche du nœud ne leur correspond pas.";
     files: "These archive files are not in the node’s archive folder, or have been changed: {}. Ask your administrator where they are kept.", "Ces fichiers d’archive sont absents du dossier d’archives du nœud, ou ont été modifiés : {}. Demandez à votre administrateur où ils sont conservés.";
     incomplete: "The check could not be completed", "Le contrôle n’a pas pu être mené à son terme";
-    lost_entries: "Entries that are known to be lost: {}. Later ones that no other state had seen may be lost, too.",
-        "Entrées dont la perte est établie : {}. D’autres, qu’aucun État n’avait encore vues, peuvent manquer aussi.";
+    lost_entries: "Entries lost or unconfirmed: {}. Later ones that no other state had seen may be lost, too.",
+        "Entrées perdues ou non confirmées : {}. D’autres, qu’aucun État n’avait encore vues, peuvent manquer aussi.";
 } }
 
 #[derive(Template)]

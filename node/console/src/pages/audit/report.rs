@@ -69,6 +69,10 @@ texts! { struct Words {
         more, so that you can save it before you sign off.",
         "Ils figurent dans le fichier du rapport, jamais dans le journal. Si vous en saisissez, le rapport s’affiche \
         de nouveau, pour que vous l’enregistriez avant de le viser.";
+    history: "Anomalies may be missing: keys and readers were not compared with the archived entries before number \
+        {}. The command comity audit report --in FOLDER does that.",
+        "Des anomalies peuvent manquer : les clés et les lecteurs n’ont pas été comparés aux entrées archivées avant \
+        le numéro {}. La commande comity audit report --in FOLDER le fait.";
     not_yet: "Not signed off yet. Your findings are now in the report: save its file again at the end of this page, \
         then sign off.",
         "Pas encore visé. Vos constats figurent désormais dans le rapport : enregistrez de nouveau son fichier en bas \
@@ -204,7 +208,8 @@ fn notes(visit: &Visit, report: &Report) -> Vec<String> {
     let late = (report.late > 0).then(|| fill(words.late, &[&report.late.to_string()]));
     let too_many = (report.left_out + found.left_out + found.forgotten > 0).then(|| words.too_many.to_owned());
     let ahead = (report.ahead > 0).then(|| fill(words.ahead, &[&report.ahead.to_string()]));
-    [archived, late, ahead, too_many].into_iter().flatten().collect()
+    let history = found.history_from.map(|leaf| fill(words.history, &[&leaf.to_string()]));
+    [archived, history, late, ahead, too_many].into_iter().flatten().collect()
 }
 
 fn weeks(visit: &Visit, report: &Report) -> Vec<Week> {
