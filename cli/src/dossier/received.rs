@@ -20,6 +20,7 @@ use crate::output::{Output, in_shell};
 use crate::page::one_line;
 
 const CONTENTS_MAX_BYTES: u64 = 16 * 1024 * 1024;
+const UNPACK: &str = "unpack a copy of it, and check the dossier's own folder";
 
 pub(super) struct Received<'a> {
     path: &'a Path,
@@ -50,7 +51,13 @@ impl<'a> Received<'a> {
         if path.metadata().is_ok_and(|file| file.len() > ZIP_MAX_BYTES) {
             return Err(unproven(path, UnreadableZip::TooLarge));
         }
-        let bag = Unzipped::read(&read_bounded(path, ZIP_MAX_BYTES)?).map_err(|error| unproven(path, error))?;
+        let bag = Unzipped::read(&read_bounded(path, ZIP_MAX_BYTES)?).map_err(|error| match error {
+            UnreadableZip::Invalid(_) => unproven(path, error).next(UNPACK),
+            error => unproven(path, error),
+        })?;
+        if !bag.payload.contains_key(STATEMENT) {
+            return Err(unproven(path, "it has no dossier at its top, or in its only folder").next(UNPACK));
+        }
         let files = bag.payload.iter().map(|(name, bytes)| PayloadFile::of(name, bytes)).collect();
         Ok(Self { path, files, tags: bag.tags, unzipped: bag.payload })
     }

@@ -54,6 +54,8 @@ struct View<'a> {
     newer_list: Option<NewerList>,
     /// `None` without a newer list.
     changes: Option<Vec<ChangeView>>,
+    /// The entries whose later texts are erased.
+    not_compared: Vec<EntryId>,
 }
 
 #[derive(Serialize)]
@@ -123,6 +125,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         sha256: signed.sha256,
         older: proof.older.as_ref(),
         newer_list,
+        not_compared: newer.iter().flat_map(|newer| signed.not_compared(&newer.list().list)).collect(),
         changes: newer.as_ref().map(|newer| {
             let view = |Change { what, time, .. }| ChangeView { message: what.in_words(), what, time };
             let changes = signed.changes(&genesis, &proof.list, &newer.list().list, newer.verified_export());
@@ -136,7 +139,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
 
 impl ChangeView {
     fn lines(&self) -> impl Iterator<Item = String> {
-        let published = self.time.map(|time| format!(", published {}", when::local_core(time))).unwrap_or_default();
+        let published =
+            self.time.map(|time| format!(", published no earlier than {}", when::local_core(time))).unwrap_or_default();
         let differences = self.what.differences().iter().map(|difference| format!("- {difference}"));
         std::iter::once(format!("{}{published}", self.what)).chain(differences)
     }
@@ -165,6 +169,13 @@ impl View<'_> {
         match self.changes.as_deref() {
             Some([]) => page.field("since then", "the list says nothing new of the entry, its measures or its network"),
             changes => page.fields("CHANGED SINCE", changes.into_iter().flatten().flat_map(ChangeView::lines)),
+        }
+        if !self.not_compared.is_empty() {
+            let entries = Vec::from_iter(self.not_compared.iter().map(ToString::to_string)).join(", ");
+            page.field(
+                "not compared",
+                format!("later texts of {entries}, which were annulled or erased: disregard what you heard of those"),
+            );
         }
         page.finish()
     }

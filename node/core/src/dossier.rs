@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 pub use self::differences::{Difference, Differences};
 use crate::clearance::Clearance;
 use crate::document::IntendedUse;
-use crate::list::{EntryId, Ground};
+use crate::list::{EntryId, Ground, PublishedEvent};
 use crate::subject::{Subject, check_text};
 use crate::{RecordId, Timestamp, VersionId, Violations};
 
@@ -160,8 +160,8 @@ crate::code::codes! {
         Merged = "MERGED" { entry: EntryId, into: EntryId, differences: Differences },
         #[error("{entry}, which is in its network, was ANNULLED")]
         NetworkAnnulled = "NETWORK_ANNULLED" { entry: EntryId },
-        #[error("a decision on {entry} concerns its network")]
-        NetworkChanged = "NETWORK_CHANGED" { entry: EntryId, differences: Differences },
+        #[error("{entry}, which concerns its network, was {}", participle(decision))]
+        NetworkChanged = "NETWORK_CHANGED" { entry: EntryId, decision: Box<PublishedEvent>, differences: Differences },
         #[error("the members have erased all texts of {entry}, with its name")]
         TextsErased = "TEXTS_ERASED" { entry: EntryId },
         #[error("the sender has another address")]
@@ -176,6 +176,14 @@ crate::code::codes! {
         ExhibitWithdrawn = "EXHIBIT_WITHDRAWN" { exhibit: u32, record: RecordId },
         #[error("{record}, which is evidence outside the dossier, is new or has changed")]
         NewEvidence = "NEW_EVIDENCE" { record: RecordId },
+    }
+}
+
+fn participle(decision: &PublishedEvent) -> String {
+    match decision {
+        PublishedEvent::Delisted { ground, .. } => format!("delisted ({ground})"),
+        PublishedEvent::Merged { into, .. } => format!("merged into {into}"),
+        other => other.name().to_owned(),
     }
 }
 

@@ -129,9 +129,10 @@ impl<'a> Comparison<'a> {
             return None;
         }
         // INVARIANT: what cannot be compared counts as a change.
-        let is_change = differs || (is_unknown && is_named);
+        let is_change = differs || is_unknown;
+        let decision = Box::new(step.event.clone());
         let differences = if is_unknown { Differences::default() } else { differences };
-        is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), differences })
+        is_change.then(|| DossierChange::NetworkChanged { entry: id.clone(), decision, differences })
     }
 
     /// Applies a step that can give the dossier's entry another text. Without both texts there are no differences.

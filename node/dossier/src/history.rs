@@ -52,7 +52,7 @@ impl Step {
     }
 }
 
-const fn sets_text(event: &PublishedEvent) -> bool {
+pub(crate) const fn sets_text(event: &PublishedEvent) -> bool {
     matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. })
 }
 

@@ -82,7 +82,7 @@ fn consents(decided: &Decided) -> String {
     let silent = decided.silent.iter().map(|consent| state(consent.member));
     let silent = Vec::from_iter(silent.filter(|member| !voted.contains(member)));
     let mut sentences = Vec::new();
-    for (members, how) in [(voted, "voted for it"), (silent, "consented by silence")] {
+    for (members, how) in [(voted, "voted for it"), (silent, "did not object, which is consent by silence")] {
         if !members.is_empty() {
             let share = format!("{} of {} members", members.len(), decided.electorate.len());
             sentences.push(format!("{share} {how}: {}.", members.join(", ")));
@@ -133,7 +133,8 @@ mod tests {
             "ballot": digest, "proposer": "FR", "public_part": digest, "procedure": { "rule": "unanimity" },
             "electorate": ["CA", "DE", "FR"], "consents": [consent("FR")], "silent": [consent("DE"), consent("FR")],
         });
-        let expected = "1 of 3 members voted for it: France. 1 of 3 members consented by silence: Germany.";
+        let expected = "1 of 3 members voted for it: France. 1 of 3 members did not object, which is consent by \
+            silence: Germany.";
         assert_eq!(consents(&serde_json::from_value(decided).unwrap()), expected);
     }
 }

@@ -166,6 +166,7 @@ fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
         "0003, which is in its network, was ANNULLED",
     ];
     assert_eq!(changes(&then, &history, &commander), expected);
+    assert_eq!(signed.not_compared(&proven(&history).list), [commander]);
 }
 
 /// The comparison looks only at a part of the list. The reference is the network of the whole.

@@ -4,15 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
-use comity_core::export::{KeyStanding, ListDigest, ListExport, PublicList, VerifiedList};
+use comity_core::export::{KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_core::list::{Authority, Publication};
+use comity_core::list::{Authority, EntryId, Publication};
 use comity_core::roster::MemberStatus;
 use comity_core::{MemberId, sha256};
 
 use crate::changes::{Change, Given};
 use crate::contents::{CONTENTS, Contents, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
-use crate::history::ListHistory;
+use crate::history::{ListHistory, sets_text};
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unproven {
@@ -135,6 +135,17 @@ impl Signed {
             named: BTreeSet::new(),
         };
         given.changes(&history, &annulled, usize::MAX)
+    }
+
+    /// The entries that got a text after the dossier, which is erased again. Nobody can tell any more whether that
+    /// concerned the dossier's network for a time.
+    pub fn not_compared(&self, newer: &PublicList) -> Vec<EntryId> {
+        let is_later = |leaf: u64| leaf >= self.statement.list_size;
+        let has_erased_text = |entry: &&PublicEntry| {
+            let has_later_text = entry.history.iter().any(|(leaf, it)| is_later(*leaf) && sets_text(&it.event));
+            (has_later_text && newer.is_annulled(&entry.id)) || entry.erased_leaves().any(is_later)
+        };
+        newer.entries().filter(has_erased_text).map(|entry| entry.id.clone()).collect()
     }
 
     /// What a list says of the signer.

@@ -10218,7 +10218,7 @@ pub struct Dossier {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DossierChange {
     /// AMENDED (entry), DELISTED (entry, ground), ANNULLED (entry), MERGED (entry, into), NETWORK_ANNULLED (entry),
-    /// NETWORK_CHANGED (entry), TEXTS_ERASED (entry), CONTACT_CHANGED,
+    /// NETWORK_CHANGED (entry, decision), TEXTS_ERASED (entry), CONTACT_CHANGED,
     /// EXHIBIT_CHANGED or EXHIBIT_WITHDRAWN (exhibit, record), or NEW_EVIDENCE (record).
     /// A change of the list can also have `differences`: a JSON array of objects with `fact`, `was` and `now`.
     #[prost(message, optional, tag = "1")]

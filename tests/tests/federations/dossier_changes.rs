@@ -150,9 +150,9 @@ async fn each_public_fact_that_changes_is_told_to_both_sides_in_the_same_words()
     let squadron = adopt(setup, &unit("Squadron 7", entry), None).await;
     both_are_told(setup, "Network: added").await;
     decide(setup, &format!("list merge {squadron} --into {brigade} --statement Same.")).await;
-    both_are_told(setup, "Network: removed").await;
+    both_are_told(setup, &format!("was merged into {brigade}. Network: removed")).await;
     decide(setup, &format!("list delist {brigade} --ground criteria_no_longer_met --statement Gone.")).await;
-    both_are_told(setup, "Brigade 51").await;
+    both_are_told(setup, "was delisted").await;
     setup.approved("FR", Admin, &words("member contact --email desk@fr.example")).await;
     both_are_told(setup, "Contact: added “desk@fr.example”").await;
     decide(setup, &format!("list delist {entry} --ground criteria_no_longer_met --statement Acquitted.")).await;
@@ -165,11 +165,26 @@ async fn after_an_erasure_the_task_names_only_the_entry_and_a_later_neighbour_is
     adopt(setup, &unit("Brigade 51", entry), Some(brigade)).await;
     assert!(untold(setup).await[0].contains("Brigade 50"));
     decide(setup, &format!("list erase-texts {brigade} --statement Wrong.")).await;
-    assert_eq!(untold(setup).await, [format!("a decision on {brigade} concerns its network")]);
+    assert_eq!(untold(setup).await, [format!("{brigade}, which concerns its network, was amended")]);
     assert!(of_prosecutor(setup).await[0].contains("Brigade 50"), "the dossier's own proof has the old text");
 
     let squadron = adopt(setup, &unit("Squadron 7", entry), None).await;
     ok(setup, "tasks tick authority_told --all").await;
     decide(setup, &format!("list delist {squadron} --ground mistaken_identity --statement Wrong.")).await;
     assert_eq!(untold(setup).await, [format!("{squadron}, which is in its network, was ANNULLED")]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_task_on_a_neighbour_outlasts_the_erasure_of_the_text_that_linked_to_it() {
+    let (setup, entry, brigade) = &given().await;
+    let mut text = colonel();
+    text["subject"]["links"][0]["record"] = json!({ "list": "us", "id": "9" });
+    adopt(setup, &text, Some(entry)).await;
+    let mut firm = unit("The firm", brigade);
+    firm["subject"]["source_records"] = json!([{ "list": "us", "id": "9" }]);
+    let firm = adopt(setup, &firm, None).await;
+    text["statement_of_case"] = "He was away.".into();
+    adopt(setup, &text, Some(entry)).await;
+    decide(setup, &format!("list erase-texts {entry} --statement Wrong.")).await;
+    assert_eq!(untold(setup).await[1], format!("{firm}, which concerns its network, was listed"));
 }

@@ -44,8 +44,13 @@ async fn a_lawyer_checks_the_material_and_downloads_a_dossier_that_verifies() {
     let saving = json!({ "behavior": "allow", "downloadPath": downloads.path() });
     desk.open(&format!("/dossiers/{approval}")).browser.call("Browser.setDownloadBehavior", saving).unwrap();
     desk.browser.find(&format!("document.querySelector('{CONFIRM}').click()")).unwrap();
-    let file = downloads.path().join(format!("dossier-{approval}.zip"));
-    wait_until_blocking("the download", || file.metadata().is_ok_and(|file| file.len() > 0));
+    let saved = || {
+        let mut files = downloads.path().read_dir().unwrap().map(|file| file.unwrap().path());
+        files
+            .find(|file| file.extension().is_some_and(|it| it == "zip") && file.metadata().is_ok_and(|it| it.len() > 0))
+    };
+    wait_until_blocking("the download", || saved().is_some());
+    let file = saved().unwrap();
 
     let genesis = desk.setup.file_at("genesis.json");
     let verify = ["dossier", "verify", file.to_str().unwrap(), "--genesis", genesis.to_str().unwrap()];

@@ -42,8 +42,8 @@ texts! { pub(super) struct Words {
         of the console: it shows the dossier’s fingerprint for your letter.",
         "le journal des accès enregistre l’exportation de ce dossier pour l’autorité. Ouvrez ensuite n’importe quelle \
         page de la console : elle affiche l’empreinte du dossier à reporter dans votre lettre.";
-    done: "Dossier {} was written. Each download has its own fingerprint. Note this one, and send it separately: {}",
-        "Le dossier {} a été exporté. Chaque téléchargement a sa propre empreinte. Notez celle-ci et transmettez-la \
+    done: "Send exactly the file {}, since each download has its own fingerprint. Send this one separately: {}",
+        "Transmettez bien le fichier {}, car chaque téléchargement a sa propre empreinte. Communiquez celle-ci \
         séparément : {}";
     not_approved: "It is not approved.", "Il n’est pas approuvé.";
     not_yours: "Only {}, who requested it, can download it.", "Son téléchargement est réservé à {}, qui l’a demandé.";
@@ -125,8 +125,11 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         NoList::TooLarge | NoList::TimedOut => Problem::NotConnected(error.to_string()),
     })?;
     let (_, statement) = files.iter().find(|(name, _)| name == STATEMENT).ok_or(Problem::NotMade)?;
-    let message = fill(words.done, &[&id.to_string(), &Hex32(sha256(statement)).to_string()]);
+    let fingerprint = Hex32(sha256(statement)).to_string();
+    // The name tells two downloads apart.
+    let name = format!("dossier-{id}-{fingerprint:.8}.zip");
+    let message = fill(words.done, &[&name, &fingerprint]);
     let Ok(Ok(bytes)) = tokio::task::spawn_blocking(move || zipped(&files)).await else { return Err(Problem::NotMade) };
-    let file = File { name: format!("dossier-{id}.zip"), media_type: "application/zip", bytes };
+    let file = File { name, media_type: "application/zip", bytes };
     Ok(Done { message, ..Done::show(PageContent::file(file)) })
 }

@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::document::Title;
 use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
-use comity_core::list::{BallotId, EntryId, Motion};
+use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
 use comity_core::no_access::NoAccess;
 use comity_core::subject::Slug;
 use comity_core::task::TaskKind;
@@ -329,7 +329,16 @@ pub(in crate::pages) fn dossier_change(language: Language, change: &DossierChang
             fill(words.dossier_merged, &[&entry.to_string(), &into.to_string()])
         }
         DossierChange::NetworkAnnulled { entry } => fill(words.dossier_network, &[&entry.to_string()]),
-        DossierChange::NetworkChanged { entry, .. } => fill(words.dossier_neighbour, &[&entry.to_string()]),
+        DossierChange::NetworkChanged { entry, decision, .. } => {
+            let entry = entry.to_string();
+            let decision = match &**decision {
+                PublishedEvent::Listed { .. } => fill(words.dossier_listed, &[&entry]),
+                PublishedEvent::Delisted { .. } => fill(words.dossier_delisted, &[&entry]),
+                PublishedEvent::Merged { into, .. } => fill(words.dossier_merged, &[&entry, &into.to_string()]),
+                _ => fill(words.dossier_amended, &[&entry]),
+            };
+            fill(words.dossier_neighbour, &[&decision])
+        }
         DossierChange::TextsErased { entry } => fill(words.dossier_erased, &[&entry.to_string()]),
         DossierChange::ContactChanged { .. } => words.dossier_contact.to_owned(),
         DossierChange::MeasureAttached { measure, .. } | DossierChange::MeasureEnded { measure, .. } => {

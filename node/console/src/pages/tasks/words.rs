@@ -75,8 +75,8 @@ texts! { pub(super) struct Words {
     dossier_annulled: "Entry {} was annulled", "L’inscription {} a été annulée";
     dossier_merged: "Entry {} was merged into {}", "L’inscription {} a été fusionnée avec {}";
     dossier_network: "Entry {}, which is in its network, was annulled", "L’inscription liée {} a été annulée";
-    dossier_neighbour: "A decision on entry {} concerns its network",
-        "Une décision relative à l’inscription {} touche son réseau";
+    dossier_listed: "Entry {} was added to the list", "L’inscription {} a été ajoutée à la liste";
+    dossier_neighbour: "{}, which concerns the dossier’s network", "{}, ce qui touche le réseau décrit dans le dossier";
     dossier_erased: "All texts of entry {} were erased", "Tous les textes de l’inscription {} ont été effacés";
     dossier_contact: "Your state has another contact address", "Votre État a changé d’adresse de contact";
     dossier_differences: "{}. {}", "{}. Le dossier est cité en anglais. {}";
