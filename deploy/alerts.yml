@@ -9,6 +9,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The node does not answer scrapes."
+      - alert: ComityNotScraped
+        expr: absent(up{job="comity"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target in a job named comity, so no other alert of the node can fire."
       - alert: ComityNotServing
         expr: comity_serving == 0
         for: 5m

@@ -76,3 +76,12 @@ tests:
           - {labels: '{alertname="ComityNoBackups"}', value: 1}
           - {labels: '{alertname="ComityStoreDamaged"}', value: 1}
           - {labels: '{alertname="ComityWarning"}', value: 1}
+  - name: a node that is not scraped raises an alert
+    interval: 5m
+    input_series:
+      - {series: 'up{job="other",instance="fr"}', values: 1+0x24}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="ComityNotScraped"}', value: 1}
