@@ -1,13 +1,28 @@
 //! Adds the user's options to suggested commands, so that these call the same node as the same person.
 
+use std::sync::OnceLock;
+
+use comity_core::Role;
+
 /// The prefix of a suggested command.
 pub(crate) const NEXT: &str = "next:  ";
 const COMMAND: &str = "comity ";
 /// Commands that call no node, or that another state's people type.
 const LOCAL: [&str; 6] = ["intake ", "screen ", "pki ", "demo", "list verify ", "member join "];
-/// Phrases that mark a command as one for another person, who has another context.
-const OTHER_PERSON_MARKERS: [&str; 5] =
-    ["--context", "with a context", "another person", "another member", "an auditor"];
+/// With these, the reader is told to choose another context of their own.
+const OTHER_CONTEXT: [&str; 2] = ["--context", "with a context"];
+/// The commands after these phrases are for somebody else, who has their own context and files.
+const OTHER_PERSON: [&str; 6] =
+    ["another person", "another member", "another approver", "second member", "whose operator", "they run"];
+/// So are those after a role that is not the caller's.
+const ROLES: [(&str, Role); 6] = [
+    ("an operator", Role::Operator),
+    ("an approver", Role::Approver),
+    ("policy officer", Role::Policy),
+    ("an auditor", Role::Auditor),
+    ("an administrator", Role::Admin),
+    ("your administrator", Role::Admin),
+];
 /// After these, `comity` starts a command and is not a word of the sentence.
 const BEFORE_A_COMMAND: [&str; 4] = ["  ", ": ", "`", "("];
 
@@ -20,6 +35,8 @@ pub(crate) struct RepeatedOptions {
     pub(crate) files: String,
     /// ` --state DIR` alone, for verifying a folder, which calls no node but remembers its edition.
     pub(crate) state: String,
+    /// The caller's, once the command has connected to a node.
+    pub(crate) role: OnceLock<Role>,
 }
 
 impl RepeatedOptions {
@@ -33,38 +50,45 @@ impl RepeatedOptions {
         }
     }
 
-    /// Adds the options to a suggested command, without the context if it is for another person.
+    /// Adds the options to a suggested command, unless it is for another person.
     pub(crate) fn in_command(&self, next: &str) -> String {
-        let context = if is_for_other_person(next) { "" } else { &self.context };
-        completed(next, &format!("{context}{}", self.files), |before| {
+        let context = if names_other_context(next) { "" } else { &self.context };
+        self.completed(next, &format!("{context}{}", self.files), |before| {
             before.is_empty() || before.ends_with([' ', '`', '('])
         })
     }
 
     fn in_text(&self, text: &str) -> String {
-        if is_for_other_person(text) {
+        if names_other_context(text) {
             return text.to_owned();
         }
-        completed(text, &format!("{}{}", self.context, self.files), |before| {
+        self.completed(text, &format!("{}{}", self.context, self.files), |before| {
             BEFORE_A_COMMAND.iter().any(|mark| before.ends_with(mark))
         })
     }
-}
 
-fn is_for_other_person(text: &str) -> bool {
-    OTHER_PERSON_MARKERS.iter().any(|word| text.contains(word))
-}
-
-/// Adds `options` to each `comity` whose preceding text satisfies `is_command`.
-fn completed(text: &str, options: &str, is_command: impl Fn(&str) -> bool) -> String {
-    let mut parts = text.split(COMMAND);
-    let mut completed = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let is_local = LOCAL.iter().any(|noun| part.starts_with(noun));
-        let options = if is_command(&completed) && !is_local { options } else { "" };
-        completed.push_str(&format!("{}{options} {part}", COMMAND.trim_end()));
+    fn is_for_other_person(&self, before: &str) -> bool {
+        let last_role = ROLES.iter().filter_map(|(phrase, role)| Some((before.rfind(phrase)?, role))).max();
+        let is_other_role = last_role.is_some_and(|(_, role)| Some(role) != self.role.get());
+        is_other_role || OTHER_PERSON.iter().any(|phrase| before.contains(phrase))
     }
-    completed
+
+    /// Adds `options` to each `comity` whose preceding text satisfies `is_command`.
+    fn completed(&self, text: &str, options: &str, is_command: impl Fn(&str) -> bool) -> String {
+        let mut parts = text.split(COMMAND);
+        let mut completed = parts.next().unwrap_or_default().to_owned();
+        for part in parts {
+            let is_local = LOCAL.iter().any(|noun| part.starts_with(noun));
+            let is_own = is_command(&completed) && !is_local && !self.is_for_other_person(&completed);
+            let options = if is_own { options } else { "" };
+            completed.push_str(&format!("{}{options} {part}", COMMAND.trim_end()));
+        }
+        completed
+    }
+}
+
+fn names_other_context(text: &str) -> bool {
+    OTHER_CONTEXT.iter().any(|phrase| text.contains(phrase))
 }
 
 #[cfg(test)]
@@ -77,6 +101,7 @@ mod tests {
             context: " --context fr-2".to_owned(),
             files: " --config c.toml".to_owned(),
             state: String::new(),
+            role: Role::Admin.into(),
         };
         for (text, expected) in [
             (
@@ -92,6 +117,12 @@ mod tests {
             (
                 "next:  comity context list, then repeat this with --context NAME",
                 "next:  comity --config c.toml context list, then repeat this with --context NAME",
+            ),
+            ("next:  as a policy officer: comity policy confirm", "next:  as a policy officer: comity policy confirm"),
+            (
+                "next:  as an administrator:  comity member invite, then an operator runs  comity recall lost",
+                "next:  as an administrator:  comity --context fr-2 --config c.toml member invite, then an operator \
+                 runs  comity recall lost",
             ),
             ("2 undecided: comity match review", "2 undecided: comity --context fr-2 --config c.toml match review"),
             ("it may be no comity node; check the address", "it may be no comity node; check the address"),

@@ -384,7 +384,7 @@ mod tests {
             })
         };
         let known = Warning::RecordsLost { partner: "DE".parse().unwrap(), count: 2 };
-        assert_eq!(note(Some(known)), "warning: lost\nnext:  comity recall lost");
+        assert_eq!(note(Some(known)), "warning: lost\nnext:  as an operator:  comity recall lost");
         assert_eq!(note(None), "warning: lost");
     }
 }

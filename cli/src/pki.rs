@@ -1,7 +1,7 @@
 //! `comity pki`: a member's certificate authority, its signing keys, and certificates for nodes and people.
 
 mod authority;
-mod browser;
+pub(crate) mod browser;
 mod certificates;
 mod encrypt;
 mod folder;
@@ -17,6 +17,7 @@ mod overwrite;
 mod pack;
 mod passphrase;
 mod person;
+mod person_folder;
 mod renew;
 mod request;
 mod revocations;
@@ -32,9 +33,12 @@ use clap::Subcommand;
 
 pub(crate) use self::authority::{has_own_pki, open_authority};
 pub(crate) use self::certificates::record_issued;
-pub(crate) use self::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder};
+pub(crate) use self::folder::{
+    CONTEXTS_FILE, DECISION_KEY_FILE, GENESIS_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder,
+};
 pub(crate) use self::founding::{Founding, default_trust_domain, found};
 pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
+pub(crate) use self::person_folder::{NodeAccess, address_for_people};
 pub(crate) use self::revoked::{Revoked, Standing};
 pub(crate) use self::roots::{read_roots, read_usable_row};
 use crate::failure::Failure;

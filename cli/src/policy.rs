@@ -281,10 +281,11 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
 
 async fn confirm(session: &mut Session<'_>) -> Result<(), Failure> {
     let (node, asked) = (session.node().await?, Asked::about("policies", "comity policy list"));
-    let (people, partners) = Policy::confirm_restored(&node).await.map_err(|error| asked.refused(error))?;
-    let policies = partners.iter().map(|party| format!("confirmed: the policy for {party}"));
-    let lines = Vec::from_iter(people.then(|| "confirmed: the table of people".to_owned()).into_iter().chain(policies));
-    session.output.show(&serde_json::json!({"people": people, "partners": partners}), |_| {
+    let confirmed = Policy::confirm_restored(&node).await.map_err(|error| asked.refused(error))?;
+    let mut lines = Vec::from_iter(confirmed.people.then(|| "confirmed: the table of people".to_owned()));
+    lines.extend(confirmed.partners.iter().map(|party| format!("confirmed: the policy for {party}")));
+    lines.extend(confirmed.imports.then(|| "confirmed: the names that may only import lists".to_owned()));
+    session.output.show(&confirmed, |_| {
         if lines.is_empty() { "nothing waits for confirmation".to_owned() } else { lines.join("\n") }
     })
 }

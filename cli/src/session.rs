@@ -117,7 +117,7 @@ impl GlobalOptions {
         let context = context.map(|value| format!(" --context {}", in_shell(&value)));
         let config: String = config.map(|value| format!(" --config {}", in_shell(&value))).collect();
         let state: String = state.map(|value| format!(" --state {}", in_shell(&value))).collect();
-        RepeatedOptions { context: context.collect(), files: config + &state, state }
+        RepeatedOptions { context: context.collect(), files: config + &state, state, ..RepeatedOptions::default() }
     }
 }
 
@@ -194,6 +194,7 @@ impl<'a> Session<'a> {
         let node = Node::connect(context, calling, self.output.freshness.clone()).await?;
         let known = known_at_desk(self.state_folder().ok().as_deref(), &context.genesis, node.genesis());
         let node = node.knowing(known);
+        let _ = self.output.repeated_options().role.set(node.caller().role());
         if let Some(ending) = node.ending() {
             let next = issue_command(&ending.holder, ending.member);
             let ending =

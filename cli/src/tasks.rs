@@ -175,6 +175,9 @@ fn next_command(task: &Task) -> String {
         TaskKind::CloseGap { .. } => format!("comity gaps --gap {}", task.about),
         TaskKind::FinishDraft { proposal, .. } => format!("comity proposal show {proposal}"),
         TaskKind::ExtendGroupPolicy { .. } => "comity policy group list".to_owned(),
+        TaskKind::DecidePinning { .. } => {
+            "comity policy pins --document > pins.yaml, edit it, then  comity policy pins --apply pins.yaml".to_owned()
+        }
         TaskKind::ConfirmPins { .. } => "comity audit log --record pins;  comity policy pins --confirm".to_owned(),
         TaskKind::ReviewQuarter { quarter } => format!("comity audit report --until '{quarter}' -O FILE"),
         TaskKind::ReportKey { .. } => "comity pki show YOUR-CERTIFICATE".to_owned(),

@@ -3,7 +3,7 @@
 import json
 import re
 
-from machine import check, wait_until
+from machine import check, host, wait_until
 from page import commands
 from reader import BACKUP, Reader
 
@@ -16,6 +16,11 @@ def test(machines, step):
     reader = Reader(machines)
     step("found a federation")
     found(reader)
+    step("sign in, and share a record")
+    sign_in(reader)
+    share(reader)
+    step("import lists every day")
+    daily_import(reader)
     step("join it")
     join(reader)
     step("renew")
@@ -32,6 +37,7 @@ def test(machines, step):
     new_machine(reader, "fr")
     reader.follow("docs/recovery/machine.md", "Restore the backup")
     declare_loss(reader, draft)
+    sign_in(reader)
     back_up(reader)
 
     step("build the image")
@@ -54,7 +60,8 @@ def found(reader):
     for member in FOUNDERS:
         new_machine(reader, member)
     typed = commands(INSTALL, "Found a federation")
-    check(len(typed) + len(commands(INSTALL, "Install the package")) <= 5, "founding takes more than five commands")
+    as_root = commands(INSTALL, "Install the package") + typed + commands(INSTALL, "Sign in")
+    check(len(as_root) <= 6, "it takes more than six commands until a lawyer can sign in")
     for command in typed:
         for member in [None] if command.text.startswith("comity member genesis") else FOUNDERS:
             reader.type(command, member)
@@ -66,6 +73,45 @@ def found(reader):
     before = (fr.run(listing), fr.node_pid())
     reader.type(typed[-1])
     check((fr.run(listing), fr.node_pid()) == before, "a second setup changed a file or restarted the node")
+
+
+def sign_in(reader):
+    """The lawyer's browser has only what the administrator hands over."""
+    fr = reader.machines["fr"]
+    password = reader.follow(INSTALL, "Sign in")
+    words = ["nsenter", "-t", fr.pid, "-n", "curl", "--silent", "--show-error", "--fail", "--noproxy", "*"]
+    words += ["--resolve", "comity.fr.example:8443:127.0.0.1", "--cacert", fr.outside("/media/usb/ca.pem")]
+    words += ["--cert-type", "P12", "--cert", fr.outside("/media/usb/operator-desk-1.p12"), "--pass", password]
+    page = host(*words, "https://comity.fr.example:8443/")
+    check("desk-1" in page and "Your work" in page, f"this is not the lawyer's start page:\n{page}")
+
+
+def share(reader):
+    policies = json.loads(reader.person("fr", "policy", "comity -o json policy list"))["policies"]
+    check(not policies, f"the setup has installed policies: {policies}")
+    # Its last command is repeated until Germany has the record.
+    reader.follow(INSTALL, "Share a first record")
+
+
+def daily_import(reader):
+    """The doctor notices a job that cannot call the node, and its fix works."""
+    fr = reader.machines["fr"]
+    person = "<INDIVIDUAL><REFERENCE_NUMBER>1</REFERENCE_NUMBER><FIRST_NAME>Mira ORLANTE</FIRST_NAME></INDIVIDUAL>"
+    fr.run(f"""mkdir /srv/comity-lists && cd /srv/comity-lists && echo 'un-xml un.xml' >lists.txt
+        echo '<CONSOLIDATED_LIST><INDIVIDUALS>{person}</INDIVIDUALS><ENTITIES/></CONSOLIDATED_LIST>' >un.xml""")
+    # In one shell, because the first command changes its folder.
+    fr.run("\n".join(command.text for command in commands("docs/daily-import.md", "Switch the timer on")))
+
+    def job():
+        findings = json.loads(fr.attempt("comity-node doctor --json").stdout)["findings"]
+        (found,) = [finding for finding in findings if finding["check"] == "job"]
+        return found
+
+    check(job()["verdict"] == "ok", f"the job works, but the doctor says {job()}")
+    fr.run("cp /media/usb/de.json /var/lib/comity-import/member.json")
+    check(job()["verdict"] == "warning", f"the job does not know the authority, but the doctor says {job()}")
+    fr.run(job()["fix"].replace("KEYS_FOLDER", "/media/safe"))
+    check(job()["verdict"] == "ok", f"the fix has not worked: {job()}")
 
 
 def join(reader):
@@ -96,7 +142,7 @@ def check_serves(reader, member):
         find {NODE_FOLDERS} /media/safe -name '*.key' -perm /077""")
     check(not wrong, f"{member}: in the wrong place, or with the wrong owner or mode:\n{wrong}")
     keys = sorted(machine.run(f"find {NODE_FOLDERS} -name '*.key' -printf '%f\\n'").split())
-    check(keys == ["node.key", "signing-decision.key", "signing-node.key", "store.key"], f"{member}: the node has the keys {keys}")
+    check(keys == ["node.key", "server-console.key", "signing-decision.key", "signing-node.key", "store.key"], f"{member}: the node has the keys {keys}")
 
 
 def renew(reader):

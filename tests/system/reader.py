@@ -6,8 +6,9 @@ from machine import wait_until
 from page import commands
 from podman import Podman
 
-PEOPLE = {"admin": "ops-1", "operator": "desk-1", "approver": "desk-2"}
+PEOPLE = {"admin": "ops-1", "operator": "desk-1", "approver": "desk-2", "policy": "legal-1"}
 FEDERATION, APPROVAL = "5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466", "A-7K3M9QXT"
+PROPOSAL = "FR-P-1AW2KAJC3WHEKR9W"
 BACKUP = "comity-FR-20261227T031500Z.tar.age"
 
 
@@ -47,6 +48,6 @@ class Reader:
         return self.person(member, "approver", f"comity approve yes {self.values[APPROVAL]}", with_stderr=True)
 
     def _note(self, printed):
-        for example, pattern in [(FEDERATION, r"federation +([0-9a-f]{32})"), (APPROVAL, r"\b(A-[0-9A-Z]{8})\b")]:
+        for example, pattern in [(FEDERATION, r"federation +([0-9a-f]{32})"), (APPROVAL, r"\b(A-[0-9A-Z]{8})\b"), (PROPOSAL, r"(FR-P-\w{16})")]:
             if found := re.search(pattern, printed):
                 self.values[example] = found[1]

@@ -76,6 +76,14 @@ pub(crate) fn note_returning(session: &mut Session<'_>, approval: &Approval) {
 }
 
 fn show_returning(page: &mut Page, change: &Change) {
+    let mut change = change.clone();
+    let (records, newest_leaf) = change.take_store_figures();
+    if records.is_some() || newest_leaf.is_some() {
+        page.heading("What this store has");
+        page.fields("own records", records.map(|count| format!("{count} within your clearance")));
+        page.fields("newest leaf", newest_leaf.map(crate::when::local_core));
+        page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
+    }
     page.heading("The clearances and policies that return with this store");
     page.prose("Later changes are lost. A policy officer must apply those again, or confirm these.");
     change.after.iter().for_each(|returning| page.json(returning));

@@ -22,6 +22,13 @@ pub(crate) const RECOVERY_KEY_FILE: &str = "signing-recovery.key";
 /// The member's row for a genesis.
 pub(crate) const MEMBER_FILE: &str = "member.json";
 
+pub(crate) const GENESIS_FILE: &str = "genesis.json";
+
+pub(crate) const CONTEXTS_FILE: &str = "contexts.toml";
+
+/// Has the certificates for browsers, apart from those that commands use.
+pub(super) const BROWSER_FOLDER: &str = "browser";
+
 /// Has a folder for each person, with what is handed to them.
 pub(super) const PEOPLE_FOLDER: &str = "people";
 

@@ -9,14 +9,12 @@ use comity_identity::pki::{CertificateInfo, Request};
 use comity_identity::{DnsName, PkiError, key_file, pki};
 
 use super::certificates::{record_issued, record_replaced};
-use super::folder::{FolderOptions, PEOPLE_FOLDER, in_folder, person_folder, remove};
+use super::folder::{CONTEXTS_FILE, FolderOptions, PEOPLE_FOLDER, in_folder, person_folder, remove};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
+use super::person_folder::NodeAccess;
 use crate::failure::Failure;
 use crate::session::Session;
-
-/// The folder, within a member's, of the certificates for browsers.
-pub(super) const BROWSER_FOLDER: &str = "browser";
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct HolderOptions {
@@ -28,7 +26,7 @@ pub(crate) struct HolderOptions {
     /// The node's or the person's name
     #[arg(long, value_name = "NAME")]
     pub(super) name: String,
-    /// A DNS name that standard gRPC clients connect to, for a node's second certificate; may be repeated
+    /// A DNS name that browsers or standard gRPC clients connect to, for a node's second certificate; may be repeated
     #[arg(long, value_name = "DNS")]
     pub(super) dns: Vec<DnsName>,
     /// How long it is valid [default: 30 days for a node, 7 for a person]
@@ -71,8 +69,7 @@ impl HolderOptions {
         key_pem: Option<&str>,
     ) -> Result<PathBuf, Failure> {
         let (folder, name) = (self.folder.path(), format!("{}.pem", pki::file_stem(id, &self.dns)));
-        let has_own_folder = self.role != Role::Node && folder.join(PEOPLE_FOLDER).is_dir();
-        let own = if has_own_folder { person_folder(&folder, id.name()) } else { folder.clone() }.join(&name);
+        let own = if self.has_own_folder() { person_folder(&folder, id.name()) } else { folder.clone() }.join(&name);
         let mut places = vec![own.clone(), folder.join(&name)];
         places.dedup();
         let files: Vec<_> = places.iter().flat_map(|path| [path.clone(), path.with_extension("key")]).collect();
@@ -91,23 +88,28 @@ impl HolderOptions {
         Ok(own)
     }
 
-    /// Writes a PKCS#12 file with its certificate beside it, and returns the certificate's path. They have a folder of their own, so that
-    /// they replace no certificate that the person's commands use. The list of issued certificates lets this one be revoked.
-    pub(super) fn save_for_browser(
-        &self,
-        session: &mut Session<'_>,
-        id: &SpiffeId,
-        certificate_pem: &str,
-        pkcs12: &[u8],
-    ) -> Result<PathBuf, Failure> {
+    fn has_own_folder(&self) -> bool {
         let folder = self.folder.path();
-        let path = folder.join(BROWSER_FOLDER).join(format!("{}.pem", pki::file_stem(id, &[])));
-        let files = [path.with_extension("p12"), path.clone()];
-        check_overwrite(session, &files, id.name(), Overwrite { force: self.force, yes: self.yes })?;
-        record_issued(&folder, certificate_pem)?;
-        pki::write_private(&path.with_extension("p12"), pkcs12, self.force).map_err(Failure::error)?;
-        pki::write_public(&path, certificate_pem.as_bytes(), self.force).map_err(Failure::error)?;
-        Ok(path)
+        // The administrator may have deleted the folder of all people after handing them over.
+        let are_apart = folder.join(PEOPLE_FOLDER).is_dir() || folder.join(pki::OPERATOR_ENDPOINT_FILE).exists();
+        self.role != Role::Node && are_apart
+    }
+
+    /// Adds a context to the person's folder, and returns the step that hands it over. `None` if they have no folder,
+    /// or the node's address is unknown.
+    pub(super) fn complete_folder(&self, session: &mut Session<'_>) -> Result<Option<String>, Failure> {
+        if !self.has_own_folder() {
+            return Ok(None);
+        }
+        let Some(access) = NodeAccess::find(session, &self.folder)? else { return Ok(None) };
+        let folder = person_folder(&self.folder.path(), &self.name);
+        access.copy_public_files(&self.folder.path(), &folder)?;
+        let context = access.add_context(&folder, self.role, &self.name)?;
+        Ok(Some(format!(
+            "give {} to {}. In it, they run  comity --config {CONTEXTS_FILE} --context {context} node status",
+            folder.display(),
+            self.name
+        )))
     }
 
     /// The request may have been made in this folder, or for the key of a node that runs from it.

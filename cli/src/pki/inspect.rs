@@ -100,8 +100,7 @@ impl CertificateView {
             }
             (Err(_), Some(id)) => {
                 let is = "what a node shows to standard gRPC clients, under [operator.dns]; comity itself refuses it";
-                let kind =
-                    "server certificate for standard gRPC clients, under [operator.dns]; comity itself refuses it";
+                let kind = "server certificate for standard gRPC clients, under [operator.dns], or for browsers, under [console]";
                 (Some(id.to_string()), kind.to_owned(), is.to_owned())
             }
             (Err(_), None) if certificate.is_ca() => {

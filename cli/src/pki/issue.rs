@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::browser;
 use super::holder::HolderOptions;
+use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
 use crate::failure::Failure;
 use crate::page::Page;
@@ -28,9 +29,6 @@ pub(crate) struct IssueOptions {
     p12_password_file: Option<PathBuf>,
 }
 
-/// Longer than a person's other certificates, because each new one is imported by hand.
-const BROWSER_DAYS: u32 = 90;
-
 pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(), Failure> {
     let holder = &options.holder;
     holder.check()?;
@@ -42,15 +40,19 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
     let (member, folder) = (holder.folder.member, holder.folder.path());
     let (role, name, dns) = (holder.role, &holder.name, holder.dns.as_slice());
     let issued = match dns {
-        [] if options.browser => authority.issue(role, name, now(), pki::days(holder.days.unwrap_or(BROWSER_DAYS))),
+        [] if options.browser => {
+            authority.issue(role, name, now(), pki::days(holder.days.unwrap_or(browser::VALID_DAYS)))
+        }
         [] => authority.issue(role, name, now(), holder.validity()),
         dns => authority.issue_with_dns_names(name, dns, now(), holder.validity()),
     };
     let issued = issued.map_err(|error| holder.not_issued(&error))?;
     let (path, key) = if options.browser {
+        let path = browser::certificate_path(&folder, role, name);
+        let files = [path.with_extension("p12"), path.clone()];
+        check_overwrite(session, &files, name, Overwrite { force: holder.force, yes: holder.yes })?;
         let password = new_text(session, options.p12_password_file.as_deref(), "--p12-password-file")?;
-        let packed = browser::pack(&issued.id, issued.chain_pem.as_bytes(), issued.key_pem.as_bytes(), &password)?;
-        let path = holder.save_for_browser(session, &issued.id, &issued.chain_pem, &packed)?;
+        browser::save(&folder, &issued, Some(&password))?;
         (path.clone(), path.with_extension("p12"))
     } else {
         let path = holder.save(session, &issued.id, &issued.chain_pem, Some(issued.key_pem.as_str()))?;
@@ -79,7 +81,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
             view.key
         ),
         Role::Node if !dns.is_empty() => format!(
-            "next:  set {} and {} as certificate and key under [operator.dns] in the node's configuration, then  comity-node config \
+            "next:  install {} and {} for the node's user, and set them as certificate and key in its configuration: \
+             under [console] for browsers, or under [operator.dns] for standard gRPC clients. Then  comity-node config \
              check  and a restart. Clients trust {}",
             view.certificate,
             view.key,
@@ -89,6 +92,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
             "next:  set {} and {} in the node's configuration, then  comity-node config check",
             view.certificate, view.key
         ),
+        _ if let Some(hand_over) = holder.complete_folder(session)? => format!("next:  {hand_over}"),
         _ => format!(
             "next:  comity context add {}-{name} --endpoint HOST:PORT --certificate {} --key {} --genesis genesis.json",
             member.to_lowercase(),

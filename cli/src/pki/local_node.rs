@@ -42,7 +42,7 @@ pub(super) struct Config {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(super) struct Operator {
-    listen: String,
+    pub(super) listen: String,
     pub(super) dns: Option<Files>,
 }
 
@@ -102,12 +102,15 @@ impl LocalNode {
             Some(SocketAddr::V6(any)) => SocketAddr::from((Ipv6Addr::LOCALHOST, any.port())).to_string(),
             None => listen.clone(),
         };
-        let (genesis, member) =
-            (self.path(&self.config.genesis), Some(folder.path().join(MEMBER_FILE)).filter(|it| it.exists()));
+        let (genesis, member) = (self.genesis(), Some(folder.path().join(MEMBER_FILE)).filter(|it| it.exists()));
         let context =
             Context { endpoint, certificate: PathBuf::new(), key: PathBuf::new(), genesis, member, signing_key: None };
         let calling = Calling { timeout: session.timeout(), stale_ok: false, long_calls_ok: false };
         Ok(Node::connect_as(Some(credentials), &context, calling, Freshness::default()).await?)
+    }
+
+    pub(super) fn genesis(&self) -> PathBuf {
+        self.path(&self.config.genesis)
     }
 
     fn path(&self, setting: &Path) -> PathBuf {

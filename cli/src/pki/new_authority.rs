@@ -11,7 +11,7 @@ use comity_identity::{Authority, key_file, passphrase, pki};
 use comity_system::now;
 use serde::Serialize;
 
-use super::folder::{FolderOptions, MEMBER_FILE, in_folder};
+use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -81,13 +81,17 @@ pub(super) fn run(session: &mut Session<'_>, options: &NewAuthorityOptions) -> R
         page.finish()
     })?;
     let former = view.former.map(|former| format!(" --root {former}")).unwrap_or_default();
-    if folder.join(super::holder::BROWSER_FOLDER).exists() {
+    if folder.join(BROWSER_FOLDER).exists() {
         session.output.note(&format!(
             "if browsers trust this authority for the console, give them {} before you renew. Everybody also needs \
              a new .p12 file before the former authority is removed",
             view.certificate
         ));
     }
+    session.output.note(&format!(
+        "a daily import and a feed for a SIEM need {} and their renewed certificates, as people do",
+        view.member_file
+    ));
     session.output.note(&format!(
         "next:  comity member rotate-keys --root {}{former}\n       and once that is approved:  comity pki renew --member {member}{} --all",
         view.certificate,

@@ -18,8 +18,7 @@ use comity_identity::{key_file, pki};
 use self::place::Place;
 use self::renewal::{Renewal, Rules, Status};
 use super::certificates::{current_files, is_pem};
-use super::folder::{FolderOptions, MEMBER_FILE, entries};
-use super::holder::BROWSER_FOLDER;
+use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, entries};
 use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
@@ -105,6 +104,14 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     let lists = local.and_then(|local| local.lists().ok()).or(lists);
     for (path, serial) in lists.iter().flat_map(|lists| rules.revoked.not_in_force(lists, now)) {
         let submit = revoke(serial);
+        // No node takes the list of an authority that has left the roster, and the folder does not know if it has.
+        if rules.revoked.is_of_other_authority(serial, &rules.root_pem) {
+            session.output.note(&format!(
+                "warning: the node lacks entries of {}. Unless that former authority was removed:  {submit}",
+                path.display()
+            ));
+            continue;
+        }
         let why = format!(
             "this list is newer than the node's, which still accepts what it revokes. Submit it with  {submit}"
         );

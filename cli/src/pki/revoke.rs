@@ -6,20 +6,28 @@ mod selection;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::answer::RevocationStatus;
-use comity_core::MemberId;
+use comity_client::Node;
+use comity_client::answer::{NodeStatus, RevocationStatus, Roster};
+use comity_core::canonical::Hex32;
+use comity_core::{MemberId, sha256};
 use comity_identity::Authority;
+use comity_identity::pki::AUTHORITY_CERTIFICATE_FILE;
 use comity_identity::revocation::RevocationList;
 use comity_system::now;
+use rustls_pki_types::CertificateDer;
+use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 
 use self::list_file::ListFile;
 use self::selection::{Selected, SelectionOptions};
+use super::certificates::authorities;
 use super::folder::FolderOptions;
+use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revocations::note_cannot_enforce;
 use super::submit_crl::submit;
+use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::in_shell;
 use crate::page::Page;
@@ -57,37 +65,51 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
         "the new list lacks what was revoked since. Nodes that know this refuse it: do not use --allow-removals then";
     let NodeLists { local, node, lists } = options.node.read(session, &options.folder, Some(risk)).await?;
 
+    let node = match (node, &local) {
+        (Err(_), Some(local)) if !options.node.offline => Box::pin(connect_as_authority(session, options, local)).await,
+        (node, _) => node,
+    };
+    let mut view = View::default();
+    let mut roots = None;
+    // Asked first, because the caller's own certificate may be on a list.
+    if let Ok(node) = &node {
+        view.cannot_enforce = RevocationStatus::get(node).await.map(|status| status.cannot_enforce).unwrap_or_default();
+        roots = roots_in_roster(node, member).await;
+    }
     // One authority that fails does not stop the others.
-    let (mut view, mut failures, mut written) = (View::default(), Vec::new(), Vec::new());
+    let mut failures = Vec::new();
     for (certificate, selected) in by_authority {
+        let is_former = !certificate.ends_with(AUTHORITY_CERTIFICATE_FILE);
+        let mut is_removed = is_former && roots.as_ref().is_some_and(|roots| lacks(roots, &certificate));
+        // Also for an authority that was removed, because its list keeps a renewal from issuing new certificates.
         match write_list(session, options, &certificate, &selected, lists.as_deref().unwrap_or_default()) {
-            Ok(list) => {
+            Ok((mut list, pem)) => {
+                if !options.node.offline && !is_removed {
+                    let submitted = async { submit(&node.clone()?, pem.into_bytes(), false).await };
+                    match Box::pin(submitted).await {
+                        Ok(_) => list.is_submitted = true,
+                        // The node knows no such signer. Only pinned keys may read the roster.
+                        Err(why) if is_former && node.is_ok() && why.exit() == Exit::VerificationFailed => {
+                            is_removed = true;
+                        }
+                        Err(why) => failures.push(not_submitted(&list.file, &why)),
+                    }
+                }
                 view.revoked.extend(selected);
-                written.push(list);
+                view.lists.extend((!is_removed).then_some(list));
             }
+            Err(_) if is_removed => session.output.note(
+                "warning: a former authority can sign no list. If the holder has left, delete their .pem files, so \
+                 that no renewal issues new ones",
+            ),
             Err(failure) => failures.push(failure),
         }
-    }
-    for (mut list, pem, authority) in written {
-        if !options.node.offline {
-            let submitted = async {
-                let node = match (&node, &local) {
-                    (Err(_), Some(local)) => local.connect(session, &options.folder, &authority).await?,
-                    _ => node.clone()?,
-                };
-                // Asked first, because the caller's own certificate may be on the list.
-                if let Ok(status) = RevocationStatus::get(&node).await {
-                    view.cannot_enforce = status.cannot_enforce;
-                }
-                submit(&node, pem.into_bytes(), false).await
-            };
-            let refusal = Box::pin(submitted).await.err().map(|why| not_submitted(&list.file, &why));
-            list.is_submitted = refusal.is_none();
-            failures.extend(refusal);
+        if is_removed {
+            let path = certificate.display();
+            session.output.note(&format!("{path} has left the roster, so the nodes refuse all that it issued"));
         }
-        view.lists.push(list);
     }
-    if !view.lists.is_empty() {
+    if !view.revoked.is_empty() {
         show(session, &view)?;
     }
     let mut failures = failures.into_iter();
@@ -101,23 +123,61 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
     Ok(())
 }
 
-/// Adds to the list of the authority with this certificate. Returns the list in PEM and the authority, too.
+/// While an authority is being replaced, the node may accept only the old one, or only the new one.
+async fn connect_as_authority(
+    session: &mut Session<'_>,
+    options: &RevokeOptions,
+    local: &LocalNode,
+) -> Result<Node, Failure> {
+    let mut first_failure = None;
+    for (certificate, _) in authorities(&options.folder.path())? {
+        let connected: Result<Node, Failure> = async {
+            let authority = open(session, options, &certificate)?;
+            let node = local.connect(session, &options.folder, &authority).await?;
+            // With TLS 1.3, a client learns only at its first call that its certificate is refused.
+            NodeStatus::get(&node).await?;
+            Ok(node)
+        }
+        .await;
+        match connected {
+            Ok(node) => return Ok(node),
+            Err(failure) => first_failure = first_failure.or(Some(failure)),
+        }
+    }
+    Err(first_failure.unwrap_or_else(|| Failure::error("the keys folder has no authority")))
+}
+
+/// The SHA-256 of each. `None` if the node does not say.
+async fn roots_in_roster(node: &Node, member: MemberId) -> Option<Vec<String>> {
+    let members = Roster::get(node).await.ok()?.members;
+    Some(members.into_iter().find(|found| found.member == member)?.roots)
+}
+
+fn lacks(roots: &[String], certificate: &Path) -> bool {
+    CertificateDer::from_pem_file(certificate).is_ok_and(|der| !roots.contains(&Hex32(sha256(&der)).to_string()))
+}
+
+fn open(session: &mut Session<'_>, options: &RevokeOptions, certificate: &Path) -> Result<Authority, Failure> {
+    let passphrase = options.passphrase.for_key(session, &certificate.with_extension("key"))?;
+    Authority::load_files(certificate, passphrase.as_ref()).map_err(|error| {
+        Failure::error(error)
+            .next("if that key is lost, remove its authority instead:  comity member rotate-keys --root FILE")
+    })
+}
+
+/// Adds to the list of the authority with this certificate. Returns the list in PEM, too.
 fn write_list(
     session: &mut Session<'_>,
     options: &RevokeOptions,
     certificate: &Path,
     selected: &[Selected],
     of_node: &[RevocationList],
-) -> Result<(ListView, String, Authority), Failure> {
-    let passphrase = options.passphrase.for_key(session, &certificate.with_extension("key"))?;
-    let authority = Authority::load_files(certificate, passphrase.as_ref()).map_err(|error| {
-        Failure::error(error)
-            .next("if that key is lost, remove its authority instead:  comity member rotate-keys --root FILE")
-    })?;
+) -> Result<(ListView, String), Failure> {
+    let authority = open(session, options, certificate)?;
     let file = ListFile::read(&options.folder, &authority, of_node)?;
     let (path, list) = file.write(selected.iter().map(|selected| selected.serial.clone()), now())?;
     let (number, revoked) = (list.number.to_string(), list.serials.len());
-    Ok((ListView { file: path, number, revoked, is_submitted: false }, list.pem, authority))
+    Ok((ListView { file: path, number, revoked, is_submitted: false }, list.pem))
 }
 
 fn show(session: &mut Session<'_>, view: &View) -> Result<(), Failure> {

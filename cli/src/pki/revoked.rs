@@ -98,6 +98,10 @@ impl Revoked {
         own.filter(|(serial, _)| !self.serials.contains(serial)).collect()
     }
 
+    pub(super) fn is_of_other_authority(&self, serial: &Serial, root_pem: &str) -> bool {
+        self.known.iter().any(|known| Serial::new(&known.serial) == *serial && !known.is_issued_by(root_pem))
+    }
+
     /// The folder's lists that the node lacks an entry of, each with one such entry. Expired certificates do not count.
     pub(super) fn not_in_force<'a>(
         &'a self,

@@ -67,7 +67,11 @@ pub(super) async fn run(session: &mut Session<'_>, options: &SignOptions) -> Res
     if let Some(asked) = request.asks_for.filter(|asked| *asked != id) {
         session.output.note(&format!("warning: the request asked for {asked}; the certificate is for {id}"));
     }
-    session.output.note(&format!("next:  send {} to {}; it is not secret", view.certificate, id.name()));
+    let mut next = format!("next:  send {} to {}; it is not secret", view.certificate, id.name());
+    if let Some(hand_over) = holder.complete_folder(session)? {
+        next.push_str(&format!("\n       if they have no context yet, {hand_over}  once their key is there, too"));
+    }
+    session.output.note(&next);
     Ok(())
 }
 

@@ -213,6 +213,19 @@ impl PinnedKeys {
         self.store(next).await
     }
 
+    /// Ends the warning that a restore may have undone `imports_only`. Returns whether there was one.
+    ///
+    /// # Errors
+    /// The store failed.
+    #[boxed]
+    pub async fn confirm_imports(&self) -> Result<bool, AppError> {
+        let _file = self.file.lock().await;
+        let Some(last) = self.in_force().filter(|last| last.are_imports_unconfirmed) else { return Ok(false) };
+        let mut next = PinsInForce::clone(&last);
+        next.are_imports_unconfirmed = false;
+        self.store(next).await.map(|()| true)
+    }
+
     /// Warns that a restore may have brought back keys that were removed, or undone that pinning was switched on.
     pub(crate) async fn note_restored(&self) -> Result<(), AppError> {
         let _file = self.file.lock().await;
@@ -257,6 +270,8 @@ impl PinnedKeys {
     fn publish(&self, next: PinsInForce) {
         let warning = next.unconfirmed.as_ref().map(|it| Warning::PinsUnconfirmed { at: it.at, is_off: it.is_off });
         self.upkeep.note_setting("unconfirmed pins", warning);
+        let warning = Warning::PoliciesUnconfirmed { people: false, partners: Vec::new(), imports: Some(true) };
+        self.upkeep.note_setting("unconfirmed imports", next.are_imports_unconfirmed.then_some(warning));
         self.in_force.send_replace(Some(Arc::new(next)));
     }
 

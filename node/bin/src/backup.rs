@@ -3,6 +3,7 @@
 mod contents;
 mod create;
 mod damage;
+mod dump;
 pub(crate) mod error;
 pub(crate) mod files;
 pub(crate) mod key;
@@ -28,6 +29,9 @@ use error::BackupError;
 pub(crate) struct BackupArgs {
     #[command(flatten)]
     config: ConfigFile,
+    /// With PostgreSQL: first run pg_dump, and put the dump into the backup
+    #[arg(long)]
+    pg_dump: bool,
     #[command(subcommand)]
     command: Option<BackupCommand>,
 }
@@ -51,7 +55,7 @@ enum BackupCommand {
 
 pub(crate) fn run(args: BackupArgs) -> Result<(), BackupError> {
     match args.command {
-        None => back_up(&args.config.path),
+        None => back_up(&args.config.path, args.pg_dump),
         Some(BackupCommand::Key { keys }) => {
             let public_key = key::create_or_load(&keys)?;
             let path = keys.join(key::FILE);
@@ -63,7 +67,7 @@ pub(crate) fn run(args: BackupArgs) -> Result<(), BackupError> {
     }
 }
 
-fn back_up(path: &Path) -> Result<(), BackupError> {
+fn back_up(path: &Path, with_dump: bool) -> Result<(), BackupError> {
     let config = Config::load(path, std::env::vars())?;
     let failed = |source| BackupError::DataDir { path: config.data_dir.clone(), source };
     // Root would follow the links of the node's user, and leave files that the timer cannot delete.
@@ -75,7 +79,7 @@ fn back_up(path: &Path) -> Result<(), BackupError> {
         _ => Err(error),
     });
     let user = user.map_err(failed)?;
-    user.run(|| create::back_up(path, &config, files::this_second(), &mut print)).map_err(failed)?
+    user.run(|| create::back_up(path, &config, with_dump, files::this_second(), &mut print)).map_err(failed)?
 }
 
 fn print(text: &str) {

@@ -9,6 +9,7 @@ mod disk;
 mod federation;
 mod finding;
 mod installation;
+mod jobs;
 mod partners;
 mod permissions;
 mod revocations;
@@ -22,6 +23,7 @@ use comity_identity::with_causes;
 
 use crate::config::Config;
 use crate::config_file::ConfigFile;
+use crate::local_status::Standing;
 use crate::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;
 use finding::{Finding, Report, Verdict};
@@ -88,21 +90,23 @@ fn examine_as_node(path: &Path, config: &Config, keys: Option<&Path>) -> std::io
         return Ok(vec![Finding::failed("permissions", message, format!("sudo {}", installation.command("doctor")))]);
     }
     let lists = FolderLists::read(&installation, keys);
-    user.run(|| {
+    let (mut findings, is_serving) = user.run(|| -> std::io::Result<_> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        let findings = examine(&installation, lists.as_ref(), &runtime);
+        let examined = examine(&installation, lists.as_ref(), &runtime);
         // A lookup of a name may still be waiting.
         runtime.shutdown_background();
-        Ok(findings)
-    })?
+        Ok(examined)
+    })??;
+    findings.extend(jobs::check(&installation, is_serving));
+    Ok(findings)
 }
 
-/// Causes come before what follows from them.
+/// Causes come before what follows from them. Also returns whether the node serves.
 fn examine(
     installation: &Installation<'_>,
     lists: Option<&FolderLists>,
     runtime: &tokio::runtime::Runtime,
-) -> Vec<Finding> {
+) -> (Vec<Finding>, bool) {
     let mut findings = permissions::check(installation);
     let has_access = findings.iter().all(|finding| finding.verdict != Verdict::Failed);
     let (materials, of_files) = credentials::check(installation, has_access);
@@ -133,5 +137,5 @@ fn examine(
         }
     }
     findings.extend(backup::check(installation));
-    findings
+    (findings, status.is_ok_and(|status| status.standing == Standing::Serving))
 }

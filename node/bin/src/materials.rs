@@ -197,9 +197,16 @@ pub(crate) fn store_location(config: &Config) -> Result<StoreLocation, StartErro
     let Some(url) = &config.store.url else {
         return Ok(StoreLocation::File(config.data_dir.join("national.db")));
     };
-    let password =
-        config.store.password_file.as_deref().map(|path| password("store.password_file", path)).transpose()?;
+    server_location(url, config.store.password_file.as_deref())
+}
+
+pub(crate) fn server_location(url: &str, password_file: Option<&Path>) -> Result<StoreLocation, StartError> {
+    let password = password_file.map(store_password).transpose()?;
     Ok(StoreLocation::server(url, password.as_deref().map(String::as_str))?)
+}
+
+pub(crate) fn store_password(path: &Path) -> Result<Zeroizing<String>, StartError> {
+    password("store.password_file", path)
 }
 
 /// The table that the configuration names, or the one that comes with comity.

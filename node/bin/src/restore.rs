@@ -5,6 +5,7 @@
 
 mod args;
 mod backup_file;
+mod database;
 mod error;
 mod invitation;
 mod new_machine;

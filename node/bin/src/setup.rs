@@ -19,13 +19,13 @@ mod steps;
 use std::path::PathBuf;
 
 pub(crate) use self::error::SetupError;
-pub(crate) use self::options::Options;
+pub(crate) use self::options::{OWN_CONSOLE_CERTIFICATE, Options};
 pub(crate) use self::steps::Setup;
 
 const EXAMPLES: &str = "Examples:
   comity-node setup
   comity-node setup --found --member FR --endpoint node.fr.example:7443 --keys /media/safe
-  comity-node setup --genesis genesis.json --member FR --keys /media/safe \\
+  comity-node setup --genesis genesis.json --member FR --keys /media/safe --console comity.fr.example --days 90 \\
     --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466
   comity-node setup --join invite.json --member JP --endpoint node.jp.example:7443 --keys /media/safe \\
     --federation 5d1e-77a0-c3b9-e2f4-861e-83c2-14c3-f466
@@ -36,7 +36,7 @@ const EXAMPLES: &str = "Examples:
 #[command(after_long_help = EXAMPLES)]
 pub(crate) struct Args {
     /// Founding, first step: make this member's keys, and its member.json for the genesis
-    #[arg(long, group = "purpose")]
+    #[arg(long, group = "purpose", conflicts_with_all = ["console", "days"])]
     found: bool,
     /// Founding, second step: set up the node with the federation's genesis
     #[arg(long, group = "purpose", value_name = "FILE")]
@@ -72,13 +72,17 @@ pub(crate) fn run(args: Args) -> Result<(), SetupError> {
     let Args { found, genesis, join, replace, same_machine, store_url, store_password_file, options } = args;
     let store_password_file = store_password_file.map(|path| layout::resolved(&path)).transpose()?;
     let named = genesis.map(Purpose::Genesis).or(join.map(Purpose::Join)).or(replace.map(Purpose::Replace));
-    let setup = Setup::new(Options { same_machine, store_url, store_password_file, ..options })?;
+    let mut setup = Setup::new(Options { same_machine, store_url, store_password_file, ..options })?;
     if setup.is_installed() && !setup.may_replace_installed() {
         setup.ensure_installed_fits()?;
         report::unchanged(&setup.layout, same_machine, matches!(named, Some(Purpose::Replace(_))));
         return setup.start();
     }
-    let prepared = match named.or(found.then_some(Purpose::Found)).map_or_else(ask_purpose, Ok)? {
+    let purpose = named.or(found.then_some(Purpose::Found)).map_or_else(ask_purpose, Ok)?;
+    if !setup.is_installed() && matches!(purpose, Purpose::Genesis(_) | Purpose::Join(_)) {
+        setup.ask_for_console()?;
+    }
+    let prepared = match purpose {
         Purpose::Found => return setup.found(),
         Purpose::Genesis(genesis) => setup.begin(&genesis)?,
         Purpose::Join(invitation) => setup.join(&invitation)?,

@@ -9,7 +9,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => "comity pki issue --role node",
         Warning::DnsCertificateExpires { .. } => "comity pki issue --role node --dns NAME",
         Warning::AuthorityExpires { .. } => {
-            "comity pki new-authority, then  comity member rotate-keys --root NEW --root OLD"
+            "comity pki new-authority, then as an administrator:  comity member rotate-keys --root NEW --root OLD"
         }
         Warning::CertificateRevoked => "comity pki issue --role node --force, then  comity pki renew",
         Warning::RevocationsNotEnforced { .. } => "comity pki revocations",
@@ -23,19 +23,26 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
             "comity member join INVITE --member CODE --endpoint HOST:PORT --dir FOLDER  with the folder of the node's node.toml"
         }
         Warning::ChangesNotConfirmed { partner_is_recipient: true, .. }
-        | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "comity member invite",
+        | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => {
+            "as an administrator:  comity member invite"
+        }
         Warning::ChangesNotFetched { .. }
         | Warning::ChangesNotConfirmed { .. }
         | Warning::NotAgreed { .. }
         | Warning::ListBehind { .. }
         | Warning::RosterUnconfirmed { .. } => "see the table of partners in  comity node status",
-        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
-        Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
+        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "as an operator:  comity recall lost",
+        Warning::PolicyUndecided { .. } => {
+            "as a policy officer:  comity policy group extend GROUP, or  comity policy group decline GROUP"
+        }
         Warning::BackupDamaged { .. } => {
             "on the node's machine:  comity-node backup  checks again, and names the damage"
         }
         Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
             "on the node's machine:  comity-node backup, and  systemctl status comity-backup.timer"
+        }
+        Warning::PoliciesUnconfirmed { imports: Some(true), .. } => {
+            "as a policy officer:  comity policy pins, and then  comity policy confirm"
         }
         Warning::PoliciesUnconfirmed { .. } => {
             "as a policy officer: comity policy people, comity policy list, and then  comity policy confirm"
@@ -49,7 +56,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",
         Warning::RevocationListOverdue { .. } => "comity pki submit-crl FILE",
         Warning::ListsStale { .. } => "as an operator:  comity import lists",
-        Warning::StoreRestored { .. } => "comity policy list",
+        Warning::StoreRestored { .. } => "as a policy officer:  comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }
         | Warning::FileRefused { .. }

@@ -98,7 +98,7 @@ pub use self::official_list::{
 pub use self::omitted_record::OmittedRecord;
 pub use self::open_ballots::OpenBallots;
 pub use self::pins::PinnedKeys;
-pub use self::policy::{BlockedAnswer, Policy, PolicyCheck};
+pub use self::policy::{BlockedAnswer, Confirmed, Policy, PolicyCheck};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};
 pub use self::policy_trial::{
     ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,

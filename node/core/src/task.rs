@@ -30,6 +30,8 @@ crate::code::codes! {
         ReportKey = "REPORT_KEY" { who: SpiffeId, port: Port, key: String, newer: String, at: Timestamp },
         #[error("find out why the pinned keys were changed on the node's machine, and confirm it")]
         ConfirmPins = "CONFIRM_PINS" { at: Timestamp },
+        #[error("switch key pinning on again, or apply the pinned keys unchanged to leave it off")]
+        DecidePinning = "DECIDE_PINNING" { at: Timestamp },
         /// Some of its items may be done. It does not expire, and cannot be refused.
         #[error("approve an interrupted set again, so that it continues")]
         ContinueSet = "CONTINUE_SET",

@@ -1,5 +1,6 @@
 //! Says who is behind a browser's certificate, on the console's port only.
 
+mod address;
 mod fault;
 mod tls;
 
@@ -10,6 +11,7 @@ use rustls::CommonState;
 use rustls_pki_types::CertificateDer;
 use webpki::KeyUsage;
 
+pub use self::address::{ConsoleAddress, InvalidConsoleAddress};
 pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};
 use crate::anchors::SharedTrust;

@@ -30,7 +30,7 @@ use crate::key_file::{self, KeyFileError};
 use crate::passphrase::{self, Passphrase};
 
 pub use self::error::{MAX_DNS_NAMES, PkiError};
-pub use self::info::CertificateInfo;
+pub use self::info::{BACKDATE_SECONDS, CertificateInfo};
 pub use self::issued::{Issued, IssuedPaths};
 pub use self::profile::file_stem;
 pub use self::request::{ReceivedRequest, Request};
@@ -42,13 +42,13 @@ pub const AUTHORITY_VALID_DAYS: u32 = 730;
 pub const NODE_VALID_DAYS: u32 = 30;
 /// The default validity of a person's certificate.
 pub const PERSON_VALID_DAYS: u32 = 7;
-/// A certificate is valid from this long before it was made, because clocks differ.
-pub const BACKDATE_SECONDS: u64 = 300;
 
 /// The authority's certificate in its folder.
 pub const AUTHORITY_CERTIFICATE_FILE: &str = "ca.pem";
 /// The authority's private key in its folder.
 pub const AUTHORITY_KEY_FILE: &str = "ca.key";
+/// Beside these two: the host and port at which the member's people reach their node.
+pub const OPERATOR_ENDPOINT_FILE: &str = "operator-endpoint";
 
 pub const fn days(days: u32) -> Duration {
     Duration::from_secs(days as u64 * 86_400)

@@ -91,6 +91,6 @@ pub async fn first_damage(path: &Path, store_key: Option<&KeyFile>) -> Result<Op
     Ok(damage)
 }
 
-async fn read_only(path: &Path) -> sqlx::Result<SqliteConnection> {
+pub(crate) async fn read_only(path: &Path) -> sqlx::Result<SqliteConnection> {
     SqliteConnectOptions::new().filename(path).read_only(true).disable_statement_logging().connect().await
 }

@@ -37,6 +37,24 @@ impl StoreLocation {
             None => options,
         })))
     }
+
+    /// Splits a URL into one for the command line of PostgreSQL's own tools, which others can see, and its password.
+    ///
+    /// # Errors
+    /// It is no URL.
+    pub fn without_password(url: &str) -> Result<(String, Option<String>), OpenError> {
+        let mut url = Url::parse(url).map_err(|_| UrlError::Syntax)?;
+        // As a parameter, so that it is decoded like one.
+        let of_user = url.password().map(|text| format!("password={}", text.replace('+', "%2B").replace('&', "%26")));
+        let query = url.query().unwrap_or_default().to_owned();
+        let pairs = of_user.as_deref().into_iter().chain(query.split_terminator('&'));
+        let (passwords, others): (Vec<&str>, Vec<&str>) = pairs.partition(|pair| pair.starts_with("password="));
+        let password = passwords.last().and_then(|pair| url::form_urlencoded::parse(pair.as_bytes()).next());
+        // This fails only for a URL without a host, which has no password either.
+        let _ = url.set_password(None);
+        url.set_query((!others.is_empty()).then(|| others.join("&")).as_deref());
+        Ok((url.into(), password.map(|(_, password)| password.into_owned())))
+    }
 }
 
 fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<PgConnectOptions, UrlError> {
@@ -163,6 +181,17 @@ mod tests {
         ] {
             let refused = parsed(rest).unwrap_err().to_string();
             assert!(refused.contains(says) && !refused.contains("secret"), "{rest}: {refused}");
+        }
+    }
+
+    #[test]
+    fn a_url_for_a_command_line_has_no_password() {
+        for (given, url, password) in [
+            ("postgres://fr:a+b&%40@db/fr?options=-c%20x", "postgres://fr@db/fr?options=-c%20x", Some("a+b&@")),
+            ("postgres://db/fr?password=a%26b", "postgres://db/fr", Some("a&b")),
+            ("postgres:///fr?host=/run/postgresql", "postgres:///fr?host=/run/postgresql", None),
+        ] {
+            assert_eq!(StoreLocation::without_password(given).unwrap(), (url.to_owned(), password.map(str::to_owned)));
         }
     }
 

@@ -73,6 +73,15 @@ impl Markings {
         Ok(histories)
     }
 
+    /// The number of own records that are neither erased nor hidden.
+    #[boxed]
+    pub async fn count_records(&self, hidden: &HiddenMarkings) -> Result<u64, StoreError> {
+        let count =
+            "SELECT COUNT(*) AS n FROM record WHERE LENGTH(seal_key) > 0 AND $1 NOT LIKE '%,' || marking || ',%'";
+        let row = query(count).bind(hidden.to_sql()).fetch_one(&mut self.database.read().await?).await?;
+        columns::count(&row, "n")
+    }
+
     /// Selects among all markings that records and copies have.
     #[boxed]
     pub async fn hidden(&self, is_hidden: &(dyn Fn(&Marking) -> bool + Sync)) -> Result<HiddenMarkings, StoreError> {

@@ -16,7 +16,7 @@ pub const SCHEMA_VERSION: i64 = 20;
 
 const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
-fn migrations(dialect: Dialect) -> Vec<Migration> {
+pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
     let step = |version, name: &'static str, sql: &'static str| {
         let sql = AssertSqlSafe(in_dialect(sql, dialect)).into_sql_str();
         Migration::new(version, name.into(), MigrationType::Simple, sql, false)

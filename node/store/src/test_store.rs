@@ -25,7 +25,7 @@ pub(crate) const FEDERATION: Hex32 = Hex32([7; 32]);
 /// The folder is deleted when this is dropped.
 pub(crate) struct TestStore {
     pub(crate) store: NationalStore,
-    location: StoreLocation,
+    pub(crate) location: StoreLocation,
     folder: TempDir,
 }
 

@@ -19122,6 +19122,9 @@ pub struct ConfirmPoliciesResponse {
     /// The partners whose policies were unconfirmed.
     #[prost(string, repeated, tag = "2")]
     pub partners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the names that may only import official lists were unconfirmed.
+    #[prost(bool, tag = "3")]
+    pub imports: bool,
 }
 /// The keys that the node admits under each name and role.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

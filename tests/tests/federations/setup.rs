@@ -1,6 +1,6 @@
 //! `comity-node setup` founds, joins and replaces, in a folder of the test's instead of the system's.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,8 @@ use std::process::{Child, Command, Stdio};
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::Admin;
-use comity_testkit::wait_until;
+use comity_identity::pki;
+use comity_testkit::{Need, need, wait_until};
 use comity_tests::federation::free_ports;
 use serde_json::Value;
 
@@ -249,26 +250,155 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     assert!(done(&folder, &format!("{replace} --same-machine")).contains("stop it first") && !command.exists());
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn root_revokes_the_nodes_certificate_without_a_context() {
-    let room = tempfile::tempdir().unwrap();
-    let (folder, ports) = (room.path(), free_ports(3).unwrap());
+const CONFIG: &str = "fr/etc/comity/node.toml";
+
+/// Founds a federation of France alone. Returns the command that sets up its node.
+fn found_alone(folder: &Path) -> String {
+    let ports = free_ports(3).unwrap();
     let [peer, operator, health] = [0, 1, 2].map(|n| format!("127.0.0.1:{}", ports[n]));
     let set_up = "comity-node setup --root fr --member FR --keys safe";
     done(folder, &format!("{set_up} --found --endpoint {peer}"));
     done(folder, "comity member genesis safe/fr/member.json --name P -O genesis.json");
     let name = comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join("genesis.json")).unwrap()));
     let listen = format!("--listen {peer} --operator-listen {operator} --health-listen {health}");
-    done(folder, &format!("{set_up} --genesis genesis.json --federation {name} {listen}"));
-    let config = "fr/etc/comity/node.toml";
+    format!("{set_up} --genesis genesis.json --federation {name} {listen}")
+}
+
+async fn start(folder: &Path, standing: &str) -> Running {
     let mut node = Command::new(program());
-    node.args([NODE_PROCESS, "run", "--until-stdin-closes", "--config", config]).current_dir(folder);
-    let _node = Running(node.stdin(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap());
-    let status = format!("comity-node status --config {config}");
-    wait_until("the node", async || typed(folder, &status).1.contains(": serving")).await;
+    node.args([NODE_PROCESS, "run", "--until-stdin-closes", "--config", CONFIG]).current_dir(folder);
+    let node = Running(node.stdin(Stdio::piped()).stderr(Stdio::null()).spawn().unwrap());
+    let status = format!("comity-node status --config {CONFIG}");
+    wait_until("the node", async || typed(folder, &status).1.contains(&format!(": {standing}"))).await;
+    node
+}
+
+impl Running {
+    /// Unlike a kill, this gives up the lease of its store.
+    fn stop(mut self) {
+        drop(self.0.stdin.take());
+        self.0.wait().unwrap();
+    }
+}
+
+/// The beginning of a command that a person types with their folder.
+fn as_person(name: &str) -> String {
+    format!("comity --state state --config safe/fr/people/{name}/contexts.toml")
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_setup_gives_each_role_a_folder_and_a_file_for_the_browser() {
+    let room = tempfile::tempdir().unwrap();
+    let folder = room.path();
+    let set_up = found_alone(folder);
+    let console = format!("localhost:{}", free_ports(1).unwrap()[0]);
+    let said = done(folder, &format!("{set_up} --console {console} --days 60"));
+    assert!(said.contains(&format!("https://{console}/")), "{said}");
+    refused(folder, &format!("{set_up} --days 90"), "issued for 60 days");
+    refused(folder, &format!("{set_up} --console other.example"), "nothing was changed");
+    let of_browsers = files(&folder.join("safe/fr/browser"));
+    let passwords = of_browsers.iter().filter(|(path, _)| path.extension().unwrap() == "password");
+    assert_eq!(BTreeSet::from_iter(passwords.map(|(_, password)| password)).len(), 5);
+    for (path, pem) in files(&folder.join("safe/fr/issued")) {
+        assert_eq!(pki::CertificateInfo::from_pem(&pem).unwrap().lifetime(), pki::days(60), "{path:?}");
+    }
+
+    let _node = start(folder, "serving").await;
+    assert!(done(folder, &format!("{} -o json policy list", as_person("legal-1"))).contains(r#""policies": []"#));
+    done(folder, &format!("{} audit log", as_person("audit-1")));
+    fs::remove_dir_all(folder.join("safe/fr/people")).unwrap();
+    done(folder, "comity pki issue --member FR --keys safe --role operator --name desk-7");
+    done(folder, &format!("{} proposal list", as_person("desk-7")));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn root_revokes_during_and_after_the_replacement_of_an_authority() {
+    let room = tempfile::tempdir().unwrap();
+    let folder = room.path();
+    done(folder, &found_alone(folder));
+    let _node = start(folder, "serving").await;
+    let as_root = format!("--member FR --keys safe --config none.toml --node-config {CONFIG}");
+    let revoke = |name: &str| done(folder, &format!("comity pki revoke {as_root} --name {name} --yes"));
+    let rotate = async |roots: &str| {
+        let ask = format!("{} member rotate-keys {roots}", as_person("ops-1"));
+        let asked = wait_until("the request", async || Some(typed(folder, &ask)).filter(|(is_done, _)| *is_done)).await;
+        let approval = asked.1.split(' ').rfind(|word| word.starts_with("A-")).unwrap();
+        done(folder, &format!("{} approve yes {approval:.10}", as_person("desk-2")));
+    };
+    done(folder, "comity pki new-authority --member FR --keys safe");
+    assert!(revoke("audit-1").contains("in force at the node"));
+    rotate("--root safe/fr/ca.pem --root safe/fr/ca-former.pem").await;
+    done(folder, &format!("comity pki renew {as_root} --all"));
+    for name in ["ops-1", "desk-2"] {
+        fs::copy(folder.join("safe/fr/member.json"), folder.join(format!("safe/fr/people/{name}/member.json")))
+            .unwrap();
+    }
+    rotate("--root safe/fr/ca.pem").await;
+
+    assert!(revoke("desk-1").contains("has left the roster"));
+    done(folder, &format!("comity pki renew {as_root}"));
+    fs::remove_file(folder.join("safe/fr/ca-former.key")).unwrap();
+    assert!(revoke("legal-1").contains("in force at the node"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs PostgreSQL"]
+async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
+    let room = tempfile::tempdir().unwrap();
+    let folder = room.path();
+    let server = need(Need::Postgres);
+    let database = format!("restored_{}", std::process::id());
+    let url = format!("{server}{}dbname={database}", if server.contains('?') { '&' } else { '?' });
+    let tool = |program: &str, arguments: &[&str]| {
+        let output = Command::new(program).args(arguments).current_dir(folder).output().unwrap();
+        assert!(output.status.success(), "{output:?}");
+    };
+    let drop_it = format!("DROP DATABASE IF EXISTS {database} WITH (FORCE)");
+    let create_anew = || tool("psql", &["-d", &server, "-c", &drop_it, "-c", &format!("CREATE DATABASE {database}")]);
+    create_anew();
+    done(folder, &format!("{} --store-url {url}", found_alone(folder)));
+    let node = start(folder, "serving").await;
+    fs::write(folder.join("tape.yaml"), "title: A tape\nmarking: {tier: official}\nmaterial: audio").unwrap();
+    done(folder, &format!("{} evidence add -f tape.yaml", as_person("desk-1")));
+    let said = done(folder, &format!("comity-node backup --pg-dump --config {CONFIG}"));
+    let made_s = comity_system::now().as_seconds();
+    let backup = said.split(' ').find(|word| word.ends_with(".tar.age")).unwrap();
+    node.stop();
+
+    let restore = format!("comity-node restore {backup} --keys safe --store-only --config {CONFIG}");
+    let restored = format!("{restore} --database-restored");
+    refused(folder, &restore, "--dump-to FILE");
+    done(folder, &format!("{restore} --dump-to store.dump"));
+    create_anew();
+    refused(folder, &restored, "the database is empty");
+    refused(folder, &format!("comity-node backup --pg-dump --config {CONFIG}"), "the database is empty");
+    assert!(!folder.join("fr/var/lib/comity/data/restored").exists());
+    wait_until("the next second", async || comity_system::now().as_seconds() > made_s).await;
+    start(folder, "behind").await.stop();
+    refused(folder, &restored, "began this database anew");
+    assert!(done(folder, &format!("{restored} --incomplete-ok")).contains("has 0 records"));
+    create_anew();
+    for section in ["pre-data", "data"] {
+        tool("pg_restore", &["--section", section, "-d", &url, "store.dump"]);
+        refused(folder, &restored, "half loaded");
+        refused(folder, &format!("comity-node doctor --config {CONFIG}"), "half loaded");
+    }
+    tool("pg_restore", &["--section", "post-data", "-d", &url, "store.dump"]);
+    assert!(done(folder, &restored).contains("has 1 record of yours, and the newest leaf"));
+    let _node = start(folder, "behind").await;
+    let declared = done(folder, &format!("{} node restore --declare-loss --reason Lost. --yes", as_person("ops-1")));
+    assert!(declared.contains("own records 1 within your clearance newest leaf 20"), "{declared}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn root_revokes_the_nodes_certificate_without_a_context() {
+    let room = tempfile::tempdir().unwrap();
+    let folder = room.path();
+    done(folder, &found_alone(folder));
+    let _node = start(folder, "serving").await;
 
     let keys = "--member FR --keys safe --config none.toml";
-    let (as_root, doctor) = (format!("{keys} --node-config {config}"), format!("comity-node doctor --config {config}"));
+    let (as_root, doctor) = (format!("{keys} --node-config {CONFIG}"), format!("comity-node doctor --config {CONFIG}"));
     done(folder, &format!("comity pki revoke {as_root} --name node-1 --yes --offline"));
     refused(folder, &doctor, "revoked.crl is newer than the node's list");
     assert!(done(folder, &format!("comity pki revoke {as_root} --name node-1 --yes")).contains("in force at the node"));
@@ -317,6 +447,9 @@ async fn a_restore_with_an_old_keys_folder_gives_no_key_to_a_revoked_person() {
     setup.ok("DE", Admin, &["member", "submit", &format!("{old_copy}/fr/replacement/replace-node.json")]).await;
     setup.ok("DE", Admin, &invite).await;
     let said = done(&folder, &restore);
-    assert!(said.contains("operator desk-1 is revoked") && said.contains("for approver desk-2, admin ops-1"), "{said}");
+    assert!(
+        said.contains("operator desk-1 is revoked") && said.contains("for approver desk-2, policy legal-1"),
+        "{said}"
+    );
     assert!(!folder.join("safe/fr/people/desk-1").exists());
 }

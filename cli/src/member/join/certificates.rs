@@ -1,28 +1,42 @@
 //! The first certificates of a member's node and people, and the people's contexts.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
-use comity_client::{Context, ContextsFile};
 use comity_core::Role;
 use comity_core::genesis::RosterMember;
-use comity_identity::pki::{CertificateInfo, default_validity};
+use comity_identity::pki::{CertificateInfo, NODE_VALID_DAYS, days, default_validity};
 use comity_identity::revocation::folder;
-use comity_identity::{Authority, key_file};
+use comity_identity::{Authority, DnsName, key_file};
+use comity_system::now;
 
-use super::files::{CONTEXTS_FILE, Folders, GENESIS_FILE, write};
+use super::files::Folders;
 use super::options::JoinOptions;
 use crate::failure::Failure;
-use crate::member::keys_folder;
-use crate::pki::{self, MEMBER_FILE, Revoked, Standing};
+use crate::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser};
 use crate::session::Session;
 
 /// The administrator among the first people.
 pub(super) const ADMIN_NAME: &str = "ops-1";
-/// The first people: enough to request and approve actions, and to run the node.
-const FIRST_PEOPLE: [(Role, &str); 3] =
-    [(Role::Operator, "desk-1"), (Role::Approver, "desk-2"), (Role::Admin, ADMIN_NAME)];
+/// One for each role. The administrator is last, so that their certificate shows that a setup has made all.
+const FIRST_PEOPLE: [(Role, &str); 5] = [
+    (Role::Operator, "desk-1"),
+    (Role::Approver, "desk-2"),
+    (Role::Policy, "legal-1"),
+    (Role::Auditor, "audit-1"),
+    (Role::Admin, ADMIN_NAME),
+];
 
-/// Issues the certificates that are missing, and returns their ids. A ministry's own PKI issues them itself.
+/// A certificate that a new node or one of its people needs.
+#[derive(Clone, Copy)]
+enum Needed<'a> {
+    Node(&'a str),
+    Console(&'a DnsName),
+    Person(Role, &'a str),
+    Browser(Role, &'a str),
+}
+
+/// Issues the certificates that are missing, and returns their holders' ids. A ministry's own PKI issues them itself.
 pub(super) fn issue(
     session: &mut Session<'_>,
     options: &JoinOptions,
@@ -30,52 +44,129 @@ pub(super) fn issue(
     row: &RosterMember,
     node_name: &str,
 ) -> Result<Vec<String>, Failure> {
-    let is_missing = |(role, name): &(Role, &str)| {
-        let folder = if *role == Role::Node { &folders.node } else { &folders.keys };
-        let path = folder.join(format!("{role}-{name}.pem"));
+    let mut missing = vec![Needed::Node(node_name)];
+    missing.extend(options.console.iter().map(|address| Needed::Console(&address.host)));
+    for (role, name) in first_people(folders) {
+        missing.push(Needed::Person(role, name));
+        missing.extend(options.console.is_some().then_some(Needed::Browser(role, name)));
+    }
+    missing.retain(|needed| {
+        let path = needed.path(folders);
         if folders.are_apart() { !is_usable(&path, row) } else { !path.exists() }
-    };
-    let mut missing: Vec<_> = std::iter::once((Role::Node, node_name)).chain(FIRST_PEOPLE).filter(is_missing).collect();
+    });
     if missing.is_empty() || pki::has_own_pki(&folders.keys) {
         return Ok(Vec::new());
     }
-    // INVARIANT: a person who was revoked gets no key. A restore puts the lists of its backup into the data folder.
+    leave_out_revoked(session, folders, row, &mut missing)?;
+    let authority = pki::open_authority(session, &folders.keys, &options.passphrase)?;
+    let chosen = options.days.map(days).or_else(|| former_lifetime(folders, &authority));
+    let mut ids = Vec::new();
+    for needed in missing {
+        ids.push(needed.issue(&authority, folders, chosen)?);
+    }
+    ids.dedup();
+    Ok(ids)
+}
+
+/// A ministry that was set up without a policy officer and an auditor has named its own since, and a recovery adds
+/// nobody to them.
+fn first_people(folders: &Folders) -> Vec<(Role, &'static str)> {
+    let is_known = |role, name| Needed::Person(role, name).path(folders).exists();
+    let is_new = !is_known(Role::Admin, ADMIN_NAME);
+    let mut people = FIRST_PEOPLE.to_vec();
+    people.retain(|&(role, name)| is_new || is_known(role, name) || !matches!(role, Role::Policy | Role::Auditor));
+    people
+}
+
+/// INVARIANT: a person who was revoked gets no key. A restore puts the lists of its backup into the data folder.
+fn leave_out_revoked(
+    session: &mut Session<'_>,
+    folders: &Folders,
+    row: &RosterMember,
+    missing: &mut Vec<Needed<'_>>,
+) -> Result<(), Failure> {
     let data_dir = folders.node.join("data");
     let of_node =
         folder::of_member(&data_dir, row.member).map_err(|e| Failure::error(format!("{}: {e}", data_dir.display())))?;
     let revoked = Revoked::read(&folders.keys, row.member, &of_node)?;
-    missing.retain(|(role, name)| {
+    let mut warnings = Vec::new();
+    missing.retain(|needed| {
+        let (Needed::Person(role, name) | Needed::Browser(role, name)) = needed else { return true };
         let why = match revoked.of_person(*role, name) {
-            _ if *role == Role::Node => return true,
             Standing::NotRevoked => return true,
             Standing::Unknown => "may be revoked, because certificates are revoked that this keys folder lacks",
             Standing::Revoked => "is revoked",
         };
-        session.output.note(&format!("warning: {role} {name} {why}, and gets no certificate. `comity pki issue` makes one for whoever has that role now"));
+        warnings.push(format!(
+            "warning: {role} {name} {why}, and gets no certificate. `comity pki issue` makes one for whoever has that \
+             role now"
+        ));
         false
     });
-    let authority = pki::open_authority(session, &folders.keys, &options.passphrase)?;
-    missing.into_iter().map(|(role, name)| issue_one(&authority, folders, role, name)).collect()
+    warnings.dedup();
+    warnings.iter().for_each(|warning| session.output.note(warning));
+    Ok(())
+}
+
+fn read(path: &Path) -> Option<CertificateInfo> {
+    CertificateInfo::from_pem(&key_file::read_public(path).ok()?)
 }
 
 /// After a loss, the certificate may have expired or be of an authority that was replaced.
 fn is_usable(path: &Path, row: &RosterMember) -> bool {
-    let certificate = key_file::read_public(path).ok().and_then(|pem| CertificateInfo::from_pem(&pem));
-    certificate
-        .is_some_and(|it| it.not_after > comity_system::now() && row.roots_pem.iter().any(|root| it.is_issued_by(root)))
+    read(path).is_some_and(|found| found.not_after > now() && row.roots_pem.iter().any(|root| found.is_issued_by(root)))
 }
 
-fn issue_one(authority: &Authority, folders: &Folders, role: Role, name: &str) -> Result<String, Failure> {
-    let issued = authority.issue(role, name, comity_system::now(), default_validity(role)).map_err(Failure::error)?;
-    pki::record_issued(&folders.keys, &issued.chain_pem)?;
-    let holder = if role == Role::Node { folders.node.clone() } else { folders.of_person(name) };
-    issued.save(&holder, folders.are_apart()).map_err(Failure::error)?;
-    if folders.are_apart() {
-        // This copy stays when the person takes their folder.
-        let copy = folders.keys.join(format!("{}.pem", issued.file_stem));
-        key_file::write_public(&copy, issued.chain_pem.as_bytes(), true).map_err(Failure::error)?;
+/// The lifetime that the ministry chose at its first setup, if the authority lasts that long.
+fn former_lifetime(folders: &Folders, authority: &Authority) -> Option<Duration> {
+    let lifetime = read(&Needed::Person(Role::Admin, ADMIN_NAME).path(folders))?.lifetime();
+    (lifetime != default_validity(Role::Admin) && lasts(authority, lifetime)).then_some(lifetime)
+}
+
+fn lasts(authority: &Authority, lifetime: Duration) -> bool {
+    let left_s = authority.not_after().as_seconds() - now().as_seconds();
+    u64::try_from(left_s).is_ok_and(|left_s| (lifetime + days(1)).as_secs() < left_s)
+}
+
+impl Needed<'_> {
+    /// The file that shows that it was issued.
+    fn path(self, folders: &Folders) -> PathBuf {
+        match self {
+            Self::Node(name) => folders.node.join(format!("node-{name}.pem")),
+            Self::Console(_) => folders.node.join("server-console.pem"),
+            Self::Person(role, name) => folders.keys.join(format!("{role}-{name}.pem")),
+            Self::Browser(role, name) => browser::certificate_path(&folders.keys, role, name),
+        }
     }
-    Ok(issued.id.to_string())
+
+    /// Returns the holder's id.
+    fn issue(self, authority: &Authority, folders: &Folders, chosen: Option<Duration>) -> Result<String, Failure> {
+        // With a shorter one, all nodes would warn of its expiry most of the time.
+        let of_node = chosen.unwrap_or_default().max(days(NODE_VALID_DAYS));
+        let of_browser = Some(days(browser::VALID_DAYS)).filter(|usual| lasts(authority, *usual)).unwrap_or(of_node);
+        let issued = match self {
+            Self::Node(name) => authority.issue(Role::Node, name, now(), of_node),
+            Self::Console(host) => {
+                authority.issue_with_dns_names("console", std::slice::from_ref(host), now(), of_node)
+            }
+            Self::Person(role, name) => authority.issue(role, name, now(), chosen.unwrap_or(default_validity(role))),
+            Self::Browser(role, name) => authority.issue(role, name, now(), chosen.unwrap_or(of_browser)),
+        };
+        let issued = issued.map_err(Failure::error)?;
+        let holder = match self {
+            Self::Node(_) | Self::Console(_) => folders.node.clone(),
+            Self::Person(_, name) => folders.of_person(name),
+            Self::Browser(..) => return browser::save(&folders.keys, &issued, None).map(|()| issued.id.to_string()),
+        };
+        pki::record_issued(&folders.keys, &issued.chain_pem)?;
+        issued.save(&holder, folders.are_apart()).map_err(Failure::error)?;
+        // This copy stays when a person takes their folder. The console's is renewed only while the node uses it.
+        if folders.are_apart() && !matches!(self, Self::Console(_)) {
+            let copy = folders.keys.join(format!("{}.pem", issued.file_stem));
+            key_file::write_public(&copy, issued.chain_pem.as_bytes(), true).map_err(Failure::error)?;
+        }
+        Ok(issued.id.to_string())
+    }
 }
 
 /// Gives each of the first people a context, and the public files that it names.
@@ -85,54 +176,23 @@ pub(super) fn contexts(
     row: &RosterMember,
     genesis: &[u8],
 ) -> Result<(), Failure> {
-    for (role, name) in FIRST_PEOPLE {
+    let mut access =
+        NodeAccess { member: row.member, endpoint: options.operator_listen.clone(), genesis: genesis.to_vec() };
+    if folders.are_apart() {
+        access.endpoint = address_for_people(&options.operator_listen, &row.endpoint);
+        access.save(&folders.keys)?;
+    }
+    for (role, name) in first_people(folders) {
         let folder = folders.of_person(name);
         if folders.are_apart() {
-            let was_handed_over = !folder.exists() && folders.keys.join(format!("{role}-{name}.pem")).exists();
+            let was_handed_over = !folder.exists() && Needed::Person(role, name).path(folders).exists();
             // A person without a certificate was revoked, unless the ministry's PKI has yet to issue it.
             if was_handed_over || (!folder.exists() && !pki::has_own_pki(&folders.keys)) {
                 continue;
             }
-            keys_folder::copy(&folders.keys.join(MEMBER_FILE), &folder.join(MEMBER_FILE))?;
-            write(&folder.join(GENESIS_FILE), genesis)?;
+            access.copy_public_files(&folders.keys, &folder)?;
         }
-        let mut file = ContextsFile::read_or_new(&folder.join(CONTEXTS_FILE))?;
-        let context_name = format!("{}-{name}", row.member.to_lowercase());
-        if file.contexts().any(|(known, _)| known == context_name) {
-            continue;
-        }
-        let context = Context {
-            endpoint: if folders.are_apart() {
-                address_for_people(&options.operator_listen, &row.endpoint)
-            } else {
-                options.operator_listen.clone()
-            },
-            certificate: format!("{role}-{name}.pem").into(),
-            key: format!("{role}-{name}.key").into(),
-            genesis: GENESIS_FILE.into(),
-            member: Some(MEMBER_FILE.into()),
-            signing_key: None,
-        };
-        file.add(&context_name, &context)?;
+        access.add_context(&folder, role, name)?;
     }
     Ok(())
-}
-
-/// A node that listens on every address is reached from other machines by the name in its endpoint.
-fn address_for_people(listen: &str, endpoint: &str) -> String {
-    match (listen.parse::<std::net::SocketAddr>(), endpoint.rsplit_once(':')) {
-        (Ok(address), Some((host, _))) if address.ip().is_unspecified() => format!("{host}:{}", address.port()),
-        _ => listen.to_owned(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn people_reach_a_node_on_every_address_by_its_name() {
-        assert_eq!(address_for_people("0.0.0.0:7444", "node.fr.example:7443"), "node.fr.example:7444");
-        assert_eq!(address_for_people("10.0.0.2:7444", "node.fr.example:7443"), "10.0.0.2:7444");
-    }
 }

@@ -10,14 +10,11 @@ use comity_core::export::Known;
 use super::options::JoinOptions;
 use crate::failure::Failure;
 use crate::member::keys_folder;
-
-pub(super) const GENESIS_FILE: &str = "genesis.json";
+pub(super) use crate::pki::{CONTEXTS_FILE, GENESIS_FILE};
 
 pub(super) const LIST_FILE: &str = "list.json";
 
 pub(super) const CONFIG_FILE: &str = "node.toml";
-
-pub(super) const CONTEXTS_FILE: &str = "contexts.toml";
 
 pub(super) struct Folders {
     pub(super) node: PathBuf,

@@ -72,6 +72,15 @@ fn config_text(options: &JoinOptions, row: &RosterMember, incarnation: u32, node
         Some(address) => format!("\n[health]\nlisten = {}\n", quoted(address)),
         None => String::new(),
     };
+    let console = match &options.console {
+        Some(address) => format!(
+            "\n[console]\nlisten = {}\nhosts = [{}]\n\
+             certificate = \"server-console.pem\"\nkey = \"server-console.key\"\n",
+            quoted(&address.listen()),
+            quoted(address.host.as_str())
+        ),
+        None => String::new(),
+    };
     let read = if row.voting {
         "once, while the node has none of its own"
     } else {
@@ -88,7 +97,7 @@ fn config_text(options: &JoinOptions, row: &RosterMember, incarnation: u32, node
          {bootstrap}member_file = \"{MEMBER_FILE}\"\nincarnation = {incarnation}\n\n\
          [tls]\ncertificate = \"node-{node_name}.pem\"\nkey = \"node-{node_name}.key\"\n\n\
          [keys]\nnode = \"{NODE_KEY_FILE}\"\ndecision = \"{DECISION_KEY_FILE}\"\n\n\
-         [peer]\nlisten = {listen}\n\n[operator]\nlisten = {operator}\n{health}",
+         [peer]\nlisten = {listen}\n\n[operator]\nlisten = {operator}\n{health}{console}",
         member = row.member,
         listen = quoted(&listen),
         operator = quoted(&options.operator_listen),

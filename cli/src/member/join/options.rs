@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use comity_core::{MemberId, Tier, TrustDomain};
+use comity_identity::browser::ConsoleAddress;
 
 use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
@@ -27,6 +28,12 @@ pub(crate) struct JoinOptions {
     /// A loopback address on which its node reports its health [default: none]
     #[arg(long, value_name = "ADDR:PORT")]
     pub(super) health_listen: Option<String>,
+    /// Serve the console under this DNS name, at port 8443 or the one given, and make a .p12 file for each person
+    #[arg(long, value_name = "NAME[:PORT]")]
+    pub(super) console: Option<ConsoleAddress>,
+    /// How long new certificates are valid; the node's at least 30 days [default: 7 for people, 90 for browsers]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=365), value_name = "N")]
+    pub(super) days: Option<u32>,
     /// The first 32 digits of the federation's name, as you received it through a separate channel [default:
     /// you are asked]
     #[arg(long, value_name = "HEX")]

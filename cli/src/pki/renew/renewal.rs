@@ -1,12 +1,11 @@
 //! Decides whether one holder's certificate is due, and replaces it in all its places.
 
 use std::path::Path;
-use std::time::Duration;
 
 use comity_core::{Role, Timestamp};
 use comity_identity::Authority;
 use comity_identity::key_file::ExistingFile;
-use comity_identity::pki::{BACKDATE_SECONDS, CertificateInfo, Request};
+use comity_identity::pki::{CertificateInfo, Request};
 use serde::Serialize;
 
 use super::place::Place;
@@ -132,14 +131,12 @@ impl Renewal {
     }
 
     pub(super) fn carry_out(&mut self, authority: &Authority, folder: &Path, now: Timestamp) -> Result<(), Failure> {
-        let CertificateInfo { id, dns_names, not_before, not_after, public_key, .. } = &self.certificate;
-        let lifetime_s = not_after.as_seconds().abs_diff(not_before.as_seconds()).saturating_sub(BACKDATE_SECONDS);
+        let CertificateInfo { id, dns_names, public_key, .. } = &self.certificate;
         let new_key = self.has_key().then(|| Request::new(authority.member(), id, dns_names));
         let new_key = new_key.transpose().map_err(Failure::error)?;
         let public_key = new_key.as_ref().map_or(public_key, |key| &key.public_key);
-        let pem = authority
-            .certify(id, dns_names, public_key, now, Duration::from_secs(lifetime_s))
-            .map_err(Failure::error)?;
+        let pem =
+            authority.certify(id, dns_names, public_key, now, self.certificate.lifetime()).map_err(Failure::error)?;
         for pem in self.places.iter().map(|place| &place.pem).chain([&pem]) {
             record_issued(folder, pem)?;
         }

@@ -253,10 +253,12 @@ impl v1::policy_service_server::PolicyService for Policies {
             let (all, own) =
                 (node.approvals.confirm_restored_policies().await.map_err(status::of)?, node.members.member());
             let partners = all.iter().filter(|party| **party != own).map(ToString::to_string).collect();
-            Ok(v1::ConfirmPoliciesResponse { people: all.contains(&own), partners })
+            let imports = node.pins.confirm_imports().await.map_err(status::of)?;
+            Ok(v1::ConfirmPoliciesResponse { people: all.contains(&own), partners, imports })
         };
         let confirmed = Repeatable::new(&self.node, &request, |r| &r.request_id)?.answer_once(confirm).await?;
         scope.touch_all(confirmed.people.then(|| Touched::resource("people")));
+        scope.touch_all(confirmed.imports.then(|| Touched::resource(PINS)));
         scope.touch_all(confirmed.partners.iter().map(|party| Touched::resource(format!("policy/{party}"))));
         Ok(Response::new(confirmed))
     }

@@ -59,13 +59,13 @@ impl Approvals {
                 (before.map(|before| json(before.as_bytes())).transpose()?, Some(json(document.as_bytes())?))
             }
             Action::Pins(PinsAction::Pins { before, after, .. }) => {
-                // INVARIANT: whoever switches pinning on sees every key.
-                ((!after.switches_on(before)).then(|| json!(before)), Some(json!(after)))
+                // INVARIANT: whoever switches pinning on sees every key. So does whoever leaves it as it is.
+                ((!after.switches_on(before) && after != before).then(|| json!(before)), Some(json!(after)))
             }
             Action::Record(RecordAction::Custody { event, .. }) => {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))
             }
-            Action::Log(_) if shown.closed.is_none() => (None, Some(self.returning().await?)),
+            Action::Log(_) if shown.closed.is_none() => (None, Some(self.returning(person).await?)),
             action => match action.about().ballot {
                 Some(ballot) => return self.change_by(shown, ballot).await,
                 None => return Ok(None),
@@ -74,8 +74,8 @@ impl Approvals {
         Ok(Some(Change { before, after }))
     }
 
-    /// The table of people and the policies with which the node serves once a loss is declared.
-    async fn returning(&self) -> Result<Value, AppError> {
+    /// What the node serves with once a loss is declared: the table of people, the policies, and how much it has.
+    async fn returning(&self, person: &SpiffeId) -> Result<Value, AppError> {
         let mut in_force = self.policies.versions_in_force().await?;
         let people = match in_force.remove(&self.members.member()) {
             Some(table) => json(table.text.as_bytes())?,
@@ -84,7 +84,13 @@ impl Approvals {
         let mut by_text = BTreeMap::<String, Vec<MemberId>>::new();
         in_force.into_values().for_each(|policy| by_text.entry(policy.text).or_default().push(policy.party));
         let policies = by_text.into_iter().map(|(text, partners)| json!({"partners": partners, "text": text}));
-        Ok(json!({"clearances": people, "policies": Vec::from_iter(policies)}))
+        let mut returning = vec![("clearances", people), ("policies", Value::from_iter(policies))];
+        if let Some(hidden) = self.policies.uncounted(person).await? {
+            let records = self.store.markings().count_records(&hidden).await.map_err(InternalError::Store)?;
+            returning.push((Change::RECORDS, json!(records)));
+        }
+        returning.extend(self.confirmation.newest_restored_leaf().await?.map(|at| (Change::NEWEST_LEAF, json!(at))));
+        Ok(Value::from_iter(returning))
     }
 
     /// What a ballot would change.

@@ -17,7 +17,7 @@ impl Approvals {
     pub async fn warn_of_restored_policies(&self) -> Result<(), AppError> {
         let all = self.store.policies().unconfirmed().await.map_err(InternalError::Store)?;
         let partners = Vec::from_iter(all.iter().copied().filter(|party| *party != self.members.member()));
-        let warning = Warning::PoliciesUnconfirmed { people: partners.len() < all.len(), partners };
+        let warning = Warning::PoliciesUnconfirmed { people: partners.len() < all.len(), partners, imports: None };
         self.upkeep.note_setting("restored policies", (!all.is_empty()).then_some(warning));
         Ok(())
     }

@@ -8,7 +8,7 @@ use comity_core::action::LogAction;
 use comity_core::checkpoint::Checkpoint;
 use comity_core::outcome::{NodeAfterLoss, Outcome};
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, MemberId, SpiffeId, Violations};
+use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};
 use comity_store::access_log::Head;
 use comity_store::{LostWrites, NationalStore};
 
@@ -65,6 +65,15 @@ impl Confirmation {
             LostRange { origin, first: kept, end: reached.size, root: reached.root }
         });
         (!losses.is_empty()).then(|| ranges.collect())
+    }
+
+    /// The time of the last leaf that came back with the store. Those after it were written since the node started.
+    pub(crate) async fn newest_restored_leaf(&self) -> Result<Option<Timestamp>, AppError> {
+        let stored = &self.access_log.stored;
+        let kept = stored.undeclared_losses().iter().map(|lost| lost.kept).min();
+        let Some(last) = kept.and_then(|kept| kept.checked_sub(1)) else { return Ok(None) };
+        let found = stored.leaves(last, 1).await.map_err(InternalError::AccessLog)?;
+        Ok(found.first().and_then(|stored| stored.leaf.read().ok()).map(|record| record.at))
     }
 
     /// The leaves of a cosigned head that are missing here; `None` if none are missing, or their loss is declared.

@@ -134,11 +134,52 @@ async fn a_store_that_lacks_the_newest_pins_takes_them_from_the_file_and_warns()
 
 #[tokio::test]
 async fn a_restore_to_a_time_without_pinning_warns_and_no_key_of_that_time_ends_the_warning() {
-    for pins in [Pins::default(), Pins { enforced: false, ..pins_with(&[]) }] {
+    let node = TestNode::new().await;
+    apply(&node, &Pins { enforced: false, ..pins_with(&[]) }).await;
+    node.pins.note_restored().await.unwrap();
+    assert_eq!(is_off_and_unconfirmed(&node), Some(false));
+    assert_eq!(node.pins.confirm(AUDITOR, 1).await.unwrap_err().reason(), Reason::KeyTooNew);
+}
+
+async fn change_the_file(node: &TestNode, pins: &Pins) {
+    let file = PinsFile::in_folder(node.folder.path());
+    file.write(&PinsVersion::after(file.read().unwrap().as_ref(), pins.clone(), None, comity_system::now())).unwrap();
+    node.pins.follow_file().await.unwrap();
+}
+
+#[tokio::test]
+async fn without_pinned_keys_a_policy_officer_ends_the_warning_of_a_restore() {
+    let node = TestNode::new().await;
+    let is_warned = || node.upkeep.warnings().iter().any(|found| matches!(found, Warning::PoliciesUnconfirmed { .. }));
+    change_the_file(&node, &Pins { imports_only: ["import-job".to_owned()].into(), ..Pins::default() }).await;
+    node.pins.note_restored().await.unwrap();
+    assert_eq!(is_off_and_unconfirmed(&node), None);
+    assert!(is_warned());
+    assert!(node.pins.confirm_imports().await.unwrap());
+    node.pins.load().await.unwrap();
+    assert!(!is_warned());
+
+    apply(&node, &pins_with(&[])).await;
+    for _ in 0..2 {
+        change_the_file(&node, &Pins::default()).await;
+        node.pins.confirm_imports().await.unwrap();
+        assert_eq!(is_off_and_unconfirmed(&node), Some(true), "root has deleted the keys");
+    }
+}
+
+#[tokio::test]
+async fn pinning_that_root_switched_off_is_undecided_until_two_people_decide_it() {
+    let off = Pins { enforced: false, ..pins_with(&[]) };
+    let with_job = Pins { imports_only: ["import-job".to_owned()].into(), ..off.clone() };
+    for decision in [pins_with(&[]), with_job.clone(), Pins::default()] {
         let node = TestNode::new().await;
-        apply(&node, &pins).await;
-        node.pins.note_restored().await.unwrap();
-        assert_eq!(is_off_and_unconfirmed(&node), Some(false));
-        assert_eq!(node.pins.confirm(AUDITOR, 1).await.unwrap_err().reason(), Reason::KeyTooNew);
+        apply(&node, &pins_with(&[])).await;
+        change_the_file(&node, &off).await;
+        node.pins.confirm(AUDITOR, 2).await.unwrap();
+        change_the_file(&node, &off).await;
+        apply(&node, &with_job).await;
+        assert!(node.pins.in_force().unwrap().switched_off.is_some());
+        apply(&node, &decision).await;
+        assert_eq!(node.pins.in_force().unwrap().switched_off, None);
     }
 }

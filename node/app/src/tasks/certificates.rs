@@ -1,5 +1,5 @@
 //! The tasks about certificates and keys: an administrator renews the node's, everybody hears of an older key of their
-//! own, and an auditor confirms a change of the pinned keys.
+//! own, an auditor confirms a change of the pinned keys, and a policy officer switches pinning on again.
 
 use comity_core::Role;
 use comity_core::access::certificate::KEY_PREFIX;
@@ -31,10 +31,13 @@ impl Rooms {
     }
 
     pub(super) fn unconfirmed_pins(&self, of: &Asking) -> Vec<Item> {
-        let in_force = self.pins.in_force().filter(|_| of.person.role() == Role::Auditor);
-        let changed = in_force.and_then(|it| Some(it.unconfirmed.as_ref()?.at));
-        let item = |at| Item::new(TaskKind::ConfirmPins { at }, PINS).due(Deadline::At(at)).notified(&format!("{at}"));
-        Vec::from_iter(changed.map(item))
+        let Some(in_force) = self.pins.in_force() else { return Vec::new() };
+        let (kind, at) = match (of.person.role(), &in_force.unconfirmed, in_force.switched_off) {
+            (Role::Auditor, Some(change), _) => (TaskKind::ConfirmPins { at: change.at }, change.at),
+            (Role::Policy, _, Some(at)) => (TaskKind::DecidePinning { at }, at),
+            _ => return Vec::new(),
+        };
+        vec![Item::new(kind, PINS).due(Deadline::At(at)).notified(&format!("{at}"))]
     }
 
     pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {

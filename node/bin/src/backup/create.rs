@@ -15,9 +15,10 @@ use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use comity_system::file::{self, NewFile};
 use zeroize::Zeroizing;
 
+use super::dump::Dump;
 use super::error::BackupError;
 use super::files::{self, BackupFile};
-use super::manifest::{Manifest, STORE_KEY};
+use super::manifest::{DUMP, Manifest, STORE_KEY};
 use super::verify::describe;
 use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
@@ -36,6 +37,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub(super) fn back_up(
     config_path: &Path,
     config: &Config,
+    with_dump: bool,
     now: Timestamp,
     print: &mut dyn FnMut(&str),
 ) -> Result<(), BackupError> {
@@ -43,7 +45,7 @@ pub(super) fn back_up(
     let mut deleted = Vec::new();
     // This makes room. What it cannot delete is tried again below.
     delete(config, settings, &mut deleted, |file| file.is_expired(config, now)).ok();
-    let made = make(config_path, config, settings, now, print);
+    let made = make(config_path, config, with_dump, settings, now, print);
     let is_due = |file: &BackupFile| file.expires_before_next_run(config, now) && file.created_at != now;
     let undeleted = delete(config, settings, &mut deleted, is_due);
     deleted.iter().for_each(|path| print(&format!("deleted {}", path.display())));
@@ -81,6 +83,7 @@ fn delete(
 fn make(
     config_path: &Path,
     config: &Config,
+    with_dump: bool,
     settings: &Backup,
     now: Timestamp,
     print: &mut dyn FnMut(&str),
@@ -101,11 +104,12 @@ fn make(
     let partial = folder.join(format!(".comity-{}.partial", config.member));
     // A crash may have left it, and its room may be needed.
     fs::remove_file(&partial).ok();
-    let written = write(config_path, config, settings, now, &partial).and_then(|(file, manifest, is_key_known)| {
-        let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
-        file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
-        Ok((path, manifest, is_key_known))
-    });
+    let written =
+        write(config_path, config, with_dump, settings, now, &partial).and_then(|(file, manifest, is_key_known)| {
+            let path = folder.join(files::name(config.member, now, !manifest.damage.is_empty()));
+            file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
+            Ok((path, manifest, is_key_known))
+        });
     if let Err(BackupError::Store(OpenError::Store(_))) = &written {
         // The store is too damaged to be opened. An empty file makes the node warn.
         File::options()
@@ -131,6 +135,7 @@ fn make(
 fn write(
     config_path: &Path,
     config: &Config,
+    with_dump: bool,
     settings: &Backup,
     now: Timestamp,
     path: &Path,
@@ -141,11 +146,13 @@ fn write(
     let (database, key_file) = (config.data_dir.join("national.db"), &config.store.key_file);
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
     let mut snapshot = config.store.url.is_none().then(take).transpose()?;
+    // Before the key and the archives are read, which must be at least as new.
+    let dump = with_dump.then(|| Dump::take(config)).transpose()?;
     let unreadable_key = |source| BackupError::Read { path: key_file.clone(), source };
     let store_key = snapshot.as_ref().map_or_else(|| fs::read(key_file), |snapshot| Ok(snapshot.key().to_vec()));
     let store_key = Zeroizing::new(store_key.map_err(unreadable_key)?);
     let sources = contents::sources(config_path, config)?;
-    let database_bytes = snapshot.as_ref().map_or(0, Snapshot::bytes);
+    let database_bytes = snapshot.as_ref().map_or(0, Snapshot::bytes) + dump.as_ref().map_or(0, |dump| dump.bytes);
     let needed = database_bytes + sources.iter().map(|source| source.bytes).sum::<u64>() + SPARE_BYTES;
     if let Some(free) = free_bytes(&settings.dir).filter(|free| *free < needed) {
         return Err(BackupError::NoRoom {
@@ -166,6 +173,7 @@ fn write(
         version: env!("CARGO_PKG_VERSION").to_owned(),
         schema: snapshot.as_ref().map_or(SCHEMA_VERSION, Snapshot::schema),
         has_database: snapshot.is_some(),
+        has_dump: dump.is_some(),
         node_key: PublicKey(key.verifying_key()),
         damage: damage.unwrap_or_default(),
         files: 0,
@@ -179,6 +187,9 @@ fn write(
             let added =
                 contents::add_database(writer, snapshot, has_room_for_copy.then_some(config.data_dir.as_path()));
             added.map_err(|source| BackupError::Read { path: database.clone(), source })?;
+        }
+        if let Some(Dump { file, bytes }) = dump {
+            writer.add(DUMP, bytes, file).map_err(|source| BackupError::Read { path: DUMP.into(), source })?;
         }
         writer.add(STORE_KEY, store_key.len() as u64, store_key.as_slice()).map_err(unreadable_key)?;
         sources.iter().try_for_each(|source| source.add_to(writer))

@@ -10,6 +10,7 @@ use super::key::KeyError;
 use super::manifest::{Damage, ForeignBackup};
 use super::reader::ReadError;
 use crate::config::ConfigError;
+use crate::start_error::StartError;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum BackupError {
@@ -38,6 +39,16 @@ pub(crate) enum BackupError {
     Delete { path: PathBuf, source: io::Error },
     #[error("{path} is no good backup: {}", damage.iter().map(ToString::to_string).collect::<Vec<_>>().join(". Also, "))]
     Damaged { path: PathBuf, damage: Vec<Damage> },
+    #[error("--pg-dump: the store is in SQLite, which every backup has: leave the option out")]
+    NotPostgres,
+    #[error("no backup was made, because pg_dump cannot be started: install the postgresql-client of your server")]
+    NoPgDump(#[source] io::Error),
+    #[error("no backup was made, because pg_dump failed: correct what it says above, and repeat this")]
+    DumpFailed,
+    #[error("no backup was made, because {found}. Finish the restore first, or start a new node once")]
+    NotLoaded { found: comity_store::Contents },
+    #[error(transparent)]
+    Password(#[from] Box<StartError>),
     #[error("genesis {path}: {problem}")]
     Genesis { path: PathBuf, problem: String },
     #[error("{path} has no backup: make one with `comity-node backup`, or name the file")]

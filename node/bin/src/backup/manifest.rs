@@ -19,6 +19,8 @@ pub(super) const MANIFEST: &str = "manifest.json";
 pub(super) const PAYLOAD_TYPE: &str = "application/vnd.comity.backup.v1+json";
 
 pub(crate) const DATABASE: &str = "national.db";
+/// Of a store in PostgreSQL, in the custom format of `pg_dump`.
+pub(crate) const DUMP: &str = "national.dump";
 pub(crate) const STORE_KEY: &str = "store.key";
 /// At least as new as the database. It is merged with newer ones, and never replaces one.
 pub(crate) const ERASURES: &str = "erasures";
@@ -31,8 +33,8 @@ pub(crate) const MEMBER: &str = "config/member.json";
 pub(crate) const EQUIVALENCES: &str = "config/equivalences.json";
 
 /// What a backup lacks if the store is in PostgreSQL.
-pub(crate) const POSTGRES_NOTE: &str = "the PostgreSQL database is not in it: back that up with pg_dump or pg_basebackup just before each \
-    backup and after each rotation of the store's key, and delete those copies and archived write-ahead logs after store.backup_days";
+pub(crate) const POSTGRES_NOTE: &str = "the PostgreSQL database is not in it: add --pg-dump, or back that up \
+    with the server's tools just before each backup, as docs/postgresql.md says";
 
 /// What the node signs about a backup.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +49,9 @@ pub(crate) struct Manifest {
     pub(crate) schema: i64,
     /// False if the store is in PostgreSQL.
     pub(crate) has_database: bool,
+    /// Whether it has [`DUMP`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) has_dump: bool,
     /// The key that signed. Only [`Self::ensure_of`] says whether it is the member's.
     pub(crate) node_key: PublicKey,
     /// What the check of the store has found.

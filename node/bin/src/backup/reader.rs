@@ -12,7 +12,7 @@ use comity_store::SCHEMA_VERSION;
 
 use super::key::PrivateKeys;
 use super::manifest::{
-    FORMAT, FORMAT_FILE, FORMAT_NAME, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
+    DUMP, FORMAT, FORMAT_FILE, FORMAT_NAME, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
 };
 
 const BUFFER_BYTES: usize = 64 * 1024;
@@ -64,10 +64,26 @@ pub(crate) fn collect(
     read(file, path, keys, Target::Memory { prefix, files })
 }
 
+/// Like [`extract`], for the dump of PostgreSQL alone.
+pub(crate) fn extract_dump(
+    mut file: &File,
+    path: &Path,
+    keys: &PrivateKeys,
+    into: &Path,
+) -> Result<Manifest, ReadError> {
+    file.rewind().map_err(|error| unreadable(path, error))?;
+    read(file, path, keys, Target::Dump(into))
+}
+
 enum Target<'a> {
+    /// A folder for [`DUMP`].
+    Dump(&'a Path),
     Nowhere,
     Folder(&'a Path),
-    Memory { prefix: &'a str, files: &'a mut Vec<(String, Vec<u8>)> },
+    Memory {
+        prefix: &'a str,
+        files: &'a mut Vec<(String, Vec<u8>)>,
+    },
 }
 
 fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> Result<Manifest, ReadError> {
@@ -97,12 +113,15 @@ fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> R
         let (mut content, is_sums) = (Hashing::new(entry), name == SUMS);
         match &mut into {
             Target::Folder(folder) if !is_sums => copy(path, &mut content, Some(folder.join(&name)))?,
+            Target::Dump(folder) if name == DUMP => copy(path, &mut content, Some(folder.join(DUMP)))?,
             Target::Memory { prefix, files } if name.starts_with(*prefix) => {
                 let mut bytes = Vec::new();
                 content.read_to_end(&mut bytes).map_err(failed)?;
                 files.push((name.clone(), bytes));
             }
-            Target::Nowhere | Target::Folder(_) | Target::Memory { .. } => copy(path, &mut content, None)?,
+            Target::Nowhere | Target::Dump(_) | Target::Folder(_) | Target::Memory { .. } => {
+                copy(path, &mut content, None)?
+            }
         }
         if is_sums { &mut listed } else { &mut sums }.add(&name, content);
     }

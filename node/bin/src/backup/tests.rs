@@ -66,7 +66,7 @@ impl Stopped {
     }
 
     fn back_up(&self, day: i64) -> Result<PathBuf, BackupError> {
-        create::back_up(&self.at("node.toml"), &self.config, on(day), &mut |_| {})?;
+        create::back_up(&self.at("node.toml"), &self.config, false, on(day), &mut |_| {})?;
         Ok(files::list(&self.at("backups"), self.config.member).unwrap().pop().unwrap().path)
     }
 
@@ -274,7 +274,7 @@ fn with_postgres_a_backup_has_the_key_and_says_what_it_lacks() {
     let mut node = Stopped::new();
     node.config.store.url = Some("postgres://comity@db.example/comity".into());
     let backup = node.back_up(0).unwrap();
-    assert!(node.verify(&backup, None, None).unwrap().contains("pg_dump"));
+    assert!(node.verify(&backup, None, None).unwrap().contains("--pg-dump"));
     reader::extract(&fs::File::open(&backup).unwrap(), &backup, &node.keys, &node.at("restored")).unwrap();
     assert!(node.at("restored/store.key").exists() && !node.at("restored/national.db").exists());
 }

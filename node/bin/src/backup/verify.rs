@@ -82,7 +82,9 @@ pub(super) fn describe(manifest: &Manifest) -> String {
         ("made", format!("{}, by version {}", manifest.created_at, manifest.version)),
         ("contents", format!("{} files, {:.1} MB", manifest.files, manifest.bytes as f64 / 1e6)),
     ];
-    if !manifest.has_database {
+    if manifest.has_dump {
+        rows.push(("database", "a dump of PostgreSQL".to_owned()));
+    } else if !manifest.has_database {
         rows.push(("note", POSTGRES_NOTE.to_owned()));
     }
     rows.iter().map(|(what, value)| format!("  {what:<14} {value}")).collect::<Vec<_>>().join("\n")

@@ -30,7 +30,11 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
     let mut findings: Vec<Finding> = warnings(config, now()).into_iter().map(finding).collect();
     match last_backup(config) {
         Ok(Some(last)) if findings.is_empty() => {
-            let scope = if config.store.url.is_some() { ". It does not include PostgreSQL's data" } else { "" };
+            let scope = if config.store.url.is_some() {
+                ". It does not include PostgreSQL's data, unless it was made with --pg-dump"
+            } else {
+                ""
+            };
             findings.push(Finding::ok(
                 CHECK,
                 format!("the newest is of {}: {}{scope}", last.created_at, last.path.display()),

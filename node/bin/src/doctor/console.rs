@@ -1,5 +1,6 @@
 //! Checks the files of `[console]`.
 
+use comity_identity::pki::CertificateInfo;
 use comity_identity::with_causes;
 use comity_system::now;
 
@@ -19,18 +20,20 @@ pub(super) fn check(installation: &Installation<'_>, materials: Option<&Material
     };
     let install = |mode, file, path| format!("install -m {mode} -o {} {file} {}", installation.user, quoted(path));
     let settings = &files.settings;
-    let renew = format!(
+    let replace = format!(
         "{} && {}",
         install(600, "NEW_KEY", &settings.key),
         install(644, "NEW_CERTIFICATE", &settings.certificate)
     );
+    let is_own = std::fs::read(&settings.certificate).is_ok_and(|pem| CertificateInfo::from_pem(&pem).is_some());
+    let renew = if is_own { installation.renew_with_authority() } else { replace.clone() };
     let until = files.certificate.load().not_after();
     let refused = materials.and_then(|materials| files.warning(&materials.trust, installation.config.member));
     vec![match warned_days(until) {
         _ if until < now() => {
             Finding::failed(CHECK, format!("its certificate expired at {until}, so browsers refuse it"), renew)
         }
-        _ if let Some(refused) = refused => Finding::failed(CHECK, refused.to_string(), renew),
+        _ if let Some(refused) = refused => Finding::failed(CHECK, refused.to_string(), replace),
         Some(days) => Finding::warning(CHECK, format!("its certificate expires in {days}, at {until}"), renew),
         None => Finding::ok(CHECK, files.summary()),
     }]

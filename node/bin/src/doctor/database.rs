@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_core::genesis::Genesis;
 use comity_identity::with_causes;
-use comity_store::{KeyFile, OpenError, StoreLocation, first_damage, inspect};
+use comity_store::{Contents, KeyFile, OpenError, RESTORED_FILE, StoreLocation, contents, first_damage, inspect};
 use tokio::runtime::Runtime;
 
 use super::finding::Finding;
@@ -70,14 +70,21 @@ fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (
     let is_server = matches!(location, StoreLocation::Server(_));
     let kind = if is_server { "PostgreSQL" } else { "SQLite" };
     let key_file = KeyFile::at(&config.store.key_file);
-    // A node makes these only after it has opened its store.
-    let had_store = ["last-write", "checkpoints.db"].iter().any(|name| config.data_dir.join(name).exists());
+    // These exist only if a node has had a store.
+    let had_store =
+        ["last-write", "checkpoints.db", RESTORED_FILE].iter().any(|name| config.data_dir.join(name).exists());
     let inspected = runtime.block_on(Box::pin(inspect(&location, &key_file, config.member, genesis.federation())));
     let opens = matches!(inspected, Ok(Some(_)));
     let unchecked = if is_down && !is_server { "" } else { "; its contents were not checked for corruption" };
+    let found = inspected.is_ok().then(|| runtime.block_on(contents(&location)).ok()).flatten();
     let finding = match inspected {
+        _ if let Some(found @ Contents::HalfLoaded { .. }) = &found => {
+            Finding::failed(CHECK, format!("{kind}: {found}"), RESTORE)
+        }
         Ok(Some(version)) => {
-            Finding::ok(CHECK, format!("{kind}, schema version {version}; the store's key opens it{unchecked}"))
+            let figures = found.map(|found| format!("\n{found}")).unwrap_or_default();
+            let message = format!("{kind}, schema version {version}; the store's key opens it{unchecked}{figures}");
+            Finding::ok(CHECK, message)
         }
         Ok(None) if had_store => Finding::failed(
             CHECK,

@@ -24,7 +24,7 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["stolen", "recovery_key"])]
     pub(super) by_ballot: bool,
     /// The node is installed here and stopped: restore only its national store
-    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "root"])]
+    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "root", "console", "days"])]
     pub(super) store_only: bool,
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the
     /// backup; may be repeated
@@ -36,6 +36,12 @@ pub(crate) struct Args {
     /// With PostgreSQL: the database is in place, restored with the server's own tools or never lost
     #[arg(long)]
     pub(super) database_restored: bool,
+    /// With PostgreSQL: only write the dump that `comity-node backup --pg-dump` has put into the backup, for pg_restore
+    #[arg(long, conflicts_with = "database_restored", value_name = "FILE")]
+    pub(super) dump_to: Option<PathBuf>,
+    /// With PostgreSQL: go on although the database is empty or half loaded. The records that it lacks are lost
+    #[arg(long, requires = "database_restored")]
+    pub(super) incomplete_ok: bool,
     /// Restore the backup although it has found corruption in the store or its archives
     #[arg(long)]
     pub(super) damaged_ok: bool,

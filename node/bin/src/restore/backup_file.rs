@@ -7,7 +7,7 @@ use comity_identity::revocation::{RevocationList, folder};
 
 use super::error::{RestoreError, at};
 use crate::backup::key::PrivateKeys;
-use crate::backup::manifest::{Manifest, REVOCATIONS};
+use crate::backup::manifest::{CONFIG, DUMP, Manifest, REVOCATIONS};
 use crate::backup::reader;
 
 /// A backup that is complete and matches its signature. [`Manifest::ensure_of`] must still say whose it is.
@@ -28,18 +28,41 @@ impl BackupFile {
 
     /// The member's own revocation lists in it.
     pub(super) fn revocation_lists(&self) -> Result<Vec<RevocationList>, RestoreError> {
-        let (prefix, mut files) = (format!("{REVOCATIONS}/{}-", self.manifest.member.to_lowercase()), Vec::new());
-        if reader::collect(&self.file, &self.path, &self.keys, &prefix, &mut files)? != self.manifest {
-            return Err(RestoreError::Replaced { path: self.path.clone() });
-        }
+        let files = self.small_files(&format!("{REVOCATIONS}/{}-", self.manifest.member.to_lowercase()))?;
         Ok(files.iter().filter_map(|(name, bytes)| folder::parse(Path::new(name), bytes).ok()).collect())
+    }
+
+    /// The `node.toml` in it.
+    pub(super) fn config(&self) -> Result<String, RestoreError> {
+        let (_, bytes) = self.small_files(CONFIG)?.pop().unwrap_or_default();
+        Ok(String::from_utf8_lossy(&bytes).into_owned())
+    }
+
+    fn small_files(&self, prefix: &str) -> Result<Vec<(String, Vec<u8>)>, RestoreError> {
+        let mut files = Vec::new();
+        self.ensure_same(&reader::collect(&self.file, &self.path, &self.keys, prefix, &mut files)?)?;
+        Ok(files)
     }
 
     /// Writes its files into an empty private folder. After an error, nothing in that folder may be used.
     pub(super) fn extract(&self, into: &Path) -> Result<(), RestoreError> {
-        if reader::extract(&self.file, &self.path, &self.keys, into)? == self.manifest {
-            return Ok(());
+        self.ensure_same(&reader::extract(&self.file, &self.path, &self.keys, into)?)
+    }
+
+    /// Writes its dump of PostgreSQL as a new private file, completely or not at all.
+    pub(super) fn extract_dump(&self, to: &Path) -> Result<(), RestoreError> {
+        if !self.manifest.has_dump {
+            return Err(RestoreError::NoDump { path: self.path.clone() });
         }
-        Err(RestoreError::Replaced { path: self.path.clone() })
+        if to.symlink_metadata().is_ok() {
+            return Err(RestoreError::DumpExists { path: to.to_owned() });
+        }
+        let folder = tempfile::tempdir_in(to.parent().unwrap_or(to)).map_err(at(to))?;
+        self.ensure_same(&reader::extract_dump(&self.file, &self.path, &self.keys, folder.path())?)?;
+        std::fs::rename(folder.path().join(DUMP), to).map_err(at(to))
+    }
+
+    fn ensure_same(&self, read_again: &Manifest) -> Result<(), RestoreError> {
+        if *read_again == self.manifest { Ok(()) } else { Err(RestoreError::Replaced { path: self.path.clone() }) }
     }
 }

@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
-use comity_store::KeyFileError;
+use comity_store::{Contents, KeyFileError};
 
 use crate::backup::error::BackupError;
 use crate::backup::key::KeyError;
@@ -13,6 +13,10 @@ use crate::backup::reader::ReadError;
 use crate::config::ConfigError;
 use crate::local_status::ask::AskError;
 use crate::setup::SetupError;
+use crate::start_error::StartError;
+
+const LOAD_AGAIN: &str = "Drop the database of store.url, create it again, load the newest dump with `pg_restore \
+    --single-transaction`, and repeat this command. If no dump is left, leave it empty and add --incomplete-ok";
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum RestoreError {
@@ -40,6 +44,21 @@ pub(crate) enum RestoreError {
          backup and its write-ahead logs) to its newest state, then repeat this command with --database-restored"
     )]
     DatabaseFirst,
+    #[error(
+        "the store is in PostgreSQL. Repeat this command with --dump-to FILE to get the backup's dump of it, or with \
+         --database-restored if the database is in place"
+    )]
+    DumpFirst,
+    #[error("backup {path} was made without --pg-dump: take another one, or restore the database with its own tools")]
+    NoDump { path: PathBuf },
+    #[error("{path} exists, and was not replaced: delete it, or name another file with --dump-to")]
+    DumpExists { path: PathBuf },
+    #[error("nothing was restored, because {found}. {LOAD_AGAIN}")]
+    Incomplete { found: Contents },
+    #[error("nothing was restored, because a node began this database anew after the backup: {found}. {LOAD_AGAIN}")]
+    NewStore { found: Contents },
+    #[error("nothing was restored, because the database of store.url cannot be used")]
+    Database(#[source] Box<StartError>),
     #[error(
         "the backup is of a store in {backup}, and {config} has it in {node}: restore moves no store between them, so correct store.url"
     )]
@@ -90,6 +109,12 @@ pub(crate) enum RestoreError {
 impl From<SetupError> for RestoreError {
     fn from(error: SetupError) -> Self {
         Self::Setup(Box::new(error))
+    }
+}
+
+impl From<StartError> for RestoreError {
+    fn from(error: StartError) -> Self {
+        Self::Database(Box::new(error))
     }
 }
 

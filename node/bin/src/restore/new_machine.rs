@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use comity_identity::browser::ConsoleAddress;
+use comity_store::StoreLocation;
 use toml::Table;
 
 use super::args::Args;
@@ -10,9 +12,11 @@ use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
 use super::unpacked::{self, Unpacked};
-use super::{invitation, report};
-use crate::backup::manifest::{ARCHIVES, CONFIG, EQUIVALENCES};
-use crate::setup::Setup;
+use super::{database, invitation, report};
+use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
+use crate::materials::server_location;
+use crate::setup::{OWN_CONSOLE_CERTIFICATE, Setup};
+use crate::start_error::StartError;
 
 /// In the data folder: when the backup was made. It shows that the command is being repeated.
 const RESTORED_FROM: &str = "restored-from";
@@ -32,7 +36,12 @@ pub(super) fn restore(
     if args.by_ballot && incarnation <= backup.manifest.incarnation {
         return Err(RestoreError::NotReplaced { member });
     }
-    let mut setup = Setup::new(args.setup)?;
+    if let Some(path) = &args.dump_to {
+        return backup.extract_dump(path).map(|()| report::dump_written(path));
+    }
+    let config = backup.config()?;
+    args.setup.console = args.setup.console.take().or_else(|| own_console(&config));
+    let mut setup = Setup::new(args.setup.clone())?;
     setup.revocation_lists = backup.revocation_lists()?;
     let (layout, made) = (&setup.layout, backup.manifest.created_at.to_string());
     if setup.is_installed() {
@@ -46,26 +55,31 @@ pub(super) fn restore(
     report::verified(&backup.manifest);
     let prepared = if args.by_ballot { Some(setup.join(invitation)?) } else { setup.replace(invitation)? };
     let Some(mut prepared) = prepared else { return Ok(()) };
-    if !backup.manifest.has_database && !args.database_restored {
-        return Err(RestoreError::DatabaseFirst);
-    }
+    database::ensure_in_place(&args, &backup.manifest)?;
 
     let files = as_node(&setup, || Unpacked::new(backup, &layout.data()))?;
-    let settings = old_settings(&setup, &files);
+    let settings = old_settings(&setup, &files, config);
     // Also after an error, so that it is not root who deletes the folder.
-    let (settings, kept) = as_node(&setup, || {
+    let restored = as_node(&setup, || {
         let (files, settings) = (files, settings?);
+        let location = || server(&setup, &settings);
+        let found = database::examine(&args, &backup.manifest, &files, &layout.store_key(), location)?;
         let kept = files.put_in_place(&layout.store_key(), &archive_dir(&setup, &settings), newer)?;
         unpacked::write(&layout.data().join(RESTORED_FROM), made.as_bytes())?;
-        Ok((settings, kept))
-    })?;
-    report::restored(&backup.manifest, kept);
+        Ok((settings, found, kept))
+    });
+    let old = layout.etc().join(OLD_SETTINGS);
+    if let Err(RestoreError::Database(_)) = &restored {
+        report::settings_do_not_work(&old);
+    }
+    let (settings, found, kept) = restored?;
+    report::restored(&backup.manifest, found.as_ref(), kept);
     report::later_revocations();
-    if settings.contains_key("console") {
+    if settings.contains_key("console") && args.setup.console.is_none() {
         report::console_files();
     }
     prepared.keep_settings(settings);
-    let (finished, old) = (setup.finish(prepared), layout.etc().join(OLD_SETTINGS));
+    let finished = setup.finish(prepared);
     if layout.config().exists() {
         fs::remove_file(&old).map_err(at(&old))?;
     } else {
@@ -75,10 +89,10 @@ pub(super) fn restore(
 }
 
 /// The lost node's settings, as an earlier run left them or from the backup. Installs the table of equivalences that they name.
-fn old_settings(setup: &Setup, files: &Unpacked) -> Result<Table, RestoreError> {
-    let (config, equivalences) = as_node(setup, || Ok((files.text(CONFIG)?, files.text(EQUIVALENCES)?)))?;
+fn old_settings(setup: &Setup, files: &Unpacked, config: String) -> Result<Table, RestoreError> {
+    let equivalences = as_node(setup, || files.text(EQUIVALENCES))?;
     let path = setup.layout.etc().join(OLD_SETTINGS);
-    let text = unpacked::text(&path)?.or(config).unwrap_or_default();
+    let text = unpacked::text(&path)?.unwrap_or(config);
     unpacked::write(&path, text.as_bytes())?;
     let mut settings: Table = text.parse().map_err(|error| RestoreError::Settings { path, source: Box::new(error) })?;
     if let Some(table) = equivalences {
@@ -88,6 +102,23 @@ fn old_settings(setup: &Setup, files: &Unpacked) -> Result<Table, RestoreError> 
         settings.insert("equivalences".to_owned(), EQUIVALENCES_FILE.into());
     }
     Ok(settings)
+}
+
+/// The lost node's console, if a setup had issued its certificate.
+fn own_console(config: &str) -> Option<ConsoleAddress> {
+    let settings: Table = config.parse().ok()?;
+    let console = settings.get("console")?;
+    let is_own = console.get("certificate")?.as_str()?.ends_with(&format!("/keys/{OWN_CONSOLE_CERTIFICATE}"));
+    match console.get("hosts")?.as_array()?.as_slice() {
+        [host] if is_own => host.as_str()?.parse().ok(),
+        _ => None,
+    }
+}
+
+fn server(setup: &Setup, settings: &Table) -> Result<StoreLocation, StartError> {
+    let setting = |name: &str| settings.get("store")?.get(name)?.as_str();
+    let password_file = setting("password_file").map(|path| setup.layout.etc().join(path));
+    server_location(setting("url").unwrap_or_default(), password_file.as_deref())
 }
 
 fn archive_dir(setup: &Setup, settings: &Table) -> PathBuf {

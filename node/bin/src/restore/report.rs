@@ -3,19 +3,34 @@
 use std::io::Write as _;
 use std::path::Path;
 
+use comity_store::Contents;
+
 use super::newer_files::NewerFiles;
 use super::unpacked::Kept;
 use crate::backup::manifest::Manifest;
 
 pub(super) fn verified(manifest: &Manifest) {
     say(&format!("the backup of {} from {} is verified", manifest.member, manifest.created_at));
-    if !manifest.has_database {
+    if manifest.has_dump {
+        say("It has a dump of PostgreSQL. For the next ones, install the drop-in of docs/postgresql.md here, too");
+    } else if !manifest.has_database {
         say("It has no database: restore PostgreSQL with the server's own tools, and then add --database-restored");
     }
 }
 
-pub(super) fn restored(manifest: &Manifest, kept: Kept) {
+pub(super) fn dump_written(path: &Path) {
+    say(&format!("wrote {}, and restored nothing yet", path.display()));
+    say("next:  load it into an empty database, as the user in store.url:");
+    say(&format!("         pg_restore --single-transaction --no-owner --dbname URL {}", path.display()));
+    say("       delete the file, and repeat this command with --database-restored instead of --dump-to");
+}
+
+pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept) {
     say(&format!("restored the backup of {} from {}", manifest.member, manifest.created_at));
+    match found {
+        Some(found) => say(&format!("Check this before you declare the loss: {found}")),
+        None => say("Its records cannot be counted: `comity-node doctor` says what is corrupt"),
+    }
     say("Partners' records stay hidden until their nodes have confirmed them");
     match kept.pins_of {
         Some(at) => say(&format!("The pinned keys are those of {at}. If they were changed since, change them again")),

@@ -4,11 +4,12 @@ use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
-use super::report;
 use super::unpacked::Unpacked;
+use super::{database, report};
 use crate::backup::signers;
 use crate::config::Config;
 use crate::local_status::ask::{AskError, ask};
+use crate::materials::store_location;
 use crate::node_user::NodeUser;
 
 pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Result<(), RestoreError> {
@@ -16,13 +17,21 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
     ensure_stopped(&config)?;
     // The data folder may be lost, too.
     let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.keys.node));
-    let work = || {
-        ensure_fits(args, &config, backup)?;
+    let user = user.map_err(at(&config.keys.node))?;
+    user.run(|| ensure_fits(args, &config, backup)).map_err(RestoreError::User)??;
+    if let Some(path) = &args.dump_to {
+        return backup.extract_dump(path).map(|()| report::dump_written(path));
+    }
+    database::ensure_in_place(args, &backup.manifest)?;
+    let work = || -> Result<_, RestoreError> {
+        let files = Unpacked::new(backup, &config.data_dir)?;
+        let store_key = &config.store.key_file;
+        let found = database::examine(args, &backup.manifest, &files, store_key, || store_location(&config))?;
         let archive_dir = config.access_log.archive_folder(&config.data_dir);
-        Unpacked::new(backup, &config.data_dir)?.put_in_place(&config.store.key_file, &archive_dir, newer)
+        Ok((found, files.put_in_place(store_key, &archive_dir, newer)?))
     };
-    let kept = user.map_err(at(&config.keys.node))?.run(work).map_err(RestoreError::User)??;
-    report::restored(&backup.manifest, kept);
+    let (found, kept) = user.run(work).map_err(RestoreError::User)??;
+    report::restored(&backup.manifest, found.as_ref(), kept);
     report::after_store_only(config.data_dir.join("consensus.db").exists());
     Ok(())
 }
@@ -43,7 +52,6 @@ fn ensure_fits(args: &Args, config: &Config, backup: &BackupFile) -> Result<(), 
     match (backup.manifest.has_database, config.store.url.is_some()) {
         (true, true) => other("SQLite", "PostgreSQL"),
         (false, false) => other("PostgreSQL", "SQLite"),
-        (false, true) if !args.database_restored => Err(RestoreError::DatabaseFirst),
         (true, false) | (false, true) => Ok(()),
     }
 }

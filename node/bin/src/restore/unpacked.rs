@@ -69,9 +69,13 @@ impl Unpacked {
         Ok(unpacked)
     }
 
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.folder.join(name)
+    }
+
     /// A text file of the backup, if it has it.
     pub(super) fn text(&self, name: &str) -> Result<Option<String>, RestoreError> {
-        text(&self.folder.join(name))
+        text(&self.path(name))
     }
 
     /// `erasures` are merged with the backup's and with those in the data folder. Of the pinned keys, the newest stay.

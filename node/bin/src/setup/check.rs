@@ -35,9 +35,12 @@ fn files(config: &Config) -> Result<(), StartError> {
 
 fn ports(config: &Config) -> Result<(), SetupError> {
     let health = config.health.as_ref().map(|health| (&health.listen, "--health-listen"));
+    let console = config.console.as_ref().map(|console| (&console.listen, "--console NAME:PORT"));
     let mut held = Vec::new();
-    for (address, flag) in
-        [(&config.peer.listen, "--listen"), (&config.operator.listen, "--operator-listen")].into_iter().chain(health)
+    for (address, flag) in [(&config.peer.listen, "--listen"), (&config.operator.listen, "--operator-listen")]
+        .into_iter()
+        .chain(health)
+        .chain(console)
     {
         held.push(TcpListener::bind(address).map_err(|source| SetupError::Port {
             address: address.clone(),

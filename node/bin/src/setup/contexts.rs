@@ -6,6 +6,7 @@ use std::path::Path;
 
 use comity_core::genesis::RosterMember;
 use comity_identity::key_file;
+use comity_identity::pki::OPERATOR_ENDPOINT_FILE;
 
 use super::error::{SetupError, at};
 use super::options::DEFAULT_OPERATOR_LISTEN;
@@ -14,10 +15,12 @@ use super::options::DEFAULT_OPERATOR_LISTEN;
 pub(super) fn correct(folder: &Path, listen: &str, is_new_machine: bool) -> Result<(), SetupError> {
     let Ok(listen) = listen.parse::<SocketAddr>() else { return Ok(()) };
     let line = |address: &str| format!("endpoint = \"{address}\"");
-    let right = match row(folder)?.endpoint.rsplit_once(':') {
-        Some((host, _)) if listen.ip().is_unspecified() => line(&format!("{host}:{}", listen.port())),
-        _ => line(&listen.to_string()),
+    let address = match row(folder)?.endpoint.rsplit_once(':') {
+        Some((host, _)) if listen.ip().is_unspecified() => format!("{host}:{}", listen.port()),
+        _ => listen.to_string(),
     };
+    key_file::write_public(&folder.join(OPERATOR_ENDPOINT_FILE), format!("{address}\n").as_bytes(), true)?;
+    let right = line(&address);
     for person in fs::read_dir(folder.join("people")).into_iter().flatten().flatten() {
         let path = person.path().join("contexts.toml");
         let text = fs::read_to_string(&path).unwrap_or_default();

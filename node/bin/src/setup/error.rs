@@ -55,6 +55,17 @@ pub(crate) enum SetupError {
         "the keys folder has no authority that could issue the node's certificate: get one from your PKI (`comity pki request`), and repeat this with --certificate FILE --key FILE"
     )]
     NoCertificate,
+    #[error(
+        "the keys folder has no authority that could issue the console's certificate: get one from your PKI, and \
+         repeat this with --console-certificate FILE --console-key FILE"
+    )]
+    NoConsoleCertificate,
+    #[error(
+        "{}: the certificates were issued for {found} days; nothing was changed: leave out --days, and give each \
+         holder another lifetime with `comity pki issue --days N --force`",
+        folder.display()
+    )]
+    OtherDays { folder: PathBuf, found: u64 },
     #[error("{}: {source}; fix that and repeat this, which continues where it stopped", path.display())]
     File { path: PathBuf, source: io::Error },
     #[error("{program} cannot be started: {source}; install it beside comity-node or in PATH")]

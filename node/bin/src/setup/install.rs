@@ -42,11 +42,17 @@ pub(super) fn files(layout: &Layout, options: &Options, joined: &Config) -> Resu
     let certificate = options.certificate.as_ref().unwrap_or(&joined.tls.certificate);
     let key = options.key.as_ref().unwrap_or(&joined.tls.key);
     let node_key = read_private(&joined.keys.node)?;
-    let others = [
+    let mut others = vec![
         ("signing-decision.key", read_private(&joined.keys.decision)?),
         ("node.key", read_private(key)?),
         ("node.pem", read_public(certificate)?.into()),
     ];
+    if let Some(console) = &joined.console {
+        let [certificate_name, key_name] = options.console_files();
+        let certificate = options.console_certificate.as_ref().unwrap_or(&console.certificate);
+        others.push((key_name, read_private(options.console_key.as_ref().unwrap_or(&console.key))?));
+        others.push((certificate_name, read_public(certificate)?.into()));
+    }
     let write_keys = || -> Result<(), SetupError> {
         if !options.same_machine {
             ensure_no_other_node(layout, &node_key)?;

@@ -5,8 +5,11 @@ use std::path::PathBuf;
 
 use comity_core::export::ListDigest;
 use comity_core::{MemberId, Tier, TrustDomain};
+use comity_identity::browser::ConsoleAddress;
 
 pub(super) const DEFAULT_OPERATOR_LISTEN: &str = "127.0.0.1:7444";
+/// The console's certificate among the node's keys, if the member's authority issued it. A restore issues it again.
+pub(crate) const OWN_CONSOLE_CERTIFICATE: &str = "server-console.pem";
 
 #[derive(Debug, Clone, Default, clap::Args)]
 #[group(skip)]
@@ -36,6 +39,19 @@ pub(crate) struct Options {
     /// The loopback address on which the node reports its health [default: 127.0.0.1:7445]
     #[arg(long, value_name = "ADDR:PORT")]
     pub(crate) health_listen: Option<SocketAddr>,
+    /// Serve the console under this DNS name, at port 8443 or the one given, and make a .p12 file for each person
+    #[arg(long, value_name = "NAME[:PORT]")]
+    pub(crate) console: Option<ConsoleAddress>,
+    /// A certificate for that name that your browsers trust, with its intermediates [default: one of your authority]
+    #[arg(long, requires_all = ["console", "console_key"], value_name = "FILE")]
+    pub(crate) console_certificate: Option<PathBuf>,
+    /// The private key of that certificate, mode 0600
+    #[arg(long, requires = "console_certificate", value_name = "FILE")]
+    pub(crate) console_key: Option<PathBuf>,
+    /// How long new certificates are valid; the node's at least 30 days. Each renewal needs the keys folder [default: 7
+    /// for people, 90 for browsers]
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=365), value_name = "N")]
+    pub(crate) days: Option<u32>,
     /// For a new member: the trust domain of its people and nodes [default: fr.comity.example for FR]
     #[arg(long, value_name = "DOMAIN")]
     pub(crate) trust_domain: Option<TrustDomain>,
@@ -77,4 +93,14 @@ pub(crate) struct Options {
     pub(crate) store_url: Option<String>,
     #[arg(skip)]
     pub(crate) store_password_file: Option<PathBuf>,
+}
+
+impl Options {
+    /// The names of the console's certificate and key among the node's keys.
+    pub(super) fn console_files(&self) -> [&'static str; 2] {
+        match self.console_certificate {
+            Some(_) => ["console.pem", "console.key"],
+            None => [OWN_CONSOLE_CERTIFICATE, "server-console.key"],
+        }
+    }
 }

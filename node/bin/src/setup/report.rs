@@ -8,6 +8,7 @@ use comity_core::genesis::RosterMember;
 use comity_core::{MemberId, Role, SpiffeId};
 
 use super::layout::Layout;
+use super::options::OWN_CONSOLE_CERTIFICATE;
 use crate::config::Config;
 use crate::local_status::{LocalStatus, Standing};
 
@@ -23,6 +24,7 @@ pub(super) fn keys_made(row: &RosterMember, keys: &Path, member_file: &Path) {
             "  comity-node setup --genesis genesis.json --member {member} --keys {} --federation HEX",
             keys.display()
         ),
+        "  add --console NAME if your people work in a browser, and --days 90 for fewer renewals".to_owned(),
     ]);
 }
 
@@ -71,6 +73,9 @@ pub(super) fn installed(layout: &Layout, config: &Config, row: &RosterMember, ke
     field("configuration", &layout.config().display().to_string());
     field("other nodes", &config.peer.listen);
     field("people", &config.operator.listen);
+    if let Some(console) = &config.console {
+        field("console", &console.address());
+    }
     field("keys folder", &keys.display().to_string());
 }
 
@@ -118,9 +123,13 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
     if folder.join("people").read_dir().is_ok_and(|mut people| people.next().is_some()) {
         steps.push(format!("give each person their folder in {}", folder.join("people").display()));
     }
-    steps.push(
-        "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md".to_owned(),
-    );
+    steps.extend(browser_steps(config, folder));
+    if config.incarnation == 1 {
+        steps.push("no partner gets a record until a policy officer and an approver have given it a policy".to_owned());
+    } else {
+        steps.push("on a new machine, set up the daily import and the feed for a SIEM again, if you had them:".into());
+        steps.push("  see docs/recovery/machine.md".to_owned());
+    }
     steps.push(
         "take the keys folder off this machine, and keep a second copy of it; refresh that after each renewal"
             .to_owned(),
@@ -130,6 +139,24 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
             .to_owned(),
     );
     next(&steps);
+}
+
+fn browser_steps(config: &Config, folder: &Path) -> Vec<String> {
+    let Some(console) = &config.console else {
+        let step = "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md";
+        return vec![step.to_owned()];
+    };
+    let mut steps = Vec::new();
+    let browser = folder.join("browser");
+    let mut files = browser.read_dir().into_iter().flatten().flatten();
+    if files.any(|file| file.path().extension().is_some_and(|extension| extension == "password")) {
+        steps.push(format!("give each person their .p12 file in {}. Tell them the text of", browser.display()));
+        steps.push("  its .password file by another route, and then delete both files".to_owned());
+    }
+    if console.certificate.ends_with(OWN_CONSOLE_CERTIFICATE) {
+        steps.push(format!("have their browsers trust {}", folder.join("ca.pem").display()));
+    }
+    steps
 }
 
 /// The step that starts the node, if systemd does not.

@@ -59,6 +59,13 @@ impl Prepared {
         if let Some(path) = &options.store_password_file {
             set(&mut decided, "store.password_file", layout.in_config(path));
         }
+        if let Some(console) = &options.console {
+            let [certificate, key] = options.console_files().map(|name| layout.in_config(&layout.keys().join(name)));
+            set(&mut decided, "console.certificate", certificate);
+            set(&mut decided, "console.key", key);
+            set(&mut decided, "console.hosts", vec![console.host.as_str()]);
+            set(if console.port.is_some() { &mut decided } else { &mut settings }, "console.listen", console.listen());
+        }
         // At a new endpoint, the lost node's address and port may be wrong.
         let peer: Option<SocketAddr> = joined.peer.listen.parse().ok().filter(|_| options.endpoint.is_some());
         // It may have been typed on the terminal.

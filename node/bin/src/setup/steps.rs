@@ -60,6 +60,14 @@ impl Setup {
         Ok(Self { layout, keys, revocation_lists: Vec::new(), member, options, installed })
     }
 
+    pub(super) fn ask_for_console(&mut self) -> Result<(), SetupError> {
+        const FLAG: &str = "--console NAME";
+        if self.options.console.is_none() && ask::is_yes("Will your people work in a browser?", FLAG)? {
+            self.options.console = Some(ask::value("The name that they type, such as comity.fr.example", FLAG, None)?);
+        }
+        Ok(())
+    }
+
     /// Sets up a founder's node.
     pub(super) fn begin(&self, genesis: &Path) -> Result<Prepared, SetupError> {
         if !self.member_file().exists() {
@@ -77,6 +85,7 @@ impl Setup {
 
     fn ensure_keys_fit(&self) -> Result<(), SetupError> {
         repeated::ensure_same_row(&self.member_folder(), &self.options, None)?;
+        repeated::ensure_same_days(&self.member_folder(), &self.options)?;
         repeated::ensure_encrypted(&self.member_folder(), &self.options)
     }
 
@@ -86,6 +95,7 @@ impl Setup {
         repeated::ensure_same_row(&self.layout.etc(), &self.options, self.options.endpoint.as_ref())?;
         // A replacement encrypts only the keys that it makes.
         if self.options.keys.is_some() && config.incarnation == 1 {
+            repeated::ensure_same_days(&self.member_folder(), &self.options)?;
             repeated::ensure_encrypted(&self.member_folder(), &self.options)?;
         }
         repeated::ensure_same_settings(&self.layout.config(), config, &self.options)
@@ -114,12 +124,18 @@ impl Setup {
             self.comity("member", "join").new_member(options).flag("--founder", is_genesis).flag("--encrypt", encrypt);
         let join = join.option("--endpoint", endpoint).option("--operator-listen", [operator]);
         let join = join.option("--compared", options.compared.iter().map(ToString::to_string));
+        let join = join.option("--console", options.console.iter().map(ToString::to_string));
+        let join = join.option("--days", options.days.iter().map(ToString::to_string));
         let joined: Joined =
             join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
         report::issued(&joined.issued);
         let config = check::load(&joined.config)?;
         if options.certificate.is_none() && !config.tls.certificate.exists() {
             return Err(SetupError::NoCertificate);
+        }
+        let lacks_console_certificate = config.console.as_ref().is_some_and(|console| !console.certificate.exists());
+        if lacks_console_certificate && options.console_certificate.is_none() {
+            return Err(SetupError::NoConsoleCertificate);
         }
         let backup_key = backup::key::create_or_load(&self.keys)?;
         let mut prepared = Prepared::new(&self.layout, options, &config, &backup_key, !joined.in_roster);

@@ -53,12 +53,24 @@ pub struct Policy {
     pub end_time: Option<Timestamp>,
 }
 
+/// What was unconfirmed after a restore.
+#[derive(Debug, Clone, Serialize)]
+pub struct Confirmed {
+    /// The table of people.
+    pub people: bool,
+    pub partners: Vec<MemberId>,
+    /// The names that may only import official lists.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub imports: bool,
+}
+
 impl Policy {
-    /// Confirms what a restore has brought back. Returns whether that includes the table of people, and the partners.
-    pub async fn confirm_restored(node: &Node) -> Result<(bool, Vec<MemberId>), CallError> {
+    /// Confirms what a restore has brought back.
+    pub async fn confirm_restored(node: &Node) -> Result<Confirmed, CallError> {
         let request = v1::ConfirmPoliciesRequest { request_id: node.request_id() };
         let confirmed = node.policies().confirm_policies(request).await?.into_inner();
-        Ok((confirmed.people, parse_all("partners", &confirmed.partners)?))
+        let partners = parse_all("partners", &confirmed.partners)?;
+        Ok(Confirmed { people: confirmed.people, partners, imports: confirmed.imports })
     }
 
     /// Version 0 is the one in force.

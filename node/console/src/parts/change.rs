@@ -53,6 +53,11 @@ impl Change {
         Self::of_rows(language, title, differences.into_iter().map(row).collect())
     }
 
+    /// Puts further rows first.
+    pub(crate) fn after(self, first: impl Iterator<Item = Row>) -> Self {
+        Self { rows: first.chain(self.rows).collect(), ..self }
+    }
+
     pub(crate) fn of_rows(language: Language, title: impl Into<String>, rows: Vec<Row>) -> Self {
         Self { words: Words::of(language), level: 2, title: title.into(), rows }
     }

@@ -158,6 +158,18 @@ pub struct Change {
 }
 
 impl Change {
+    /// In `after` of a declared loss: the number of own records within the reader's clearance, if they get counts.
+    pub const RECORDS: &str = "records";
+    /// Beside it: the time of the last leaf of the access log that the restored store has.
+    pub const NEWEST_LEAF: &str = "newest_leaf";
+
+    /// Takes these two out of a declared loss, and leaves its clearances and policies.
+    pub fn take_store_figures(&mut self) -> (Option<u64>, Option<crate::Timestamp>) {
+        let mut take = |name: &str| self.after.as_mut()?.as_object_mut()?.remove(name);
+        let records = take(Self::RECORDS).and_then(|count| count.as_u64());
+        (records, take(Self::NEWEST_LEAF).and_then(|at| serde_json::from_value(at).ok()))
+    }
+
     /// The old and the new text, where they are public parts.
     pub fn public_parts(&self) -> (Option<PublicPart>, Option<PublicPart>) {
         let read = |text: &Option<Value>| serde_json::from_value(text.clone()?).ok();

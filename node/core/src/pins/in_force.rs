@@ -50,6 +50,12 @@ pub struct PinsInForce {
     /// For each name: since when only keys that are still pinned have been admitted under it.
     since: BTreeMap<String, Timestamp>,
     pub unconfirmed: Option<Unconfirmed>,
+    /// Such a change while no key was pinned can only concern `imports_only`, which a policy officer confirms.
+    #[serde(default)]
+    pub are_imports_unconfirmed: bool,
+    /// When the file switched pinning off, until it is on again or two people have left it off.
+    #[serde(default)]
+    pub switched_off: Option<Timestamp>,
 }
 
 /// A change that came from the file or from a restore, and that no auditor has confirmed.
@@ -93,7 +99,12 @@ impl PinsInForce {
         let kept = |name: &str| last.filter(|_| !lost.contains(name))?.since.get(name).copied();
         let names = applied.pins.pins().filter(|_| applied.pins.enforced);
         let since = names.map(|(name, ..)| (name.to_owned(), kept(name).unwrap_or(now))).collect();
-        Self { since, unconfirmed: last.and_then(|last| last.unconfirmed.clone()), applied }
+        // Correcting a key or adding a job is no decision to leave pinning off.
+        let is_decided =
+            |last: &Self| applied.pins.enforced || !uses_pinning(&applied.pins) || applied.pins == last.applied.pins;
+        let switched_off = last.filter(|last| !is_decided(last)).and_then(|last| last.switched_off);
+        let unconfirmed = last.and_then(|last| last.unconfirmed.clone());
+        Self { applied, since, unconfirmed, are_imports_unconfirmed: false, switched_off }
     }
 
     /// The state after the node has found a newer version in its file: root has changed it, or a restore has kept it.
@@ -102,17 +113,32 @@ impl PinsInForce {
         found.version = found.version.max(before.map_or(0, |it| it.version).saturating_add(1));
         found.by = None;
         let is_off = before.is_some_and(|it| it.pins.enforced) && !found.pins.enforced;
-        Self { unconfirmed: Some(Unconfirmed::after(last, is_off, now)), ..Self::approved(last, found, now) }
+        let still_off = last.filter(|_| !found.pins.enforced).and_then(|last| last.switched_off);
+        let switched_off = if is_off { Some(now) } else { still_off };
+        Self { switched_off, ..Self::approved(last, found, now) }.without_two_people(last, is_off, now)
     }
 
     /// The state after a loss was declared. Later changes may be lost with the file, and nothing would show it.
     #[must_use]
     pub fn restored(&self, now: Timestamp) -> Self {
-        Self { unconfirmed: Some(Unconfirmed::after(Some(self), false, now)), ..self.clone() }
+        self.clone().without_two_people(Some(self), false, now)
+    }
+
+    /// Notes who must confirm that this state has taken the place of `last`.
+    fn without_two_people(self, last: Option<&Self>, is_off: bool, now: Timestamp) -> Self {
+        if uses_pinning(&self.applied.pins) || last.is_some_and(|last| uses_pinning(&last.applied.pins)) {
+            Self { unconfirmed: Some(Unconfirmed::after(last, is_off, now)), ..self }
+        } else {
+            Self { are_imports_unconfirmed: true, ..self }
+        }
     }
 
     /// Whether a request of that time can only have been made with a key that is admitted now.
     pub fn vouches_for(&self, author: &SpiffeId, requested: Timestamp) -> bool {
         !self.applied.pins.enforced || self.since.get(author.name()).is_some_and(|since| *since <= requested)
     }
+}
+
+fn uses_pinning(pins: &Pins) -> bool {
+    pins.enforced || pins.pins().next().is_some()
 }

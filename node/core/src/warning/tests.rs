@@ -17,7 +17,7 @@ fn examples() -> Vec<Warning> {
         Warning::PartnerAuthorityExpires { partner, at, left_s },
         Warning::CertificateRevoked,
         Warning::RevocationsNotEnforced { partners: vec![partner] },
-        Warning::PoliciesUnconfirmed { people: true, partners: vec![partner] },
+        Warning::PoliciesUnconfirmed { people: true, partners: vec![partner], imports: None },
         Warning::PinsUnconfirmed { at, is_off: true },
         Warning::StoreDamaged,
         Warning::AddressMissing { setting: text(), address: text() },

@@ -1,11 +1,16 @@
 //! What an authority needs to know of a certificate to renew or revoke it.
 
+use std::time::Duration;
+
 use comity_core::{SpiffeId, Timestamp};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
 use crate::certificate::{self, Leaf};
 use crate::dns::DnsName;
+
+/// A certificate is valid from this long before it was made, because clocks differ.
+pub const BACKDATE_SECONDS: u64 = 300;
 
 /// The certificate of a node or a person. Its issuer is verified only by [`Self::is_issued_by`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,6 +28,12 @@ pub struct CertificateInfo {
 }
 
 impl CertificateInfo {
+    /// For how long it was issued, without the minutes by which it is backdated.
+    pub fn lifetime(&self) -> Duration {
+        let valid_s = self.not_after.as_seconds().abs_diff(self.not_before.as_seconds());
+        Duration::from_secs(valid_s.saturating_sub(BACKDATE_SECONDS))
+    }
+
     /// Reads the first certificate. `None` if there is none, or it is not a node's or a person's.
     pub fn from_pem(pem: &[u8]) -> Option<Self> {
         let der = CertificateDer::from_pem_slice(pem).ok()?;

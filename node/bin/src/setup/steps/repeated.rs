@@ -57,12 +57,38 @@ pub(super) fn ensure_encrypted(folder: &Path, options: &Options) -> Result<(), S
     Ok(())
 }
 
+/// A repeated setup issues no certificate again that is still valid.
+pub(super) fn ensure_same_days(folder: &Path, options: &Options) -> Result<(), SetupError> {
+    let issued = read_public(&folder.join("admin-ops-1.pem")).ok().and_then(|pem| pki::CertificateInfo::from_pem(&pem));
+    let Some((issued, given)) = issued.zip(options.days) else { return Ok(()) };
+    let found = issued.lifetime().as_secs() / pki::days(1).as_secs();
+    if found == u64::from(given) || issued.not_after < comity_system::now() {
+        return Ok(());
+    }
+    Err(SetupError::OtherDays { folder: folder.to_owned(), found })
+}
+
+fn has_same_console(config: &Config, options: &Options) -> Result<bool, SetupError> {
+    let Some(given) = &options.console else { return Ok(true) };
+    let Some(console) = &config.console else { return Ok(false) };
+    if let Some(certificate) = &options.console_certificate
+        && read_public(certificate)? != read_public(&console.certificate)?
+    {
+        return Ok(false);
+    }
+    let has_port = given.port.is_none_or(|port| console.listen.ends_with(&format!(":{port}")));
+    Ok(has_port && console.dns_names().contains(&given.host))
+}
+
 /// Compares an installed node's settings. The error has no values, because a URL may have a password.
 pub(super) fn ensure_same_settings(path: &Path, config: &Config, options: &Options) -> Result<(), SetupError> {
     if let Some(given) = &options.certificate
         && read_public(given)? != read_public(&config.tls.certificate)?
     {
         return Err(SetupError::OtherSetting { path: path.to_owned(), setting: "tls.certificate" });
+    }
+    if !has_same_console(config, options)? {
+        return Err(SetupError::OtherSetting { path: path.to_owned(), setting: "[console] (docs/console-server.md)" });
     }
     let file = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned()).display().to_string();
     let (store, health) = (&config.store, config.health.as_ref().map(|health| health.listen.clone()));

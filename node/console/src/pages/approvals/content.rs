@@ -21,7 +21,7 @@ use super::{documents, dossier, policies, recall, widening};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::{partners, staff};
-use crate::parts::{Cell, Change, Fact, Table, Tone, facts_of};
+use crate::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -32,8 +32,11 @@ texts! { pub(crate) struct Words {
     stated: "What others will read", "Ce que d’autres liront";
     changes: "What changes", "Ce qui change";
     new: "What is new", "Ce qui est nouveau";
-    returning: "The clearances and policies that return. Later changes are lost",
-        "Les habilitations et politiques rétablies. Les modifications ultérieures sont perdues";
+    returning_records: "Your ministry’s records, within your clearance",
+        "Documents de votre ministère, dans la limite de votre habilitation";
+    newest_leaf: "Last recorded access", "Dernier accès enregistré";
+    returning: "The records, clearances and policies that return. Later changes are lost",
+        "Les documents, habilitations et politiques rétablis. Les modifications ultérieures sont perdues";
     reaches: "Recipients", "Destinataires";
     party: "Partner", "Partenaire";
     sees: "What they will see", "Ce qu’il verra";
@@ -167,12 +170,19 @@ fn change(language: Language, details: &Details) -> Option<Change> {
         let title = if before.is_some() { words.changes } else { words.new };
         return Some(staff::pins::change(language, title, before.map(|_| old), after));
     }
+    if details.action.act().kind == ActKind::DeclareLoss {
+        let mut returning = change.clone();
+        let (records, newest_leaf) = returning.take_store_figures();
+        let records = records.map(|count| (words.returning_records, count.to_string()));
+        let newest_leaf = newest_leaf.map(|at| (words.newest_leaf, language.time(Some(at.to_jiff()))));
+        let rows = records.into_iter().chain(newest_leaf).map(|(label, value)| Row::new(label.into(), &[], &[value]));
+        return Some(Change::new(language, words.returning, differences(None, returning.after.as_ref())).after(rows));
+    }
     match change.public_parts() {
         (Some(before), Some(after)) => Some(Case::change(language, words.changes, &before, &after)),
         (None, Some(_)) if before.is_none() => None,
         _ => {
-            let new = if details.action.act().kind == ActKind::DeclareLoss { words.returning } else { words.new };
-            let title = if before.is_some() { words.changes } else { new };
+            let title = if before.is_some() { words.changes } else { words.new };
             Some(Change::new(language, title, differences(before, after)))
         }
     }

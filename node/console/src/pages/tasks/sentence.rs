@@ -221,6 +221,7 @@ impl Describing<'_> {
             TaskKind::ImportList { list, imported } => self
                 .say(words.import_list, &[&language.term("official_list", list.as_str())], LISTS_PATH.to_owned())
                 .note(fill(words.last_import, &[&language.time(Some(imported.to_jiff()))])),
+            TaskKind::DecidePinning { .. } => self.say(words.decide_pinning, &[], "/staff/keys".to_owned()),
             TaskKind::ConfirmPins { .. } => self.say(words.confirm_pins, &[], "/staff/keys".to_owned()),
             TaskKind::ReviewQuarter { quarter } => {
                 let (number, year) = (quarter.number().to_string(), quarter.days().end().year().to_string());

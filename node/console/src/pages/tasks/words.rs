@@ -169,6 +169,8 @@ texts! { pub(super) struct Words {
         "Renouveler la politique de partage pour {}, qui expire bientôt";
     group: "Decide whether to extend the policy of the group {} {}",
         "Décider s’il faut étendre la politique du groupe {} {}";
+    decide_pinning: "Key pinning is off: switch it on again, or have it left off, with “comity policy pins”",
+        "L’épinglage des clés est désactivé : le réactiver ou le faire laisser ainsi, avec « comity policy pins »";
     confirm_pins: "Check and confirm a change of the pinned keys that was made on the node’s machine",
         "Vérifier et confirmer une modification des clés épinglées faite sur le serveur du nœud";
     review_quarter: "Review the access log up to the end of Q{} {}, and sign it off",
