@@ -69,6 +69,9 @@ fn of_one(consequence: &Coded<Consequence>) -> String {
         | Consequence::SilencePublished
         | Consequence::AbsencePublished
         | Consequence::TextErased
+        | Consequence::EarlierTextsErased { .. }
+        | Consequence::TextsKept { .. }
+        | Consequence::StaysOffList { .. }
         | Consequence::Votes { .. }
         | Consequence::Delistings { .. } => code.to_string(),
     }
@@ -79,7 +82,7 @@ fn result(outcome: &BallotOutcome) -> &'static str {
         BallotOutcome::Adopted | BallotOutcome::AdoptedAs { .. } => "adopted",
         BallotOutcome::RejectedByVotes | BallotOutcome::Objected { .. } => "rejected",
         BallotOutcome::TooFewPresent => "rejected because too few members are present",
-        BallotOutcome::EntryKept => "rejected, and the entry stays",
+        BallotOutcome::EntryKept => "rejected, and the entry stays as it is",
         BallotOutcome::NobodyAgreed => "rejected because no other member that can be reached agrees",
         BallotOutcome::Moot { .. } => "rejected because it can no longer be carried out",
         BallotOutcome::Withdrawn => "withdrawn",

@@ -61,13 +61,14 @@ fn step(next: Next) -> String {
              fails if none does",
             local_instant(until)
         ),
-        Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest: false } => {
+        Next::ReverseSilence { until, early_yes_missing, keep, others, is_former, is_earliest: false } => {
+            let purpose = if is_former { "" } else { " to keep the entry" };
             let early = match early_yes_missing {
                 0 => String::new(),
                 missing => format!(", or immediately with {},", counted(missing, "more yes vote")),
             };
             format!(
-                "it is adopted on {}{early} unless all other voting members vote no to keep the entry: {keep} of {others} so far",
+                "it is adopted on {}{early} unless all other voting members vote no{purpose}: {keep} of {others} so far",
                 local_instant(until)
             )
         }

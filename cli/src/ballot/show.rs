@@ -81,8 +81,9 @@ fn rule(ballot: &Ballot) -> String {
     match &ballot.silence {
         Some(silence) => format!("{}: {} of {voters} must be present", ballot.rule, silence.presence_needed),
         None => format!(
-            "{}: adopted at the end of the period unless all other voting members vote to keep the entry",
-            ballot.rule
+            "{}: adopted at the end of the period unless all other voting members vote {}",
+            ballot.rule,
+            if ballot.former { "no" } else { "to keep the entry" }
         ),
     }
 }

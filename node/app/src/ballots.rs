@@ -100,6 +100,8 @@ pub struct BallotView {
     pub unheard: Vec<MemberId>,
     /// Whether the entry that it listed or is about was annulled.
     pub is_annulled: bool,
+    /// Whether it is open, and about an entry that has left the list already.
+    pub is_former: bool,
 }
 
 impl Ballots {
@@ -230,7 +232,8 @@ impl Ballots {
         let subject = self.subject_of(&ballot, &text).await?;
         let (list_time, unheard) = self.consensus.read(|list| (list.list_time(), list.unheard_on(&ballot)));
         let is_annulled = self.consensus.read(|list| comity_core::list::is_ballot_of_annulled(list, &ballot));
-        Ok(BallotView { ballot, text, tabled: None, subject, list_time, unheard, is_annulled })
+        let is_former = ballot.is_open() && self.consensus.read(|list| list.former_entry(&ballot.motion).is_some());
+        Ok(BallotView { ballot, text, tabled: None, subject, list_time, unheard, is_annulled, is_former })
     }
 
     /// The subject's name from the ballot's text, or else from its entry. The text of a ballot that was not adopted is

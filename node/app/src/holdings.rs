@@ -2,6 +2,7 @@
 
 mod filed;
 mod records;
+mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
 

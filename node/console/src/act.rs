@@ -61,24 +61,24 @@ texts! { struct Words {
     cannot_comply: "Reply that the recall of {} cannot be complied with", "Répondre que le rappel de {} ne peut pas être exécuté";
     policy: "Change what {} may see", "Modifier la politique de partage pour {}";
     policies: "Apply one policy to these partners ({}): {}", "Appliquer une même politique à ces partenaires ({}) : {}";
-    set_table: "Table a set of proposals ({})", "Déposer un lot de propositions ({})";
-    set_yes: "Vote yes on a set of ballots ({})", "Voter oui sur un lot de scrutins ({})";
-    set_no: "Vote no on a set of ballots ({})", "Voter non sur un lot de scrutins ({})";
-    set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
-    set_review: "Record a set of reviews ({})", "Consigner un lot de réexamens ({})";
-    set_delist: "Table a set of delistings ({})", "Déposer un lot de radiations ({})";
-    set_delisting_yes: "Vote to delist a set of entries ({})", "Voter pour la radiation d’un lot d’inscriptions ({})";
-    set_delisting_no: "Vote to keep a set of entries ({})", "Voter pour le maintien d’un lot d’inscriptions ({})";
-    set_delisting_abstain: "Abstain on a set of delistings ({})", "S’abstenir sur un lot de radiations ({})";
-    set_object: "Object to a set of delistings ({})", "Faire objection à un lot de radiations ({})";
-    set_withdraw: "Withdraw a set of proposals ({})", "Retirer un lot de propositions ({})";
-    set_end_measures: "End a set of national measures ({})", "Lever un lot de mesures nationales ({})";
+    set_table: "Table a batch of proposals ({})", "Déposer un lot de propositions ({})";
+    set_yes: "Vote yes on a batch of ballots ({})", "Voter oui sur un lot de scrutins ({})";
+    set_no: "Vote no on a batch of ballots ({})", "Voter non sur un lot de scrutins ({})";
+    set_abstain: "Abstain on a batch of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
+    set_review: "Record a batch of reviews ({})", "Consigner un lot de réexamens ({})";
+    set_delist: "Table a batch of delistings ({})", "Déposer un lot de radiations ({})";
+    set_delisting_yes: "Vote to delist a batch of entries ({})", "Voter pour la radiation d’un lot d’inscriptions ({})";
+    set_delisting_no: "Vote to keep a batch of entries ({})", "Voter pour le maintien d’un lot d’inscriptions ({})";
+    set_delisting_abstain: "Abstain on a batch of delistings ({})", "S’abstenir sur un lot de radiations ({})";
+    set_object: "Object to a batch of delistings ({})", "Faire objection à un lot de radiations ({})";
+    set_withdraw: "Withdraw a batch of proposals ({})", "Retirer un lot de propositions ({})";
+    set_end_measures: "End a batch of national measures ({})", "Lever un lot de mesures nationales ({})";
     superseded: "A text has been changed since. You see the version that the request was about.",
         "Un texte a été modifié depuis. Vous voyez la version sur laquelle portait la demande.";
     gone: "The version that the request was about can no longer be read on this node: {}.",
         "La version sur laquelle portait la demande n’est plus consultable sur ce nœud : {}.";
     typed_date: "The date of this measure was typed. It is not the date in your official list.", "La date de cette mesure a été saisie. Elle ne provient pas de votre liste officielle.";
-    set_measures: "Impose a set of national measures ({})", "Imposer un lot de mesures nationales ({})";
+    set_measures: "Impose a batch of national measures ({})", "Imposer un lot de mesures nationales ({})";
     pins: "Change the pinned keys", "Modifier les clés épinglées";
     people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
     declare_loss: "Declare part of your access log lost", "Déclarer la perte d’une partie de votre journal des accès";
@@ -89,6 +89,7 @@ texts! { struct Words {
     refuse_delisting: "Refuse a delisting request, and send this answer {}",
         "Rejeter une demande de radiation et envoyer cette réponse {}";
     erase: "Erase {} for good", "Effacer définitivement {}";
+    share_named: "Share {} records with {}, including “{}”", "Partager {} documents avec {}, dont « {} »";
 } }
 
 impl Language {
@@ -247,6 +248,9 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
     let codes = || act.parties.iter().map(MemberId::as_str);
     let (parties, to) = (&language.the_states(codes()), &language.to_states(codes()));
     let sentence = match &act.kind {
+        ActKind::Share if act.records > 1 && act.title.is_some() => {
+            fill(words.share_named, &[&act.records.to_string(), parties, name])
+        }
         ActKind::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), parties]),
         ActKind::Share => match &act.title {
             Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), to]),

@@ -16,7 +16,7 @@ texts! { struct Words {
     objected_because: "{} objected: {}", "Objection {} : {}";
     somebody_objected: "A state objected: {}", "Un État a fait objection : {}";
     too_few_present: "Too few states acknowledged it in time.", "Trop peu d’États en ont accusé réception à temps.";
-    entry_kept: "All other states voted to keep the entry.", "Tous les autres États ont voté pour maintenir l’inscription.";
+    entry_kept: "All other states voted against the motion.", "Tous les autres États ont voté contre la proposition.";
     nobody_agreed: "None of the other states that could be reached agreed.", "Aucun des autres États joignables n’a donné son accord.";
     withdrawn: "It was withdrawn by the state that tabled it.", "L’État qui avait déposé la proposition l’a retirée.";
     moot: "The states agreed, but it could no longer be carried out: {}.", "Les États l’ont acceptée, mais elle ne pouvait plus être exécutée : {}.";

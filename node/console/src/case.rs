@@ -9,7 +9,7 @@ use comity_core::subject::{
 };
 use comity_core::word_runs::WordRuns;
 
-use crate::gist::{self, Excerpt};
+use crate::gist;
 use crate::language::{Language, plain};
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
@@ -60,6 +60,8 @@ pub(crate) struct Case {
     pub(crate) has_anchors: bool,
     /// The subject in one line.
     pub(crate) who: String,
+    /// What it is accused of, in one line. May be empty.
+    pub(crate) involvement: String,
     pub(crate) subject: Vec<Fact>,
     /// Those in `subject`, for `name_links`.
     pub(crate) links: Vec<Link>,
@@ -68,6 +70,8 @@ pub(crate) struct Case {
     /// The assessment, which is not published. Empty if the reader only has the public part.
     pub(crate) assessment: Vec<Run>,
     pub(crate) sources: Vec<Cell>,
+    /// For the approver of a share: who does not get the sources. May be empty.
+    pub(crate) sources_withheld: String,
 }
 
 impl Case {
@@ -76,7 +80,8 @@ impl Case {
         let measure = |measure: &MeasureSought| {
             Cell::from(language.term("imposes", measure.kind.as_str())).note(measure.note.clone().unwrap_or_default())
         };
-        let involvement = part.involvement.iter().map(|involved| language.term("involvement", involved.as_str()));
+        let involvement =
+            Vec::from_iter(part.involvement.iter().map(|kind| language.term("involvement", kind.as_str())));
         let translations = part.translations.iter().map(|it| {
             Fact::new(
                 fill(words.translation, &[&language.term("language", it.language.as_str())]),
@@ -85,7 +90,7 @@ impl Case {
         });
         let original = part.language.iter().map(|it| Fact::new(words.language, language.term("language", it.as_str())));
         let reasons = [
-            Fact::several(words.involvement, involvement),
+            Fact::several(words.involvement, &involvement),
             Fact::several(words.incidents, part.incidents.iter().map(|incident| incident_cell(language, incident))),
             Fact::several(
                 words.events,
@@ -98,12 +103,14 @@ impl Case {
             level: 2,
             has_anchors: false,
             who: gist::who(language, &part.subject),
+            involvement: involvement.join(", "),
             subject: subject_facts(language, &part.subject),
             links: part.subject.links.clone(),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
             reasons: original.chain(translations).chain(reasons.into_iter().flatten()).collect(),
             assessment: Vec::new(),
             sources: Vec::new(),
+            sources_withheld: String::new(),
         }
     }
 
@@ -127,11 +134,6 @@ impl Case {
     #[must_use]
     pub(crate) fn anchored(self) -> Self {
         Self { has_anchors: true, ..self }
-    }
-
-    /// The beginning of its statement of case.
-    pub(crate) fn why(&self, max_chars: usize) -> Excerpt {
-        Excerpt::of(&String::from_iter(self.statement.iter().map(|run| run.text.as_str())), max_chars)
     }
 
     /// Marks the words that another text has too.
@@ -227,7 +229,7 @@ pub(crate) fn dated(language: Language, relation: &Relation, period: Period) -> 
     language.relation(relation) + &dates.filter(|it| !it.is_empty()).map(|it| format!(" ({it})")).unwrap_or_default()
 }
 
-fn event_cell(language: Language, event: &SubjectEvent) -> Cell {
+pub(crate) fn event_cell(language: Language, event: &SubjectEvent) -> Cell {
     let (date, kind) = (language.date(event.date), language.term("subject_event", event.kind.as_str()));
     Cell::from(fill(Words::of(language).labelled, &[&date, &kind])).note(event.source().join(", "))
 }

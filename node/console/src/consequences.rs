@@ -48,7 +48,12 @@ texts! { struct Words {
     consent_published: "your state’s vote in favour is published, with any reason given", "le vote favorable de votre État est publié, avec son motif éventuel";
     silence_published: "your state is named publicly as not having objected", "votre État est cité publiquement comme n’ayant pas fait objection";
     absence_published: "your state is named publicly as absent", "votre État est cité publiquement comme absent";
-    text_erased: "the tabled text is erased and never published", "le texte déposé est effacé sans avoir été publié";
+    text_erased: "what was tabled is discarded and never published",
+        "ce qui a été déposé est écarté sans avoir été publié";
+    earlier_erased: "the texts of entry {} up to no. {} are permanently erased in every state",
+        "les textes de l’inscription {} jusqu’au nº {} sont définitivement effacés dans tous les États";
+    texts_kept: "the texts of entry {} stay published", "les textes de l’inscription {} restent publiés";
+    stays_off: "entry {} stays off the list", "l’inscription {} reste radiée";
 } }
 
 /// All steps in one paragraph. Empty if the node has computed none.
@@ -58,8 +63,9 @@ pub(crate) fn in_words(language: Language, consequences: &Consequences) -> Strin
 
 pub(crate) fn sentences(language: Language, consequences: &Consequences) -> Vec<String> {
     let words = Words::of(language);
+    let is_former = consequences.0.iter().any(|step| matches!(step.code, Some(Consequence::StaysOffList { .. })));
     let coded = |it: &Coded<Consequence>| match &it.code {
-        Some(code) => of_one(language, code),
+        Some(code) => of_one(language, code, is_former),
         None => language.in_english(&it.english),
     };
     let mut sentences = Vec::new();
@@ -79,11 +85,11 @@ pub(crate) fn sentences(language: Language, consequences: &Consequences) -> Vec<
 }
 
 /// A sentence for a step, and a clause for an effect.
-fn of_one(language: Language, consequence: &Consequence) -> String {
+fn of_one(language: Language, consequence: &Consequence, is_former: bool) -> String {
     let words = Words::of(language);
     match consequence {
         Consequence::Refused { reason } => fill(words.refused, &[language.reason(*reason)]),
-        Consequence::EndsNow { outcome } => fill(words.now, &[&result(language, outcome)]),
+        Consequence::EndsNow { outcome } => fill(words.now, &[&result(language, outcome, is_former)]),
         Consequence::Veto => words.veto.to_owned(),
         Consequence::Open { yes_missing: None | Some(0) } => words.open.to_owned(),
         Consequence::Open { yes_missing: Some(1) } => words.one_missing.to_owned(),
@@ -92,7 +98,7 @@ fn of_one(language: Language, consequence: &Consequence) -> String {
             fill(words.held, &[&language.of_state(holder.as_str()), &language.end(Some(until.to_jiff()))])
         }
         Consequence::EndsLater { outcome, at } => {
-            fill(words.later, &[&language.end(Some(at.to_jiff())), &result(language, outcome)])
+            fill(words.later, &[&language.end(Some(at.to_jiff())), &result(language, outcome, is_former)])
         }
         Consequence::NoDeadline => words.no_deadline.to_owned(),
         // It only introduces its effects.
@@ -108,6 +114,11 @@ fn of_one(language: Language, consequence: &Consequence) -> String {
         Consequence::SilencePublished => words.silence_published.to_owned(),
         Consequence::AbsencePublished => words.absence_published.to_owned(),
         Consequence::TextErased => words.text_erased.to_owned(),
+        Consequence::EarlierTextsErased { entry, count } => {
+            fill(words.earlier_erased, &[&entry.to_string(), &count.to_string()])
+        }
+        Consequence::TextsKept { entry } => fill(words.texts_kept, &[&entry.to_string()]),
+        Consequence::StaysOffList { entry } => fill(words.stays_off, &[&entry.to_string()]),
         Consequence::Delistings { unless_opposed, need_answers } => {
             fill(words.delistings, &[&unless_opposed.to_string(), &need_answers.to_string()])
         }
@@ -122,13 +133,14 @@ fn of_one(language: Language, consequence: &Consequence) -> String {
     }
 }
 
-fn result(language: Language, outcome: &BallotOutcome) -> String {
+fn result(language: Language, outcome: &BallotOutcome, is_former: bool) -> String {
     let words = Words::of(language);
     match outcome {
         BallotOutcome::Adopted | BallotOutcome::AdoptedAs { .. } => words.adopted.to_owned(),
         BallotOutcome::RejectedByVotes => words.by_votes.to_owned(),
         BallotOutcome::Objected { .. } => words.objected.to_owned(),
         BallotOutcome::TooFewPresent => words.too_few_present.to_owned(),
+        BallotOutcome::EntryKept | BallotOutcome::NobodyAgreed if is_former => words.objected.to_owned(),
         BallotOutcome::EntryKept => words.entry_kept.to_owned(),
         BallotOutcome::NobodyAgreed => words.nobody_agreed.to_owned(),
         BallotOutcome::Moot { reason } => fill(words.moot, &[ballot_outcome::why_moot(language, reason)]),

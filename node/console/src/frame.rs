@@ -27,10 +27,10 @@ texts! { pub(crate) struct Words {
     zone: "Time zone: {}.", "Fuseau horaire : {}.";
     help: "Help", "Aide";
     search: "Search", "Rechercher";
-    search_for: "Listed name or number", "Nom inscrit ou numéro";
+    search_for: "Name, title or number", "Nom, titre ou numéro";
     menu: "Menu", "Menu";
     breadcrumbs: "Breadcrumbs", "Fil d’Ariane";
-    home: "Home", "Accueil";
+    home: "Go to the home page", "Aller à la page d’accueil";
     tour: "Tour", "Visite guidée";
     skip: "Skip to main content", "Aller au contenu";
     you_are: "Signed in as", "Session ouverte au nom de";
@@ -38,7 +38,7 @@ texts! { pub(crate) struct Words {
     sign_out: "Sign out", "Se déconnecter";
     pages: "Pages", "Pages";
     languages: "Languages", "Langues";
-    wrong: "Your request could not be completed", "Votre demande n’a pas abouti";
+    wrong: "This could not be done", "L’opération n’a pas abouti";
     error: "Error:", "Erreur :";
     damaged: "Stored data is damaged, so this page may be incomplete. Tell your administrator.",
         "Des données enregistrées sont endommagées : cette page peut être incomplète. Prévenez votre administrateur.";
@@ -46,6 +46,8 @@ texts! { pub(crate) struct Words {
     again: "Submit my answers again", "Envoyer de nouveau ma saisie";
     undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
     next_step: "The next step of the story", "Prochaine étape du scénario";
+    account: "Account", "Compte";
+    not_found: "Page not found", "Page introuvable";
 } }
 
 /// The pages below these addresses have titles that anybody may read.
@@ -80,6 +82,13 @@ pub(crate) struct Frame {
     /// The path with the values after `?`.
     address: String,
     session: Option<String>,
+}
+
+#[derive(Template)]
+#[template(path = "not_found.html")]
+struct NotFound {
+    what: String,
+    home: &'static str,
 }
 
 /// An error message, with the wrong fields.
@@ -205,7 +214,12 @@ impl Frame {
     pub(crate) fn problem(&self, problem: &Problem, typed: Option<&Fields>) -> Response {
         let words = Words::of(self.language);
         let [what, next] = problem.explain(self.language);
-
+        // An old link is nobody's mistake.
+        if problem.status() == StatusCode::NOT_FOUND && typed.is_none() {
+            let content = NotFound { what, home: words.home }.render().unwrap_or_default();
+            let shown = PageContent { title: words.not_found.to_owned(), content, ..PageContent::default() };
+            return self.render(problem.status(), self.empty(&shown));
+        }
         let shown = PageContent { title: words.wrong.to_owned(), ..PageContent::default() };
         let kept = typed.map(|typed| (self.path.as_str(), typed));
         // This page has no form, so the fields have no labels.

@@ -1,7 +1,7 @@
 //! Says in one sentence what a ballot decides.
 
-use comity_client::answer::BallotKind;
-use comity_core::list::Motion;
+use comity_client::answer::{Ballot, BallotKind};
+use comity_core::list::{Ground, Motion};
 use comity_core::rule::Rule;
 
 use crate::language::Language;
@@ -27,6 +27,8 @@ texts! { struct Words {
     list_unnamed: "Proposed designation (name not available)", "Proposition de désignation (nom non disponible)";
     amend_unnamed: "Amend entry {} of the agreed list", "Modifier l’inscription {} de la liste commune";
     erase_texts: "Erase the texts of entry {} up to no. {}", "Effacer les textes de l’inscription {} jusqu’au nº {}";
+    annul: "Annul the listing of {}: {}", "Annuler l’inscription de {} : {}";
+    annul_unnamed: "Annul entry {}: {}", "Annuler l’inscription {} : {}";
 } }
 
 texts! { struct Kinds {
@@ -42,6 +44,7 @@ texts! { struct Kinds {
     raise_version: "Raise the version of the rules", "Relever la version des règles";
     erase_texts: "Erase earlier texts", "Effacer des textes antérieurs";
     unknown: "A kind of ballot that this version does not know", "Type de scrutin inconnu de cette version";
+    annul: "Annul a listing", "Annuler une inscription";
 } }
 
 pub(crate) fn kind_name(language: Language, kind: BallotKind) -> &'static str {
@@ -62,6 +65,11 @@ pub(crate) fn kind_name(language: Language, kind: BallotKind) -> &'static str {
     }
 }
 
+/// Like [`kind_name`], and tells an annulment from a delisting.
+pub(crate) fn kind_of(language: Language, ballot: &Ballot) -> &'static str {
+    if ballot.ground.is_some_and(Ground::annuls) { Kinds::of(language).annul } else { kind_name(language, ballot.kind) }
+}
+
 /// The title of a designation whose text is erased.
 pub(crate) fn unnamed(language: Language) -> &'static str {
     Words::of(language).list_unnamed
@@ -77,11 +85,20 @@ pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> St
         Motion::List { .. } => fill(words.list, &[subject]),
         Motion::Amend { entry, .. } => fill(words.amend, &[&entry.to_string(), subject]),
         Motion::Delist { entry, ground } => {
+            // An entry can be annulled after it has left the list.
+            let text = match (ground.annuls(), subject.is_empty()) {
+                (true, true) => words.annul_unnamed,
+                (true, false) => words.annul,
+                (false, _) => words.delist,
+            };
             let about = if subject.is_empty() { entry.to_string() } else { format!("{subject} ({entry})") };
-            fill(words.delist, &[&about, &language.term("ground", ground.as_str())])
+            fill(text, &[&about, &language.term("ground", ground.as_str())])
         }
         Motion::Merge { entry, into } => fill(words.merge, &[&entry.to_string(), &into.to_string()]),
-        Motion::EraseTexts { entry, count } => fill(words.erase_texts, &[&entry.to_string(), &count.to_string()]),
+        Motion::EraseTexts { entry, count } => {
+            let about = if subject.is_empty() { entry.to_string() } else { format!("{entry} ({subject})") };
+            fill(words.erase_texts, &[&about, &count.to_string()])
+        }
         Motion::Admit { member: row } => {
             let text = if row.voting { words.admit } else { words.admit_recipient };
             fill(text, &[&member(row.member.as_str())])

@@ -1,6 +1,7 @@
 //! Parts that several pages use. Each has a template in `templates/parts`, which a page includes: `{% let field = &reason %}{% include
 //! "parts/field.html" %}`.
 
+mod actions;
 mod change;
 mod complete_form;
 mod confirm;
@@ -18,6 +19,7 @@ mod task_list;
 mod timeline;
 mod words;
 
+pub(crate) use self::actions::Actions;
 pub(crate) use self::change::{Change, Row};
 pub(crate) use self::complete_form::{CompleteForm, FormPage};
 pub(crate) use self::confirm::Confirm;

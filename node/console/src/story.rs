@@ -11,7 +11,7 @@ use comity_core::{RecordKind, Role};
 
 use crate::act::named;
 use crate::language::Language;
-use crate::motion::kind_name;
+use crate::motion::kind_of;
 use crate::pages;
 use crate::person::Person;
 use crate::problem::Problem;
@@ -69,7 +69,7 @@ async fn find(shared: &Shared, language: Language) -> Option<(&Person, String, S
             let member = operator.member;
             if let Some(ballot) = ballots.iter().find(|ballot| ballot.silent().any(|silent| silent == member)) {
                 let about = Some(ballot.subject.clone()).filter(|subject| !subject.is_empty());
-                let about = about.unwrap_or_else(|| kind_name(language, ballot.kind).to_owned());
+                let about = about.unwrap_or_else(|| kind_of(language, ballot).to_owned());
                 let sentence = fill(words.vote, &[&language.of_state(member.as_str()), &about]);
                 return Some((operator, sentence, format!("/ballots/{}", ballot.id)));
             }

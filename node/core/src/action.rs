@@ -30,7 +30,7 @@ pub use self::recalls::{Erasure, RecallAction, TakeBack};
 pub use self::records::{PlannedReply, RecordAction, SharedVersion};
 pub use self::set::{InvalidSet, SetAction};
 pub use self::set_kind::SetKind;
-use crate::{Marking, RecordId, VersionId};
+use crate::{Marking, RecordId, RecordKind, VersionId};
 
 /// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a
 /// crash gives the same command. The stored JSON does not name the group.
@@ -96,6 +96,17 @@ impl From<SetAction> for Action {
 }
 
 impl Action {
+    /// The record by whose title people know it: its only one, or the case among those that it shares.
+    pub fn named_record(&self) -> Option<RecordId> {
+        match (self, self.records().as_slice()) {
+            (_, [only]) => Some(*only),
+            (Self::Record(RecordAction::Share { .. }), several) => {
+                several.iter().find(|id| id.kind() == RecordKind::Proposal).or(several.first()).copied()
+            }
+            _ => None,
+        }
+    }
+
     /// Its one command, or the items of a set. Empty for other actions.
     pub fn commands(&self) -> &[CommandAction] {
         match self {

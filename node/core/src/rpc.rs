@@ -101,7 +101,7 @@ pub const RPCS: &[Rpc] = &[
         ["decided whether two records are one subject", "décision sur un possible doublon"])
         .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("MatchService/DecideMatches", OPERATORS,
-        ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"])
+        ["previewed or decided a batch of possible duplicates", "aperçu ou décision sur un lot de possibles doublons"])
         .needs_list().repeatable().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("MatchService/ListMixedTexts", READERS,
         ["listed texts that mix two subjects", "recherche de textes confondant deux personnes ou entités"])
@@ -134,23 +134,23 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ApprovalService/SignApproval", SIGNERS, ["signed their own request", "signature de sa propre demande"]).repeatable(),
     Rpc::for_people("ApprovalService/WithdrawApproval", ASKERS, ["withdrew their own request", "retrait de sa propre demande"]).repeatable(),
 
-    Rpc::for_people("SetService/TableProposals", OPERATORS, ["asked to table it in a set", "demande de dépôt dans un lot"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/CastVotes", OPERATORS, ["requested a set of votes", "demande d’un lot de votes"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/WithdrawBallots", OPERATORS, ["requested a set of withdrawals", "demande d’un lot de retraits"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/EndMeasures", OPERATORS, ["requested the end of a set of measures", "demande de levée d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/AttachMeasures", OPERATORS, ["requested a set of measures", "demande d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/TableProposals", OPERATORS, ["asked to table it in a batch", "demande de dépôt dans un lot"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/CastVotes", OPERATORS, ["requested a batch of votes", "demande d’un lot de votes"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/WithdrawBallots", OPERATORS, ["requested a batch of withdrawals", "demande d’un lot de retraits"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/EndMeasures", OPERATORS, ["requested the end of a batch of measures", "demande de levée d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/AttachMeasures", OPERATORS, ["requested a batch of measures", "demande d’un lot de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/ReviewEntries", OPERATORS,
-        ["requested a set of reviews", "demande d’un lot de réexamens"])
+        ["requested a batch of reviews", "demande d’un lot de réexamens"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/TableDelistings", OPERATORS,
-        ["requested a set of delistings", "demande d’un lot de radiations"])
+        ["requested a batch of delistings", "demande d’un lot de radiations"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/ObjectToDelistings", OPERATORS,
-        ["requested a set of objections", "demande d’un lot d’objections"])
+        ["requested a batch of objections", "demande d’un lot d’objections"])
         .needs_list().repeatable().within_ms(SET_DEADLINE_MS),
-    Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a set of ballots", "accusé de réception d’un lot de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a batch of ballots", "accusé de réception d’un lot de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("SetService/ListApprovalItems", READERS,
-        ["read it in the approval of a set", "lecture dans l’approbation d’un lot"])
+        ["read it in the approval of a batch", "lecture dans l’approbation d’un lot"])
         .needs_list().within_ms(SET_DEADLINE_MS),
 
     Rpc::for_people("BallotService/ListBallots", READERS, ["saw it in the list of ballots", "consultation dans la liste des scrutins"]).needs_list().reads_list(),

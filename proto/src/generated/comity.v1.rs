@@ -134,7 +134,8 @@ pub struct Consequence {
     /// First REFUSED (reason), ENDS_NOW (outcome) and perhaps VETO, or OPEN (yes_missing). After OPEN: HELD (holder, until); then ENDS_LATER
     /// (outcome, at) if no member does anything more, or NO_DEADLINE; then IF_ADOPTED, unless time alone adopts it.
     /// Effects follow ENDS_NOW, ENDS_LATER and IF_ADOPTED: DELISTED (entry), ENTRY_ERASED (entry), MEASURES_REMAIN (members), TEXT_PUBLISHED,
-    /// STATEMENT_PUBLISHED, CONSENT_PUBLISHED, SILENCE_PUBLISHED, ABSENCE_PUBLISHED, TEXT_ERASED.
+    /// STATEMENT_PUBLISHED, CONSENT_PUBLISHED, SILENCE_PUBLISHED, ABSENCE_PUBLISHED, TEXT_ERASED,
+    /// EARLIER_TEXTS_ERASED (entry, count), TEXTS_KEPT (entry), STAYS_OFF_LIST (entry).
     /// For a set: VOTES (adopted, rejected, open, refused), DELISTINGS (unless_opposed, need_answers).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,
@@ -4688,6 +4689,9 @@ pub struct Ballot {
     /// The ground of a delisting, for example death. Since 0.5.0.
     #[prost(string, tag = "33")]
     pub ground: ::prost::alloc::string::String,
+    /// It is open, and about an entry that has left the list already. Since 0.6.0.
+    #[prost(bool, tag = "34")]
+    pub former: bool,
 }
 /// What the rules would do with an answer now.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -18137,6 +18141,9 @@ pub struct SearchPersonRequest {
     pub page_size: i32,
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
+    /// Only the titles and subjects' names of proposals, incidents, evidence and open ballots. Since 0.6.0.
+    #[prost(bool, tag = "4")]
+    pub names_only: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SearchPersonResponse {
@@ -18181,7 +18188,7 @@ pub struct Holding {
     /// The fields of its document that have the name, or earlier_version, conditions, petitioner, answers, retained_copy, filed_under, statement, votes, request or outcome.
     #[prost(string, repeated, tag = "8")]
     pub fields: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Only some words of the name were found.
+    /// Only some words of the name were found. With `names_only`: it has no subject, and was found by its title.
     #[prost(bool, tag = "9")]
     pub is_partial: bool,
 }

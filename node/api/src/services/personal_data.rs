@@ -25,12 +25,17 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         request: Request<v1::SearchPersonRequest>,
     ) -> Result<Response<v1::SearchPersonResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        let v1::SearchPersonRequest { name, page_size, page_token } = request.into_inner();
-        scope.touch(Touched::resource("personal-data"));
+        let v1::SearchPersonRequest { name, page_size, page_token, names_only } = request.into_inner();
+        scope.touch_all((!names_only).then(|| Touched::resource("personal-data")));
         convert::page_size(page_size)?;
         let name = NameSearch::new(&name).filter(|_| name.contains(char::is_alphanumeric));
         let name = name.ok_or_else(|| status::field("name", FieldProblem::Empty.explained("expected a name")))?;
-        let held = self.node.holdings(&caller.peer.id, name).await.map_err(status::of)?;
+        let person = &caller.peer.id;
+        let held = match names_only {
+            true => self.node.named_work(person, name).await,
+            false => self.node.holdings(person, name).await,
+        };
+        let held = held.map_err(status::of)?;
         let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
         let (page, next_page_token) = paging::page(held.found, wanted, Holding::key)?;
         scope.touch_all(page.iter().map(|it| Touched::resource(&it.id).by("title")));

@@ -30,7 +30,7 @@ impl Approvals {
             act.subject = self.subject_of_text(text).await?;
         }
         // A partner's record is not among the own ones, so its title stays empty.
-        if let [record] = *about.records
+        if let Some(record) = action.named_record()
             && let Some(version) = shown.version(record)
             && let Some(document) = self.store.records().version(record, version).await.map_err(InternalError::Store)?
         {

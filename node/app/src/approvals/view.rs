@@ -50,7 +50,7 @@ impl ApprovalView {
     /// The records and ballots whose title or subject is in its summary and its act, for the access log. At most five.
     pub fn named_records(&self) -> Vec<Touched> {
         let mut named = Vec::new();
-        if let ([record], false) = (self.action.records().as_slice(), self.act.subject.is_empty()) {
+        if let (Some(record), false) = (&self.action.named_record(), self.act.subject.is_empty()) {
             // The summary is that of the request, also if the record was edited while it waits.
             let newest = self.basis.newest.get(record).filter(|_| self.basis.closed.is_none());
             let versions = self.basis.decided.get(record).into_iter().chain(newest);

@@ -50,6 +50,8 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     node.records.change_conditions(&senior, row.id, ConditionChange::Add("Ask Anna Orlo.".into())).await.unwrap();
     let hidden = search(&node, &operator(), "Anna Orlo").await;
     assert_eq!((hidden.found.len(), &hidden.searched[0]), (0, &Searched::OwnRecords { count: 0 }));
+    let work = async |who: &SpiffeId| node.named_work(who, NameSearch::new("Orlo").unwrap()).await.unwrap().found.len();
+    assert_eq!([work(&operator()).await, work(&senior).await], [0, 1]);
 
     node.records.update_record(&senior, row.id, row.version, lower.as_bytes()).await.unwrap();
     assert_eq!(found(&node, &operator(), "tape").await, ["own-record title"]);

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::holdings::{Ended, Place};
+use comity_core::subject::Subject;
 use comity_core::{RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;
 
@@ -44,6 +45,27 @@ impl Records {
             }
             if position.below.is_none() {
                 return Ok(count);
+            }
+        }
+    }
+
+    /// Each own or each received record of one kind that a person may see, with its subject if that was released.
+    pub(crate) async fn subjects(
+        &self,
+        person: &SpiffeId,
+        kind: RecordKind,
+        mut position: Position,
+    ) -> Result<Vec<(Holding, Option<Subject>)>, AppError> {
+        let mut all = Vec::new();
+        loop {
+            let rows = self.rows_from(person, Some(kind), position).await?;
+            position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
+            for (_, view) in rows.iter().filter(|(_, view)| self.may_see_view(person, view)) {
+                let subject = if let Some(ReadBody::Proposal(body)) = view.body() { Some(body.subject) } else { None };
+                all.push((holding(view), subject));
+            }
+            if position.below.is_none() {
+                return Ok(all);
             }
         }
     }

@@ -100,6 +100,9 @@ pub struct Ballot {
     /// Whether its entry was annulled since.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub annulled: bool,
+    /// Whether it is open, and about an entry that has left the list already.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub former: bool,
     #[serde(skip)]
     tabled: Option<v1::Tabled>,
 }
@@ -275,6 +278,7 @@ impl Ballot {
             answers: Consequences::of_answers(wire.answers),
             cautions: crate::answer::approval::read_cautions(wire.cautions),
             annulled: wire.annulled,
+            former: wire.former,
             tabled: wire.tabled,
         };
         ballot.next = ballot.next_in_english();

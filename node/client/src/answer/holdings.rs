@@ -46,10 +46,22 @@ impl Holding {
 impl Holdings {
     /// Finds up to `limit` holdings, those with the whole name first.
     pub async fn find(node: &Node, name: &str, limit: usize) -> Result<Self, CallError> {
+        Self::search(node, name, limit, false).await
+    }
+
+    /// Finds only records and open ballots, by their titles and their subjects' names.
+    pub async fn find_work(node: &Node, name: &str, limit: usize) -> Result<Self, CallError> {
+        let mut found = Self::search(node, name, limit, true).await?;
+        // A node before 0.6.0 searches everything.
+        found.holdings.retain(|holding| matches!(holding.place, Place::OwnRecord | Place::PartnerCopy | Place::Ballot));
+        Ok(found)
+    }
+
+    async fn search(node: &Node, name: &str, limit: usize, names_only: bool) -> Result<Self, CallError> {
         let (mut holdings, mut page_token) = (Vec::new(), String::new());
         loop {
             let page_size = (limit - holdings.len()).min(PAGE_MAX) as i32;
-            let request = v1::SearchPersonRequest { name: name.to_owned(), page_size, page_token };
+            let request = v1::SearchPersonRequest { name: name.to_owned(), page_size, page_token, names_only };
             let page = node.personal_data().search_person(request).await?.into_inner();
             holdings.extend(page.holdings.into_iter().map(|it| Holding {
                 place: it.place.parse().unwrap_or(Place::Unknown),

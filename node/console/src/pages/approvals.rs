@@ -22,6 +22,7 @@ mod show;
 mod stated;
 pub(super) mod status;
 mod widening;
+mod withheld;
 mod words;
 
 use askama::Template;

@@ -18,8 +18,8 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Pending and unsuccessful requests", "Demandes en attente ou sans suite";
-    what: "Request", "Demande";
+    title: "Pending and unsuccessful approvals", "Approbations en attente ou sans suite";
+    what: "Action", "Action";
     state: "Status", "Statut";
 } }
 

@@ -7,6 +7,7 @@ mod names;
 pub(super) mod next;
 pub(super) mod open;
 pub(super) mod position;
+mod question;
 mod read;
 mod row;
 mod show;

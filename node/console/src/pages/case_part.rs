@@ -1,18 +1,14 @@
 //! What a proposal, an entry or a ballot adds to a case page.
 
 use crate::case::Case;
-use crate::gist::Excerpt;
 use crate::page::PageContent;
 use crate::parts::Cell;
-
-/// How much of the statement of case the top of the page has.
-const WHY_MAX_CHARS: usize = 400;
 
 #[derive(Default)]
 pub(super) struct CasePart {
     pub(super) page: PageContent,
-    /// Who and why, if it has a text.
-    pub(super) gist: Option<(String, Excerpt)>,
+    /// The subject and its involvement, if it has a text.
+    pub(super) gist: Option<(String, String)>,
     /// Links to forms for this person, and their heading.
     pub(super) actions: (&'static str, Vec<Cell>),
     /// Links to its sections.
@@ -26,7 +22,7 @@ impl CasePart {
         let sections = sections.iter().filter(|(.., is_there)| *is_there).map(|(id, heading, _)| (*id, *heading));
         Self {
             page,
-            gist: text.map(|case| (case.who.clone(), case.why(WHY_MAX_CHARS))),
+            gist: text.map(|case| (case.who.clone(), case.involvement.clone())),
             contents: of_text.chain(sections).map(|(id, heading)| Cell::link(heading, format!("#{id}"))).collect(),
             ..Self::default()
         }

@@ -6,6 +6,7 @@ mod next_step;
 mod stages;
 mod tables;
 mod timeline;
+mod today;
 
 use askama::Template;
 use comity_client::TabledText;
@@ -13,19 +14,19 @@ use comity_client::answer::{Ballot, BallotKind, TaskFilter, Tasks};
 use comity_core::list::CaseId;
 use comity_core::rpc::Rpc;
 use futures::future::OptionFuture;
-use futures::join;
+use futures::{join, try_join};
 
 use self::file::CaseFile;
 use self::next_step::NextStep;
+use self::today::Today;
 use super::case_part::CasePart;
 use super::{list, proposals};
 use crate::case::Case;
-use crate::gist::Excerpt;
 use crate::links::name_links;
 use crate::marking::HighestMarking;
-use crate::motion::kind_name;
+use crate::motion::kind_of;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Event, Stages, Table};
+use crate::parts::{Actions, Cell, Event, Stages, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -58,7 +59,7 @@ texts! { struct Words {
     case: "Case", "Dossier";
     numbered: "Case {}", "Dossier {}";
     gist: "Who and why", "Qui et pourquoi";
-    read_on: "Read the whole statement of case", "Lire tout l’exposé des motifs";
+    read_on: "Read the statement of case", "Lire l’exposé des motifs";
     no_text: "There is no text that can be shown here.", "Aucun texte ne peut être affiché ici.";
     contents: "On this page", "Sur cette page";
     earlier: "Earlier events", "Événements antérieurs";
@@ -71,6 +72,10 @@ texts! { struct Words {
     proposals: "Proposals", "Propositions";
     list: "Agreed list", "Liste commune";
     ballots: "Ballots", "Scrutins";
+    involved: "Involvement:", "Implication :";
+    former: "This entry is no longer on the list. Any statement of case below is kept as a record only.",
+        "Cette inscription ne figure plus sur la liste. Tout exposé des motifs ci-dessous n’est conservé que pour \
+        mémoire.";
 } }
 
 /// So many events are shown. The earlier ones are folded away.
@@ -82,9 +87,10 @@ struct Summary {
     words: &'static Words,
     /// `None` if the reader cannot know what has become of the proposal.
     stages: Option<Stages>,
-    gist: Option<(String, Excerpt)>,
+    gist: Option<(String, String)>,
+    today: Today,
     next: NextStep,
-    actions: Vec<(&'static str, Vec<Cell>)>,
+    actions: Actions,
     contents: Vec<Cell>,
     earlier: Vec<Event>,
     latest: Vec<Event>,
@@ -180,8 +186,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
         }
     }
     if let (true, Some(ballot)) = (page.title.is_empty(), file.ballots.last()) {
-        page.title =
-            if ballot.subject.is_empty() { kind_name(language, ballot.kind) } else { &ballot.subject }.to_owned();
+        page.title = if ballot.subject.is_empty() { kind_of(language, ballot) } else { &ballot.subject }.to_owned();
     }
     if let Some(id) = file.discussed {
         let conversation = Box::pin(proposals::conversation::without_proposal(visit, id)).await?;
@@ -191,15 +196,23 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
             page.title = conversation.title;
         }
     }
-    let (tables, mut earlier) = (tables::of(visit, &file), timeline::of(visit, &file));
+    let (mut today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
+    page.heading.status = today.status.take().or(page.heading.status.take());
+    page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
+    let next = NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await;
+    for (_, links) in &mut actions {
+        links.retain(|link| next.link.as_ref().is_none_or(|main| main.to != link.to));
+    }
+    let (tables, mut earlier) = (tables::of(visit, &file), timeline::of(visit, &file, &shares));
     contents.extend(tables.iter().zip(1..).map(|(table, at)| Cell::link(&table.caption, format!("#table-{at}"))));
     let summary = Summary {
         words,
         gist,
-        actions,
+        today,
+        actions: Actions::new(language, actions),
         contents,
         stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
-        next: NextStep::of(visit, &file, found.as_ref().map(Option::as_ref), &page.undecided).await,
+        next,
         latest: earlier.split_off(earlier.len().saturating_sub(LATEST_EVENTS)),
         earlier,
         is_not_held,

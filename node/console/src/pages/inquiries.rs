@@ -27,7 +27,7 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/inquiries",
         call: Rpc::named("InquiryService/ListInquiries"),
-        in_navigation: Some(|language| Words::of(language).title),
+        in_navigation: Some(|language| Words::of(language).navigation),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },

@@ -6,7 +6,7 @@ mod delist;
 mod end;
 pub(super) mod entry;
 mod erase_texts;
-mod history;
+pub(super) mod history;
 mod measures;
 mod merge;
 mod own;

@@ -25,7 +25,7 @@ texts! { struct Words {
     navigation: "More", "Plus";
     title: "More sections", "Autres rubriques";
     recalls: "Recalls", "Rappels";
-    releases: "Onward releases", "Transmissions à un tiers";
+    releases: "Onward releases and consents", "Transmissions à un tiers et accords";
     measures: "Measures to end", "Mesures à lever";
 } }
 
@@ -42,14 +42,10 @@ texts! { struct Purposes {
         "Les mesures de votre État sur des inscriptions qui ne figurent plus sur la liste.";
     requests: "Listed persons’ requests to be removed, and when each must be answered.",
         "Les demandes de radiation des personnes inscrites, et leurs échéances.";
-    inquiries: "Ask partners for records that you lack, and answer their requests.",
-        "Demander des documents à des partenaires, et répondre à leurs demandes.";
     dossiers: "The evidence that was approved for prosecutors, and what has changed since.",
         "Les pièces approuvées pour des autorités de poursuite, et ce qui a changé depuis.";
     personal_data: "Find and erase what your ministry holds on a person.",
         "Rechercher et effacer ce que votre ministère détient sur une personne.";
-    screening: "Find out whether somebody is on the agreed list or an official one.",
-        "Savoir si une personne figure sur la liste commune ou sur une liste officielle.";
     recalls: "Records that must be destroyed, and who has confirmed it.",
         "Les documents à détruire, et qui en a confirmé la destruction.";
     releases: "Requests to pass a record on to a third party, or to use it in court.",
@@ -105,10 +101,8 @@ fn purpose(language: Language, path: &str) -> &'static str {
         SCOPE_PATH => words.scope,
         "/measures" => words.measures,
         "/requests" => words.requests,
-        "/inquiries" => words.inquiries,
         "/dossiers" => words.dossiers,
         "/personal-data" => words.personal_data,
-        "/screening" => words.screening,
         "/recalls" => words.recalls,
         "/releases" => words.releases,
         "/partners" => words.partners,

@@ -35,7 +35,8 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
 ];
 
 /// What operators and approvers use every day. They reach their other sections through `/more`.
-const DAILY: [&str; 7] = ["/", "/approvals", "/proposals", "/evidence", "/ballots", "/list", "/more"];
+const DAILY: [&str; 9] =
+    ["/", "/approvals", "/proposals", "/evidence", "/ballots", "/list", "/inquiries", "/screening", "/more"];
 
 /// Whether the header links to a page that is in the navigation. The other roles have few sections, and see them all.
 pub(super) fn is_in_header(page: &Page, role: Role) -> bool {

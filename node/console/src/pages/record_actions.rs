@@ -78,14 +78,14 @@ texts! { struct Words {
     recall_status: "See the status of the recall", "Voir le suivi du rappel";
     release: "Request onward release", "Demander la transmission à un tiers";
     retain: "Manage retention of your copy", "Gérer la conservation de votre copie";
-    erase: "Erase", "Effacer";
+    erase: "Erase this record", "Effacer ce document";
 } }
 
 /// The links to what this person can do with the record now.
 pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
     let words = Words::of(visit.language);
     let may_erase = visit.person.role == Role::Operator && record.originator == visit.person.member;
-    let erase = may_erase.then(|| Cell::link(words.erase, format!("/records/{}/erase", record.id)));
+    let erase = may_erase.then(|| Cell::destructive(words.erase, format!("/records/{}/erase", record.id)));
     let actions = match record.state {
         RecordState::Recalled => {
             return [Cell::link(words.recall_status, format!("/recalls/{}", record.id))]
@@ -114,7 +114,10 @@ pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
         .chain(actions)
         .chain([needs_consent.then(|| (consent::title(visit.language), "consent"))])
         .flatten()
-        .map(|(text, page)| Cell::link(text, format!("/records/{}/{page}", record.id)))
+        .map(|(text, page)| {
+            let to = format!("/records/{}/{page}", record.id);
+            if matches!(page, "withdraw" | "recall") { Cell::destructive(text, to) } else { Cell::link(text, to) }
+        })
         .chain(erase)
         .collect()
 }

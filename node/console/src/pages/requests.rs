@@ -25,7 +25,7 @@ pub(super) const PAGES: &[Page] = &[
     Page {
         path: "/requests",
         call: Rpc::named("DelistingService/ListDelistingRequests"),
-        in_navigation: Some(|language| Words::of(language).navigation),
+        in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },

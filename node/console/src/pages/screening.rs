@@ -20,7 +20,7 @@ use crate::visit::Visit;
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/screening",
     call: Rpc::named("MatchService/ScreenName"),
-    in_navigation: Some(|language| Words::of(language).title),
+    in_navigation: Some(|language| Words::of(language).navigation),
     show: |visit| Box::pin(async { form(visit).content() }),
     send: Some(|visit| Box::pin(send(visit))),
 }];
@@ -41,6 +41,7 @@ texts! { struct Words {
     numbers_hint: "Of a passport, a registration or a vessel. One on each line.", "D’un passeport, d’une immatriculation ou d’un navire. Un par ligne.";
     button: "Screen", "Vérifier";
     again: "Screen again", "Nouvelle vérification";
+    navigation: "Screening", "Criblage";
 } }
 
 #[derive(Template)]

@@ -1,11 +1,12 @@
-//! The search box of every page: it opens what an id or a number stands for, or the entries with a name.
+//! The search box of every page: it opens what an id or a number stands for, or finds entries and work by name.
 //!
 //! INVARIANT: it is a form that is posted, so that a name which the agreed list lacks is in no address, and so not in
 //! the browser's history.
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotError, Entry, Titles};
+use comity_client::answer::{Ballot, BallotError, Entry, Holding, Holdings, Titles};
 use comity_core::document::Title;
+use comity_core::holdings::Place;
 use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
 use comity_core::subject::SubjectKind;
@@ -16,9 +17,10 @@ use super::list::entry;
 use super::record_page::address_of;
 use crate::entry_search;
 use crate::fields::address;
+use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
-use crate::parts::{Cell, Search};
+use crate::parts::{Cell, Search, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -27,15 +29,15 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: PATH,
     call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: None,
-    show: |visit| Box::pin(std::future::ready(show(visit, "", &[]))),
+    show: |visit| Box::pin(std::future::ready(show(visit, "", &[], None))),
     send: Some(|visit| Box::pin(send(visit))),
 }];
 
 texts! { struct Words {
     title: "Search", "Recherche";
     nothing: "Nothing was found for “{}”.", "Aucun résultat pour « {} ».";
-    similar: "These entries have that number, or a name like “{}”:",
-        "Ces inscriptions portent ce numéro, ou un nom proche de « {} » :";
+    similar: "These entries of the agreed list have that number, or a similar name:",
+        "Ces inscriptions de la liste commune portent ce numéro, ou un nom proche :";
     no_list: "Your node does not hold the agreed list. Search it on the public site.",
         "Votre nœud ne détient pas la liste commune. Consultez-la sur le site public.";
     what: "The search box at the top of each page finds:", "Le champ de recherche, en haut de chaque page, trouve :";
@@ -45,16 +47,32 @@ texts! { struct Words {
         "le numéro d’une inscription, comme CW-2026-0001, ou celui du passeport d’une personne inscrite";
     ids: "the number of a record, an approval or a ballot that you may see",
         "le numéro d’un document, d’une demande d’approbation ou d’un scrutin auquel vous avez accès";
-    not_screened: "It does not search the names in proposals, ballots or official lists, and so clears nobody.",
-        "Il ne cherche pas les noms dans les propositions, les scrutins ou les listes officielles, et ne met donc \
-        personne hors de cause.";
+    not_screened: "It searches neither other texts nor official lists, and so clears nobody.",
+        "Il ne cherche ni dans les autres textes ni dans les listes officielles, et ne met donc personne hors de \
+        cause.";
     screen: "Screen a name", "Vérifier un nom";
-    proposals: "Look among the proposals", "Chercher parmi les propositions";
+    work: "Cases, evidence and open ballots", "Dossiers, preuves et scrutins ouverts";
+    found: "Name or title", "Nom ou titre";
+    kind: "Type", "Nature";
+    marking: "Marking", "Marquage";
+    ballot: "Open ballot", "Scrutin ouvert";
+    withdrawn: "withdrawn or recalled", "retrait ou rappel";
+    more: "There are more. Enter more of the name to find them.",
+        "Il y en a d’autres. Précisez le nom pour les trouver.";
+    all_entries: "See them on the agreed list", "Les voir dans la liste commune";
+    results: "Results for “{}”", "Résultats pour « {} »";
+    titles: "the title or the subject’s name of a proposal, an incident, an evidence reference or an open ballot, \
+        within your clearance",
+        "le titre d’une proposition, d’un incident ou d’une référence de preuve, ou le nom visé par une \
+        proposition ou un scrutin ouvert, dans la limite de votre habilitation";
+    every_text: "Search all texts", "Chercher dans tous les textes";
 } }
 
 pub(crate) const PATH: &str = "/search";
 /// The name of the field in `page.html`.
 const FIELD: &str = "name_or_number";
+/// Each one that is shown is logged as read.
+const WORK_MAX: usize = 30;
 /// They are of Crockford's base 32.
 const APPROVAL_DIGITS: usize = 8;
 /// A shorter word of hexadecimal digits is not taken for the beginning of a ballot's id.
@@ -67,42 +85,88 @@ struct Explanation {
     /// Empty before a search.
     lead: String,
     entries: Vec<Cell>,
+    /// The address of the list with this name, if it may be in one.
+    all_entries: Option<String>,
+    work: Option<Table>,
+    has_more: bool,
     has_list: bool,
     can_read_records: bool,
 }
 
-fn show(visit: &Visit, typed: &str, entries: &[Entry]) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let lead = if entries.is_empty() { words.nothing } else { words.similar };
+fn show(visit: &Visit, typed: &str, entries: &[Entry], work: Option<&Holdings>) -> Result<PageContent, Problem> {
+    let language = visit.language;
+    let words = Words::of(language);
+    let holdings = work.map(|work| work.holdings.as_slice()).unwrap_or_default();
+    let lead = if entries.is_empty() && holdings.is_empty() { words.nothing } else { words.results };
     let link = |entry: &Entry| {
-        Cell::link(entry::name(entry), format!("/list/{}", entry.id)).note(entry::status(visit.language, entry).text)
+        Cell::link(entry::name(entry), format!("/list/{}", entry.id)).note(entry::status(language, entry).text)
     };
+    let rows = Vec::from_iter(holdings.iter().map(|holding| row(language, holding)));
+    let columns = [words.found, words.kind, words.marking];
     let page = Explanation {
         words,
         lead: if typed.is_empty() { String::new() } else { fill(lead, &[typed]) },
         entries: entries.iter().map(link).collect(),
+        all_entries: of_listed_name(typed, entries),
+        work: (!rows.is_empty()).then(|| Table::new(language, words.work, &columns, rows)),
+        has_more: work.is_some_and(|work| work.total > WORK_MAX as u64),
         has_list: visit.node().row().voting,
         can_read_records: can_read_records(visit),
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    let banners = holdings.iter().map(|holding| holding.banner.as_str()).filter(|banner| !banner.is_empty());
+    let of_ballots = HighestMarking::not_public(holdings.iter().any(|holding| holding.place == Place::Ballot));
+    PageContent::new(words.title, HighestMarking::of(banners).and(&of_ballots), &page)
+}
+
+fn row(language: Language, found: &Holding) -> Vec<Cell> {
+    let words = Words::of(language);
+    let title = language.title(&found.title);
+    let Ok(id) = found.id.parse::<RecordId>() else {
+        return vec![Cell::link(title, format!("/ballots/{}", found.id)), words.ballot.into(), Cell::default()];
+    };
+    let kind = Cell::from(capitalised(&language.term("record", id.kind().as_str())));
+    vec![
+        Cell::link(title, address_of(id).unwrap_or_default()).note(language.member(id.originator().as_str())),
+        kind.note(if found.ended.is_some() { words.withdrawn } else { "" }),
+        Cell::marking(&found.banner),
+    ]
 }
 
 async fn send(visit: &Visit) -> Result<Done, Problem> {
     let typed = visit.typed(FIELD);
-    let (id, mut entries) = (as_id(typed), Vec::new());
+    let id = as_id(typed);
     let found = if let Ok(record) = id.parse() {
         of_record(visit, record).await?
     } else if is_approval(&id) && !typed.contains(' ') {
         Some(format!("/approvals/{id}"))
-    } else if id.is_empty() || !visit.node().row().voting {
+    } else if id.is_empty() {
         None
     } else {
-        (entries, _) = entry_search::page(visit, typed, true, entry_search::CHOICES_MAX, "").await?;
-        if entries.is_empty() { of_ballot(visit, &id).await? } else { of_entries(typed, &entries) }
+        return Box::pin(search(visit, typed, &id)).await;
     };
     Ok(match found {
         Some(to) => Done::go_on(to),
-        None => Done::show(show(visit, typed, &entries)?),
+        None => Done::show(show(visit, typed, &[], None)?),
+    })
+}
+
+/// For a name, or the number of an entry or a ballot.
+async fn search(visit: &Visit, typed: &str, id: &str) -> Result<Done, Problem> {
+    let mut entries = Vec::new();
+    if visit.node().row().voting {
+        (entries, _) = entry_search::page(visit, typed, true, entry_search::CHOICES_MAX, "").await?;
+        let numbered = if entries.is_empty() { of_ballot(visit, id).await? } else { of_number(typed, &entries) };
+        if let Some(to) = numbered {
+            return Ok(Done::go_on(to));
+        }
+    }
+    let mut work = None;
+    if can_read_records(visit) && NameSearch::new(typed).is_some() {
+        work = Some(Holdings::find_work(visit.node(), typed, WORK_MAX).await?).filter(|work| work.total > 0);
+    }
+    Ok(match of_listed_name(typed, &entries) {
+        Some(to) if work.is_none() => Done::go_on(to),
+        _ => Done::show(show(visit, typed, &entries, work.as_ref())?),
     })
 }
 
@@ -143,12 +207,14 @@ async fn of_record(visit: &Visit, id: RecordId) -> Result<Option<String>, Proble
     }))
 }
 
+fn of_number(typed: &str, found: &[Entry]) -> Option<String> {
+    let number = entry_search::entry_number(typed)?;
+    found.iter().any(|entry| entry.id == number).then(|| format!("/list/{number}"))
+}
+
 /// A name leads to the list even if it finds one entry, because that may be somebody with a similar name. `None` if the
 /// text is more than a part of a listed name.
-fn of_entries(typed: &str, found: &[Entry]) -> Option<String> {
-    if let Some(number) = entry_search::entry_number(typed).filter(|number| found.iter().any(|it| it.id == *number)) {
-        return Some(format!("/list/{number}"));
-    }
+fn of_listed_name(typed: &str, found: &[Entry]) -> Option<String> {
     let search = NameSearch::new(typed)?;
     let is_listed = found.iter().any(|it| search.is_in(&it.subject, it.subject_kind.unwrap_or(SubjectKind::Person)));
     is_listed.then(|| address("/list", [("all", "yes"), (Search::NAME, typed)]))

@@ -76,6 +76,8 @@ pub(crate) struct Cell {
     pub(crate) tier: Option<Tier>,
     /// Whether its link looks like a button.
     pub(crate) is_button: bool,
+    /// Whether it begins an action that takes something back or destroys it.
+    pub(crate) is_destructive: bool,
     /// Its place in a sorted column, if its text does not tell.
     pub(crate) order: Option<i64>,
     pub(crate) tick: Option<Box<Tick>>,
@@ -155,6 +157,17 @@ impl Cell {
     /// A link that begins an action.
     pub(crate) fn button(text: impl Into<String>, to: impl Into<String>) -> Self {
         Self { is_button: true, ..Self::link(text, to) }
+    }
+
+    /// A link that a menu of actions sets apart.
+    pub(crate) fn destructive(text: impl Into<String>, to: impl Into<String>) -> Self {
+        Self { is_destructive: true, ..Self::link(text, to) }
+    }
+
+    /// The words of a tag, for a page that has its one status elsewhere.
+    #[must_use]
+    pub(crate) fn untagged(self) -> Self {
+        Self { tone: None, ..self }
     }
 
     /// Sets its place in a sorted column.

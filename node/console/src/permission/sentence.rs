@@ -11,7 +11,7 @@ texts! { struct Words {
     incidents: "our incident reports", "nos rapports d’incident";
     evidence: "our evidence references", "nos références de preuves";
     inquiries: "our requests for assistance", "nos demandes d’assistance";
-    answers: "our replies and requests", "nos réponses et demandes";
+    answers: "our replies and formal messages", "nos réponses et messages officiels";
     group: "each member of the group", "chaque membre du groupe";
     may: "may", "peut";
     may_plural: "may", "peuvent";
@@ -124,7 +124,7 @@ mod tests {
         };
         assert_eq!(
             access.in_words(Language::English, "GB".parse().ok()),
-            "The United Kingdom may read our proposals and our replies and requests, marked up to “Confidential”, without their sources."
+            "The United Kingdom may read our proposals and our replies and formal messages, marked up to “Confidential”, without their sources."
         );
         assert!(access.in_words(Language::French, None).starts_with("Chaque membre du groupe peut consulter nos"));
         let expired = Access { until: "2001-01-01T00:00:00Z".parse().ok(), ..access };

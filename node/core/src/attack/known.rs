@@ -47,16 +47,22 @@ impl KnownAttacks {
         let own: BTreeMap<String, &IncidentMention> = mentions.iter().map(|it| (key(it), it)).collect();
         let stays = |attack: &Attack| attack.entries.iter().any(|entry| Some(entry) != amends);
         let new = own.iter().filter(|(key, _)| !self.0.get(*key).is_some_and(stays));
-        let warning = |(_, mention): (_, &&IncidentMention)| {
-            // A text that names both means two attacks.
+        let warning = |(own_key, mention): (&String, &&IncidentMention)| {
+            // A text that names both means two attacks, unless they are at one place.
             let similar = self.iter().filter(|(key, it)| may_be_one(mention, &it.mention) && !own.contains_key(*key));
             let similar = similar.filter(|(_, attack)| attack.entries.is_empty() || stays(attack));
-            let known = Vec::from_iter(similar.take(NAMED_MAX).map(|(_, attack)| attack.mention.clone()));
+            let twins = own.iter().filter(|(key, other)| *key != own_key && is_cited_twice(mention, other));
+            let twins = twins.map(|(_, other)| other.bare());
+            let known = Vec::from_iter(twins.chain(similar.map(|(_, attack)| attack.mention.clone())).take(NAMED_MAX));
             let written = mention.bare();
             (!known.is_empty()).then(|| Attention::OtherSpelling { written: Box::new(written), known })
         };
         new.filter_map(warning).collect()
     }
+}
+
+fn is_cited_twice(a: &IncidentMention, b: &IncidentMention) -> bool {
+    hyphenated(&a.place) == hyphenated(&b.place) && may_be_one(a, b)
 }
 
 /// Whether two mentions have a date in common and no different countries, or the same place at overlapping times.
@@ -105,6 +111,16 @@ mod tests {
             assert_eq!(known.other_spellings(&mentions(text), None).len(), warnings, "{text}");
             assert_eq!(known.other_spellings(&mentions(text), Some(&entry)), [], "{text}");
         }
+    }
+
+    #[test]
+    fn a_text_that_cites_one_attack_twice_gets_a_warning() {
+        let mut known = KnownAttacks::default();
+        let twice = mentions("2018-04-07|Douma|SY;2018-04-07|Douma|");
+        assert_eq!(known.other_spellings(&twice, None).len(), 2);
+        known.add(Some(&EntryId::new("CW", 2026, 1)), &twice[..1]);
+        assert_eq!(known.other_spellings(&twice, None).len(), 1);
+        assert_eq!(known.other_spellings(&mentions("2018-04-07|Douma|SY;2018-04-09|Douma|SY"), None), []);
     }
 
     #[test]

@@ -80,6 +80,13 @@ crate::code::codes! {
         AbsencePublished = "ABSENCE_PUBLISHED",
         #[error("the tabled text is erased without being published")]
         TextErased = "TEXT_ERASED",
+        #[error("the texts of {entry} up to no. {count} are permanently erased from every node")]
+        EarlierTextsErased = "EARLIER_TEXTS_ERASED" { entry: EntryId, count: u32 },
+        /// A motion that would have erased them is not adopted.
+        #[error("the texts of {entry} stay published")]
+        TextsKept = "TEXTS_KEPT" { entry: EntryId },
+        #[error("{entry} stays off the list")]
+        StaysOffList = "STAYS_OFF_LIST" { entry: EntryId },
 
         /// The votes of a set: how many adopt their ballot immediately, reject it, leave it open, or would be refused.
         #[error("ballots adopted immediately: {adopted}, rejected: {rejected}, left open: {open}; votes that do not count: {refused}")]
@@ -102,7 +109,10 @@ impl Consequence {
             | Self::ConsentPublished
             | Self::SilencePublished
             | Self::AbsencePublished
-            | Self::TextErased => true,
+            | Self::TextErased
+            | Self::EarlierTextsErased { .. }
+            | Self::TextsKept { .. }
+            | Self::StaysOffList { .. } => true,
             Self::Refused { .. }
             | Self::EndsNow { .. }
             | Self::Veto

@@ -37,3 +37,28 @@ async fn the_forms_write_and_keep_each_field_and_flag_an_outdated_translation() 
     assert_eq!(stored["events"], json!([{ "kind": "warrant", "date": "2023-11-14", "authority": "A court" }]));
     assert_eq!([&stored["language"], &stored["translations"][0]["language"]], ["en", "fr"]);
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn roles_belong_to_the_selected_attack_which_is_cited_once() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let draft = setup.draft_of("FR", "DOE, Ada", "The case.").await;
+    let file =
+        setup.file("incident.yaml", "title: An attack\nmarking: {tier: official}\ndate: 2014-08-21\nplace: Orvan");
+    let incident = setup.ok("FR", Operator, &["incident", "add", "-f", &file]).await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    for (fields, status) in [
+        ("*roles=ordered", 200),
+        ("incidents[0].roles=ordered&*roles=planned&*date=2014-08-21&*place=Orvan", 200),
+        ("*roles=supplied&*date=2017&*place=Tellban", 422),
+    ] {
+        let form = format!("recorded={}&{}", incident["id"].as_str().unwrap(), fields.replace('*', "incidents[new]."));
+        let answer = visitor.send(&format!("/proposals/{draft}/edit?page=incidents"), &form);
+        assert_eq!(answer.status, status, "{form}: {}", answer.text);
+    }
+    let stored = setup.ok("FR", Operator, &["proposal", "show", &draft]).await["document"].take();
+    assert_eq!(
+        stored["incidents"],
+        json!([{ "date": "2014-08-21", "place": "Orvan", "roles": ["ordered", "planned"] }])
+    );
+}

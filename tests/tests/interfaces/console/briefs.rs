@@ -36,7 +36,7 @@ async fn a_brief_is_one_marked_sheet_however_long_the_reasons_are() {
             &["QASRELI", "DOE, Ada", "He signed", "Silence procedure", "Hold placed (1): Germany", "Abstain"],
         ),
         (&format!("/ballots/{listing}"), &["Do not disclose", &vote]),
-        (&format!("/cases/{listing}"), &["Do not disclose", "Who and why", "Read the whole statement"]),
+        (&format!("/cases/{listing}"), &["Do not disclose", "Who and why", "Read the statement of case"]),
     ] {
         let text = visitor.get(page).text;
         assert!(expected.iter().all(|words| text.contains(words)), "{expected:?}: {text}");

@@ -28,7 +28,8 @@ pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &
         browser.look_like(width, 900, is_dark).unwrap();
         browser.open(&format!("http://{address}/language?code={language}&from={from}")).unwrap();
         // An error page is accessible too, so check that this is not one by accident.
-        let wrong = browser.find("(document.querySelector('main [role=alert]') || {}).textContent || ''").unwrap();
+        let wrong =
+            browser.find("(document.querySelector('main [role=alert], #not-found') || {}).textContent || ''").unwrap();
         assert_eq!(wrong == "", name != "nothing", "{path}: {wrong}");
         assert_accessible(browser, axe, &format!("{name}-{language}-{width}"));
     }

@@ -217,3 +217,28 @@ async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
     visitor.read_in("fr");
     shown(&visitor, "/", "Adoption de la désignation proposée par la France").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_case_of_a_delisted_person_begins_with_that_and_its_reason() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "She mixed the agent.").await;
+    let adopt = async |ballot: String| {
+        if setup.ballot("FR", &ballot, |_| true).await["state"] == "open" {
+            setup.vote("FR", &ballot).await;
+        }
+        setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await
+    };
+    let listing = adopt(setup.table("FR", &proposal).await).await;
+    let entry = listing["entry"].as_str().unwrap();
+    let delist = ["list", "delist", entry, "--ground", "criteria_no_longer_met", "--statement", "She was acquitted."];
+    adopt(setup.moved("FR", &delist).await).await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    for id in [entry, &proposal] {
+        let page = visitor.get(&format!("/cases/{id}")).text;
+        let (top, rest) = page.split_once("She mixed the agent.").unwrap();
+        assert!(top.contains("She was acquitted."), "{page}");
+        assert!(!rest.contains("She mixed the agent."), "{page}");
+        assert!(!page.contains("criteria_no_longer_met"), "{page}");
+    }
+}

@@ -67,7 +67,7 @@ fn each_claim_of_the_tour_is_true(visitor: &Visitor, site: &str) {
 
     press(visitor, "Open the case as France", &["KESSARIN", "Chief engineer", "CONFIDENTIAL", assessment, source]);
     assert!(!press(visitor, "Ask for the case as Germany", &["KESSARIN", assessment]).contains(source));
-    press(visitor, "Ask for the case as Canada", &["role=\"alert\""]);
+    press(visitor, "Ask for the case as Canada", &["you may not see it"]);
     let [hidden, absent] = [button(&tour, "Ask for the case as Canada")[1], "/cases/FR-P-0000000000000000"].map(|to| {
         let answer = visitor.get(to);
         (answer.status, answer.text.split_once("<main").unwrap().1.to_owned())

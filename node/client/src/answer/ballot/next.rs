@@ -22,7 +22,14 @@ pub enum Next {
     Extended { unheard: Vec<MemberId> },
     /// The entry is delisted at `until`, unless all `others` vote to keep it. If `is_earliest`, none of them has agreed or can be reached,
     /// so the period is extended, and the delisting may fail.
-    ReverseSilence { until: Timestamp, early_yes_missing: i32, keep: usize, others: usize, is_earliest: bool },
+    ReverseSilence {
+        until: Timestamp,
+        early_yes_missing: i32,
+        keep: usize,
+        others: usize,
+        is_earliest: bool,
+        is_former: bool,
+    },
     /// The silence of these members is no agreement to a delisting, because their nodes are not heard.
     NotCounted { unheard: Vec<MemberId> },
 }
@@ -43,7 +50,14 @@ impl Ballot {
                 let is_earliest = unheard.is_some() && keep + self.unheard.len() >= others;
                 let early_yes_missing = self.early_yes_missing;
                 vec![
-                    Some(Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest }),
+                    Some(Next::ReverseSilence {
+                        until,
+                        early_yes_missing,
+                        keep,
+                        others,
+                        is_earliest,
+                        is_former: self.former,
+                    }),
                     unheard.map(|unheard| Next::NotCounted { unheard }),
                 ]
             }

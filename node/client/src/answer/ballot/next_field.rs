@@ -46,13 +46,14 @@ fn in_english(next: Next) -> String {
             let is = if unheard.len() == 1 { "is" } else { "are" };
             format!("{} {is} not heard of: silence waits, and then counts without", codes(&unheard))
         }
-        Next::ReverseSilence { until, early_yes_missing, keep, others, .. } => {
+        Next::ReverseSilence { until, early_yes_missing, keep, others, is_former, .. } => {
+            let purpose = if is_former { "" } else { " to keep the entry" };
             let early = match early_yes_missing {
                 0 => String::new(),
                 missing => format!(", or at once with {missing} more yes"),
             };
             format!(
-                "it is adopted on {}{early} unless all other voting members vote no to keep the entry: {keep} of {others} so far",
+                "it is adopted on {}{early} unless all other voting members vote no{purpose}: {keep} of {others} so far",
                 announced(until)
             )
         }

@@ -24,13 +24,13 @@ texts! { struct Words {
     name: "Item {}: {}", "Élément {} : {}";
     listed: "May already be listed", "Figure peut-être déjà sur la liste";
     tabled: "May already have been tabled", "Fait peut-être déjà l’objet d’un scrutin";
-    same: "May appear twice in this set", "Figure peut-être deux fois dans ce lot";
+    same: "May appear twice in this batch", "Figure peut-être deux fois dans ce lot";
     secret: "Contains wording from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
     higher: "Has a higher marking than most items", "Porte un marquage plus élevé que la plupart des éléments";
     left_out: "Was left out of an earlier selection for its higher marking",
         "A été exclu d’une sélection précédente pour son marquage plus élevé";
     other_author: "Was drafted by someone other than the requester", "A été rédigé par une autre personne que le demandeur";
-    struck_before: "Was struck out of an earlier set", "A été écarté d’un lot précédent";
+    struck_before: "Was struck out of an earlier batch", "A été écarté d’un lot précédent";
     by_name: "Joins official records by name alone", "Rapproche des inscriptions officielles sur le seul nom";
     typed_date: "Has a date that was typed, not taken from the list", "Porte une date saisie, et non tirée de la liste";
     replaces: "Replaces a measure", "Remplace une mesure";

@@ -17,7 +17,7 @@ use comity_core::{RecordId, release};
 use serde_json::Value;
 
 use super::stated::stated;
-use super::{documents, dossier, policies, recall, widening};
+use super::{documents, dossier, policies, recall, widening, withheld};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::{partners, staff};
@@ -102,7 +102,7 @@ impl Content {
         let change = not_of_policy.and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text == details.and_then(Details::new_text);
         let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
-        let cases = if is_text_in_change { Vec::new() } else { cases(language, text, &proposals) };
+        let cases = if is_text_in_change { Vec::new() } else { cases(language, details, text, &proposals) };
         Ok(Self {
             words,
             level,
@@ -117,12 +117,17 @@ impl Content {
             documents: details
                 .iter()
                 .flat_map(|it| &it.records)
-                .filter_map(|record| documents::section(language, visit.node().member(), record))
+                .filter_map(|record| documents::section(language, visit.node().member(), &details?.reaches, record))
                 .collect(),
             reaches: not_of_policy
                 .and_then(|details| reaches(language, details, &proposals))
                 .or_else(|| dossier::records(language, details?)),
-            details: source.details_json.map(facts_of).unwrap_or_default(),
+            details: source
+                .details_json
+                .iter()
+                .flat_map(|json| facts_of(json))
+                .map(|fact| without_codes(language, fact))
+                .collect(),
             has_unknown_details: details.is_none() && source.details_json.is_some(),
             is_erased: !source.is_pending && details.is_some_and(Details::lacks_text),
             omissions: pending.map(|details| omissions(language, details)).unwrap_or_default(),
@@ -199,12 +204,35 @@ fn proposals(details: Option<&Details>) -> Vec<(RecordId, Proposal)> {
 }
 
 /// The text of the ballot or entry, or else the proposals. Words that are also in their secret parts are marked.
-fn cases(language: Language, text: Option<PublicPart>, proposals: &[(RecordId, Proposal)]) -> Vec<Case> {
-    let mut proposals = proposals.iter().map(|(_, proposal)| proposal);
-    match text {
-        Some(part) => vec![Case::new(language, &part).mark(&proposals.next().map(common_words).unwrap_or_default())],
-        None => proposals.map(|it| Case::whole(language, it).mark(&common_words(it))).collect(),
+fn cases(
+    language: Language,
+    details: Option<&Details>,
+    text: Option<PublicPart>,
+    proposals: &[(RecordId, Proposal)],
+) -> Vec<Case> {
+    if let Some(part) = text {
+        let common = proposals.first().map(|(_, proposal)| common_words(proposal));
+        return vec![Case::new(language, &part).mark(&common.unwrap_or_default())];
     }
+    let whole = proposals.iter().map(|(id, proposal)| Case {
+        sources_withheld: details
+            .map(|details| withheld::of_sources(language, &details.reaches, *id))
+            .unwrap_or_default(),
+        ..Case::whole(language, proposal).mark(&common_words(proposal))
+    });
+    whole.collect()
+}
+
+/// Puts words in the place of values such as `mistaken_identity`.
+fn without_codes(language: Language, mut fact: Fact) -> Fact {
+    let field = fact.field_names().pop().unwrap_or_default();
+    for value in &mut fact.values {
+        if value.text.contains('_') && value.text.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'_') {
+            let known = language.known_term(&field, &value.text);
+            value.text = known.map_or_else(|| value.text.replace('_', " "), str::to_owned);
+        }
+    }
+    fact
 }
 
 /// The first obstacle. Released nodes give no codes, and no node explains every record of a long list.

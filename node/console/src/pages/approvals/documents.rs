@@ -2,8 +2,10 @@
 
 use comity_core::approval::RecordDetails;
 use comity_core::document::{Document, Purpose, ReadBody, Stance};
+use comity_core::reached::Reached;
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
+use super::withheld;
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
 use crate::parts::{Cell, Fact, facts_of};
@@ -34,7 +36,12 @@ texts! { struct Words {
 } }
 
 /// The title and the facts of a record. `None` for a proposal that is a partner's, or that is shown as a case.
-pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails) -> Option<(String, Vec<Fact>)> {
+pub(super) fn section(
+    language: Language,
+    own: MemberId,
+    reaches: &[Reached],
+    record: &RecordDetails,
+) -> Option<(String, Vec<Fact>)> {
     let words = Words::of(language);
     let document = record.own_document();
     let kind = document.as_ref().map_or(record.kind, Document::kind);
@@ -87,7 +94,10 @@ pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails)
                 .collect()
         }
         // Every field is shown, so that nothing is shared unseen.
-        _ => facts_of(&record.document).into_iter().map(|fact| in_words(language, fact)).collect(),
+        _ => {
+            let facts = facts_of(&record.document).into_iter();
+            facts.map(|fact| in_words(language, withheld::noted(language, reaches, record, fact))).collect()
+        }
     };
     facts.push(Fact::new(words.number, record.id.to_string()));
     Some((language.term("record", kind.as_str()), facts))
@@ -127,7 +137,7 @@ mod tests {
         document["marking"] = json!(Marking::originator_only(Tier::Restricted));
         document.as_object_mut().unwrap().entry("about").or_insert(json!("FR-P-0000000000000000"));
         let record = RecordDetails { id: "FR-O-0000000000000000".parse().unwrap(), kind, document };
-        let (_, facts) = section(Language::French, record.id.originator(), &record).unwrap();
+        let (_, facts) = section(Language::French, record.id.originator(), &[], &record).unwrap();
         facts
             .iter()
             .flat_map(|fact| fact.values.iter().map(|value| format!("{}: {}\n", fact.label, value.text)))

@@ -5,7 +5,7 @@ use crate::texts::texts;
 texts! { pub(super) struct Words {
     title: "Approvals", "Approbations";
     newest: "Your ministry’s most recent requests for approval", "Dernières demandes d’approbation de votre ministère";
-    older: "Show older requests", "Afficher les demandes plus anciennes";
+    older: "Show older approvals", "Afficher les demandes plus anciennes";
     what: "What is requested", "Ce qui est demandé";
     state: "Status", "Statut";
     asked_by: "Requested by", "Demandé par";

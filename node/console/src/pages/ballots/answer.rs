@@ -7,6 +7,7 @@ use comity_core::{MemberId, Role};
 
 use super::acknowledge::acknowledge;
 use super::position::choice_name;
+use super::question::Question;
 use crate::consequences;
 use crate::language::Language;
 use crate::page::Done;
@@ -20,18 +21,7 @@ texts! { struct Words {
     title: "Answer on behalf {}", "Répondre au nom {}";
     current_vote: "Your state’s current vote: {}. A new vote replaces it.", "Vote actuel de votre État : {}. Un nouveau vote le remplace.";
     choice: "Your ministry’s answer", "La réponse de votre ministère";
-    yes: "Yes", "Oui";
-    no: "No", "Non";
-    keep: "No, keep the entry", "Non, maintenir l’inscription";
-    abstain: "Abstain", "S’abstenir";
     notice: "Acknowledge", "Accuser réception";
-    yes_note: "Your state supports the motion.", "Votre État soutient la proposition.";
-    no_note: "Your state opposes the motion.", "Votre État s’oppose à la proposition.";
-    abstain_note: "Your state takes no side, which does not count as support.",
-        "Votre État ne prend pas position, ce qui ne vaut pas soutien.";
-    keep_note: "Your state opposes the delisting.", "Votre État s’oppose à la radiation.";
-    no_opposition_note: "Your state does not oppose the delisting, which counts as agreeing when the period ends.",
-        "Votre État ne s’oppose pas à la radiation, ce qui vaut accord à l’expiration du délai.";
     notice_note: "Your state’s silence then counts as consent, unless it places a hold or objects. No approval is \
         needed.",
         "Le silence de votre État vaut ensuite accord, sauf mise en attente ou objection de sa part. Aucune \
@@ -130,13 +120,15 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
     let mut add = |answer, value: &str, label: &str, advice: &'static str| {
         answers.push((answer, value.to_owned(), label.to_owned(), advice));
     };
+    let question = Question::of(ballot);
     let vote = |choice| BallotAnswer::Vote { choice };
     if ballot.electorate.contains(&own) {
         if let Some(silence) = &ballot.silence {
             if !silence.notice_over && silence.acknowledgement_of(own).is_none() {
                 add(BallotAnswer::Acknowledge, "notice", words.notice, words.notice_note);
             }
-            add(vote(list::Choice::Yes), "yes", words.yes, words.yes_note);
+            let yes = list::Choice::Yes;
+            add(vote(yes), "yes", question.label(language, yes), question.meaning(language, yes));
             match silence.holds.iter().find(|hold| hold.member == own) {
                 None => add(BallotAnswer::Hold, "hold", words.hold, words.hold_note),
                 Some(hold) if hold.ended.is_none() => add(BallotAnswer::LiftHold, "lift", words.lift, words.lift_note),
@@ -149,13 +141,11 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
             }
             add(BallotAnswer::Object, "object", words.object, words.object_note);
         } else {
-            let (no, no_note, abstain_note) = match ballot.reverse_silence_until {
-                Some(_) => (words.keep, words.keep_note, words.no_opposition_note),
-                None => (words.no, words.no_note, words.abstain_note),
-            };
-            add(vote(list::Choice::Yes), "yes", words.yes, words.yes_note);
-            add(vote(list::Choice::No), "no", no, no_note);
-            add(vote(list::Choice::Abstain), "abstain", words.abstain, abstain_note);
+            for (choice, value) in
+                [(list::Choice::Yes, "yes"), (list::Choice::No, "no"), (list::Choice::Abstain, "abstain")]
+            {
+                add(vote(choice), value, question.label(language, choice), question.meaning(language, choice));
+            }
         }
     }
     if ballot.proposer == own {

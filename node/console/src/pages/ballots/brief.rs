@@ -6,12 +6,14 @@ use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
 use comity_core::list::{self, EntryId, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::proposal::{IncidentMention, PublicPart, SubjectEvent};
+use comity_core::subject::Slug;
 
+use super::question::Question;
 use super::read::{read, title};
 use super::show::{rule, what_is_next};
 use super::{answer, names, next, position};
-use crate::case::Case;
+use crate::case::{Case, event_cell, incident_cell};
 use crate::gist::{self, Excerpt};
 use crate::language::{Language, plain};
 use crate::marking::HighestMarking;
@@ -44,6 +46,10 @@ texts! { struct Words {
     next: "Where it stands", "État de la procédure";
     decision: "Decision", "Décision";
     signature: "Date and signature", "Date et signature";
+    translated: "Translation, not authentic.", "Traduction ne faisant pas foi.";
+    attacks: "Attacks and roles", "Attaques et rôles";
+    events: "Proceedings, newest first", "Procédures, de la plus récente à la plus ancienne";
+    more_items: "and {} more", "et {} de plus";
 } }
 
 /// How many characters fit on a sheet beside the headings, with room for short lines.
@@ -53,6 +59,8 @@ const WHY_CHARS: usize = 240;
 /// How many states' reasons a brief has, and how much of each.
 const REASONS_MAX: usize = 3;
 const REASON_CHARS: usize = 120;
+/// How many attacks a brief has, and how many events.
+const ITEMS_MAX: usize = 3;
 /// How many ballots an agenda has: as many as a set.
 const AGENDA_MAX: usize = 1_000;
 
@@ -101,13 +109,21 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let sought = (!sought.is_empty()).then(|| Excerpt::of(&sought.join(", "), WHY_CHARS).text);
     let additions = additions(language, &ballot, &tabled, &texts, 2 * WHY_CHARS);
     let positions = positions(language, &ballot).into_iter().chain(reasons(language, &ballot));
+    let text = text_of_subject(&tabled, &texts);
+    let mut attacks = Vec::from_iter(text.iter().flat_map(|text| &text.incidents));
+    attacks.sort_by_key(|attack| attack.roles.is_empty());
+    let attacks = attacks.into_iter().map(|attack| IncidentMention { roles: attack.roles.clone(), ..attack.bare() });
+    // The newest first, so that an acquittal is never left out for the warrant before it.
+    let events = text.iter().flat_map(|text| SubjectEvent::in_order(&text.events)).rev();
     let after = [
+        Fact::several(words.attacks, first_few(language, attacks.map(|attack| incident_cell(language, &attack)))),
+        Fact::several(words.events, first_few(language, events.map(|event| event_cell(language, event)))),
         Fact::several(words.additions, additions),
         Fact::several(words.sought, sought),
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
         Fact::several(words.positions, positions),
-        ballot.is_open().then(|| Fact::new(words.deadline, deadline(language, &ballot))),
+        ballot.is_open().then(|| Fact::new(words.deadline, deadline(visit, &ballot))),
         Some(Fact::new(words.next, what_is_next(language, &ballot).join(" "))),
     ];
     let (after, answers) = (Vec::from_iter(after.into_iter().flatten()), answers(visit, &ballot));
@@ -119,7 +135,8 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
     let room = SHEET_CHARS.saturating_sub(rest.map(|text| text.chars().count()).sum());
     let why = why(language, &tabled, room.max(WHY_CHARS));
-    let why = Fact::new(words.why, Cell::from(why.text).note(if why.is_cut { words.cut } else { "" }));
+    let notes = [translation(language, &tabled).map(|_| words.translated), why.is_cut.then_some(words.cut)];
+    let why = Fact::new(words.why, Cell::from(why.text).note(Vec::from_iter(notes.into_iter().flatten()).join(" ")));
     let facts = (!who.is_empty()).then(|| Fact::new(words.who, who)).into_iter().chain([why]).chain(after).collect();
     let shared = super::words::Words::of(language);
     let above = [(shared.title, "/ballots".to_owned()), (&title, address(&ballot))];
@@ -135,23 +152,25 @@ pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
     let (mut ballots, has_more) = Ballot::list_with_texts(visit.node(), &filter, AGENDA_MAX).await?;
-    ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
+    ballots.sort_by_key(|ballot| unmet_deadline(visit, ballot).unwrap_or(jiff::Timestamp::MAX));
     let tabled = ballots.iter().map(|ballot| ballot.tabled(visit.node())).collect::<Result<Vec<_>, _>>()?;
     let (texts, mut items) = (texts_of(visit, &tabled).await?, Vec::new());
     for (ballot, tabled) in ballots.iter().zip(tabled) {
         let labelled = |label, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
-        let deadline = labelled(words.deadline, &deadline(language, ballot));
+        let deadline = labelled(words.deadline, &deadline(visit, ballot));
         let additions =
             additions(language, ballot, &tabled, &texts, WHY_CHARS).map(|it| labelled(words.additions, &it));
         // Unlike a vote, these can end without any answer.
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
-            .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")));
+            .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")))
+            .or_else(|| Question::of(ballot).premise(language).map(str::to_owned));
+        let translated = translation(language, &tabled).map(|_| words.translated.to_owned());
         items.push(AgendaItem {
             title: Cell::link(title(language, ballot, &tabled), format!("{}/brief", address(ballot))),
             who: who(language, &tabled, &texts),
             why: why(language, &tabled, WHY_CHARS).text,
-            notes: additions.into_iter().chain(silence).collect(),
+            notes: translated.into_iter().chain(additions).chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
             answers: answers(visit, ballot),
         });
@@ -200,17 +219,56 @@ fn additions(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts
     (!additions.is_empty()).then(|| Excerpt::of(&additions.join(" · "), max_chars).text)
 }
 
+/// The tabled text, or else that of the entry.
+fn text_of_subject<'a>(tabled: &'a Tabled, texts: &'a Texts) -> Option<&'a PublicPart> {
+    match tabled.text() {
+        TabledText::Subject(part) => Some(part),
+        TabledText::Statement(_) | TabledText::Missing => texts.get(tabled.motion().entry()?),
+    }
+}
+
+/// As many as fit on the sheet, and the number of the others.
+fn first_few(language: Language, all: impl Iterator<Item = Cell>) -> Vec<Cell> {
+    let mut cells = Vec::from_iter(all.map(|cell| Cell { note: Excerpt::of(&cell.note, REASON_CHARS).text, ..cell }));
+    if let more @ 1.. = cells.len().saturating_sub(ITEMS_MAX) {
+        cells.truncate(ITEMS_MAX);
+        cells.push(fill(Words::of(language).more_items, &[&more.to_string()]).into());
+    }
+    cells
+}
+
+/// The tabled statement of case in the reader's language, if it was written in another.
+fn translation(language: Language, tabled: &Tabled) -> Option<&str> {
+    let TabledText::Subject(part) = tabled.text() else { return None };
+    let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(language.code());
+    let found = part.translations.iter().find(|translation| is_readers(&translation.language))?;
+    (!part.language.as_ref().is_some_and(is_readers)).then_some(found.statement_of_case.as_str())
+}
+
 fn why(language: Language, tabled: &Tabled, max_chars: usize) -> Excerpt {
     let text = match tabled.text() {
-        TabledText::Subject(part) => &part.statement_of_case,
+        TabledText::Subject(part) => translation(language, tabled).unwrap_or(&part.statement_of_case),
         TabledText::Statement(statement) => &statement.statement,
         TabledText::Missing => Words::of(language).no_text,
     };
     Excerpt::of(text, max_chars)
 }
 
-fn deadline(language: Language, ballot: &Ballot) -> String {
-    ballot.due_time.map_or_else(|| Words::of(language).no_deadline.to_owned(), |due| language.end(Some(due)))
+fn deadline(visit: &Visit, ballot: &Ballot) -> String {
+    match unmet_deadline(visit, ballot) {
+        Some(due) => visit.language.end(Some(due)),
+        None => Words::of(visit.language).no_deadline.to_owned(),
+    }
+}
+
+/// The deadline for acknowledging is none for a state that has done so.
+fn unmet_deadline(visit: &Visit, ballot: &Ballot) -> Option<jiff::Timestamp> {
+    match &ballot.silence {
+        Some(silence) if !position::is_unanswered(visit, ballot) => {
+            silence.active_holds().filter_map(|hold| hold.until).min().or(silence.complete_time)
+        }
+        _ => ballot.due_time,
+    }
 }
 
 /// A line for each position, with the states that have it.

@@ -4,6 +4,7 @@ use comity_client::answer::{Ballot, BallotState, Next};
 use comity_core::MemberId;
 use comity_core::list::BallotOutcome;
 
+use super::question::Question;
 use crate::ballot_outcome;
 use crate::language::Language;
 use crate::texts::{fill, texts};
@@ -28,6 +29,16 @@ texts! { struct Words {
     notice_open: "States that have not acknowledged it by {} will count as absent. Outstanding: {}.", "Les États qui n’en auront pas accusé réception d’ici au {} seront réputés absents. Réponses attendues : {}.";
     early: "Votes in favour still needed to delist it immediately: {}.", "Voix favorables encore nécessaires pour une radiation immédiate : {}.";
     unheard: "Currently unreachable, so their silence does not count as consent: {}.", "Actuellement injoignables, leur silence ne valant donc pas accord : {}.";
+    annulment: "The period for opposing the annulment ends on {}. It is rejected if all other states vote against \
+        it: {} of {} have done so.",
+        "Le délai pour s’opposer à l’annulation expire le {}. Elle est rejetée si tous les autres États votent \
+        contre : {} sur {} l’ont fait.";
+    annulment_earliest: "The period for opposing the annulment ends on {} at the earliest. It is extended until \
+        another state agrees or can be reached, and the motion lapses if none does.",
+        "Le délai pour s’opposer à l’annulation expire le {} au plus tôt. Il est prolongé jusqu’à ce qu’un autre \
+        État donne son accord ou soit joignable ; à défaut, la proposition devient caduque.";
+    annulment_early: "Votes in favour still needed to annul it immediately: {}.",
+        "Voix favorables encore nécessaires pour une annulation immédiate : {}.";
 } }
 
 /// More states that have yet to answer are only counted. The ballot's page has each one's position.
@@ -36,7 +47,10 @@ const NAMED_MAX: usize = 8;
 pub(in crate::pages) fn sentences(language: Language, ballot: &Ballot) -> Vec<String> {
     let words = Words::of(language);
     match ballot.state {
-        BallotState::Open => ballot.next_steps().into_iter().flat_map(|next| step(language, next)).collect(),
+        BallotState::Open => {
+            let premise = Question::of(ballot).premise(language).map(str::to_owned);
+            premise.into_iter().chain(ballot.next_steps().into_iter().flat_map(|next| step(language, next))).collect()
+        }
         BallotState::Adopted => vec![ballot_outcome::sentence(language, &BallotOutcome::Adopted)],
         BallotState::Rejected => {
             std::iter::once(words.rejected.to_owned()).chain(ballot_outcome::why_rejected(language, ballot)).collect()
@@ -74,11 +88,15 @@ fn step(language: Language, next: Next) -> Vec<String> {
         Next::SilenceEnds { at: Some(at), is_earliest: true } => fill(words.complete_earliest, &[&end(at)]),
         Next::SilenceEnds { at: None, .. } => words.complete_later.to_owned(),
         Next::Extended { unheard } => fill(words.extended, &[&names(language, &unheard)]),
-        Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest } => {
-            let early = (early_yes_missing > 0).then(|| fill(words.early, &[&early_yes_missing.to_string()]));
+        Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest, is_former } => {
+            let [early, earliest, period] = match is_former {
+                true => [words.annulment_early, words.annulment_earliest, words.annulment],
+                false => [words.early, words.reverse_earliest, words.reverse],
+            };
+            let early = (early_yes_missing > 0).then(|| fill(early, &[&early_yes_missing.to_string()]));
             let period = match is_earliest {
-                true => fill(words.reverse_earliest, &[&end(until)]),
-                false => fill(words.reverse, &[&end(until), &keep.to_string(), &others.to_string()]),
+                true => fill(earliest, &[&end(until)]),
+                false => fill(period, &[&end(until), &keep.to_string(), &others.to_string()]),
             };
             return early.into_iter().chain([period]).collect();
         }

@@ -29,7 +29,9 @@ texts! { struct Words {
     rule: "Decision rule", "Règle de décision";
     by_votes: "Vote: {} of the {} states must vote in favour", "Vote : {} États sur {} doivent voter pour";
     by_silence: "Silence procedure: adopted unless a state places a hold or objects, provided that {} of the {} states have acknowledged it", "Procédure d’approbation tacite : adoption sauf mise en attente ou objection, à condition que {} États sur {} aient accusé réception";
-    by_time: "Reverse silence procedure: the entry is delisted unless the other states vote to keep it or cannot be reached", "Procédure d’approbation tacite inversée : l’inscription est radiée, sauf si les autres États votent son maintien ou sont injoignables";
+    by_time: "Reverse silence procedure: adopted unless the other states vote against it or cannot be reached",
+        "Procédure d’approbation tacite inversée : adoption sauf si les autres États votent contre ou sont \
+        injoignables";
     entry: "Entry on the agreed list", "Inscription sur la liste commune";
     statement: "Reasons given by the state that tabled it", "Motifs de l’État auteur de la proposition";
     no_text: "The text has not reached your ministry yet. Try again in a few minutes.", "Le texte n’est pas encore parvenu à votre ministère. Réessayez dans quelques minutes.";
@@ -43,7 +45,7 @@ texts! { struct Words {
     notice_until: "Deadline for acknowledging it", "Date limite pour en accuser réception";
     hold_until: "The hold {} expires", "Expiration de la mise en attente {}";
     complete: "End of the silence period", "Fin du délai d’opposition";
-    reverse: "End of the period for opposing the delisting", "Fin du délai pour s’opposer à la radiation";
+    reverse: "End of the period for opposing the motion", "Fin du délai pour s’opposer à la proposition";
     now: "Now", "Maintenant";
     now_note: "The latest time that most states’ servers have confirmed. Deadlines go by it.",
         "Dernière heure confirmée par les serveurs de la majorité des États. Elle fait foi pour les délais.";

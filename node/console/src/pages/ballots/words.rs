@@ -1,9 +1,9 @@
 //! The texts that several pages about ballots share.
 
-use comity_client::answer::Ballot;
+use comity_client::answer::{Ballot, BallotKind};
 
 use crate::language::Language;
-use crate::motion::{kind_name, unnamed};
+use crate::motion::{kind_of, unnamed};
 use crate::texts::texts;
 
 texts! { pub(super) struct Words {
@@ -28,12 +28,13 @@ texts! { pub(super) struct Words {
 
 /// A ballot in one line, for lists.
 pub(in crate::pages) fn title(language: Language, ballot: &Ballot) -> String {
-    let kind = kind_name(language, ballot.kind);
+    let kind = kind_of(language, ballot);
     match (language, ballot.subject.as_str()) {
         (_, "") if let Some(entry) = &ballot.entry => format!("{kind} ({entry})"),
         (_, "") if ballot.proposal.is_some() => unnamed(language).to_owned(),
         // For ballots that are not about a subject, the node has only an English text. The page of the ballot has a translation.
         (Language::French, "") => kind.to_owned(),
+        (Language::English, "") if ballot.kind == BallotKind::ChangeRule => kind.to_owned(),
         (Language::English, "") => format!("{kind}: {}", ballot.motion),
         (Language::English, subject) => format!("{kind}: {subject}"),
         (Language::French, subject) => format!("{kind} : {subject}"),

@@ -14,8 +14,9 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     nothing: "No action is required of you.", "Aucune action n’est attendue de votre part.";
-    pending: "A request on this case is awaiting approval by a second person in your ministry.", "Une demande concernant ce dossier attend l’approbation d’une seconde personne de votre ministère.";
-    see_pending: "View the request for approval", "Voir la demande d’approbation";
+    pending: "An action on this case is awaiting approval by a second person in your ministry.",
+        "Une action concernant ce dossier attend l’approbation d’une seconde personne de votre ministère.";
+    see_pending: "View the approval", "Voir l’approbation";
     deadline: "Deadline:", "Échéance :";
     see_ballot: "View the ballot", "Voir le scrutin";
     draft: "No partner can see this draft. When it is complete, share it with partners or table it.", "Aucun partenaire ne voit ce projet. Une fois terminé, partagez-le avec des partenaires ou déposez-le.";

@@ -1,7 +1,7 @@
 //! The proposals, evidence, incidents, ballots and delisting requests of a case. Each is named, and leads to its own page.
 
 use super::file::CaseFile;
-use crate::motion::kind_name;
+use crate::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
 use crate::parts::{Cell, Table, Tone};
@@ -60,7 +60,7 @@ fn proposals(visit: &Visit, file: &CaseFile) -> Table {
 fn ballots(visit: &Visit, file: &CaseFile) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let rows = file.ballots.iter().rev().map(|ballot| {
-        let link = Cell::link(kind_name(language, ballot.kind), format!("/ballots/{}", ballot.id));
+        let link = Cell::link(kind_of(language, ballot), format!("/ballots/{}", ballot.id));
         let result = match ballot.is_open() {
             true => Cell::tag(words.open, Tone::Active),
             false => Cell::from(next::sentences(language, ballot).join(" ")),

@@ -1,15 +1,24 @@
 //! What has happened in a case, the oldest first.
 
-use comity_client::answer::{Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState};
-use comity_core::document::{Stance, Title};
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_client::answer::{
+    Approval, ApprovalFilter, ApprovalState, Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState,
+};
+use comity_core::action::{Act, ActKind};
+use comity_core::document::{GrantDecision, Stance, Title};
+use comity_core::list::Ground;
 use comity_core::news::may_precede;
+use comity_core::{MemberId, RecordId};
 use jiff::Timestamp;
+use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::file::CaseFile;
 use crate::ballot_outcome;
 use crate::language::Language;
 use crate::parts::{Cell, Event, Tone};
+use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -33,27 +42,49 @@ texts! { struct Words {
     annulled: "Listing annulled", "Annulation de l’inscription";
     merged: "Merged into {}", "Fusion avec {}";
     request: "Delisting request received by {}", "Demande de radiation reçue par {}";
+    annulment: "Annulment tabled by {}", "Dépôt de l’annulation par {}";
+    shared: "Sharing with {} approved", "Approbation du partage avec {}";
+    measure: "National measure {}", "Mesure nationale {}";
+    measure_ended: "End of a national measure {}", "Levée d’une mesure nationale {}";
 } }
 
 /// How many of the latest opinions, ballots and requests have a line each.
 const LINES_MAX: usize = 4;
 
+const APPROVALS_MAX: usize = 100;
+
 type Dated = (Option<Timestamp>, Event);
 
-pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Event> {
+/// The approvals by which the ministry has shared its proposal, among the newest that are about it.
+pub(super) async fn shares(visit: &Visit, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
+    let is_held = |id: &RecordId| file.opened.is_some() || file.titles.of(*id).is_some();
+    let Some(own) = file.proposal.filter(|id| id.originator() == visit.person.member && is_held(id)) else {
+        return Ok(Vec::new());
+    };
+    let filter = ApprovalFilter { decided: true, about: Some(own.to_string()) };
+    let (mut approvals, _) = Approval::list(visit.node(), &filter, APPROVALS_MAX).await?;
+    let is_share = |act: &Act| matches!(act.kind, ActKind::Share | ActKind::Grant(GrantDecision::Granted));
+    approvals.retain(|approval| approval.state == ApprovalState::Done && approval.act.as_ref().is_some_and(is_share));
+    Ok(approvals)
+}
+
+pub(super) fn of(visit: &Visit, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut events: Vec<Dated> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
     if let Some(at) = file.evidence.iter().map(Record::write_time).max() {
         let text = fill(words.evidence, &[&file.evidence.len().to_string()]);
         events.push(dated(language, at, Cell::from(text), Tone::Neutral));
     }
+    events.extend(shares.iter().map(|approval| of_share(language, approval)));
     events.extend(of_opinions(language, &file.opinions));
     // List time lags behind the clock, and a proposal is written before it is tabled. A partner can get it later.
     let written = |ballot: &Ballot| {
         let (record, _) = file.opened.as_ref().filter(|(record, _)| ballot.proposal == Some(record.id))?;
         let times = record.create_time.zip(ballot.table_time)?;
         let [arrived, tabled] = [times.0, times.1].map(comity_core::Timestamp::from_jiff);
-        record.create_time.filter(|_| record.state != RecordState::Received || may_precede(arrived, tabled))
+        let shared = shares.iter().filter_map(|approval| approval.decide_time);
+        let shared = shared.filter(|at| may_precede(comity_core::Timestamp::from_jiff(*at), tabled)).max();
+        record.create_time.filter(|_| record.state != RecordState::Received || may_precede(arrived, tabled)).max(shared)
     };
     let (mut order, mut listed) = (None, None);
     let older = file.ballots.len().saturating_sub(LINES_MAX);
@@ -74,6 +105,12 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Event> {
     }
     if let Some(entry) = &file.entry {
         events.extend(listed.is_none().then(|| (entry.list_time, listing(language, entry))));
+        // A measure has only a day, and on the day of the listing it follows that.
+        let listed = listed.flatten().or(entry.list_time);
+        let is_that_day = |at: Timestamp| listed.is_some_and(|listed| listed.duration_since(at).as_hours() < 24);
+        let measures = of_measures(language, entry).into_iter();
+        events
+            .extend(measures.map(|(at, event)| (if at.is_some_and(is_that_day) { at.max(listed) } else { at }, event)));
         events.extend(end(language, entry).map(|event| (order.max(entry.end_time), event)));
         events.extend(annulment(language, entry).map(|event| (order.max(entry.annul_time), event)));
     }
@@ -112,6 +149,30 @@ fn of_proposal(visit: &Visit, record: &Record) -> Vec<Dated> {
     std::iter::once(dated(language, record.write_time(), begin, Tone::Neutral)).chain(end).collect()
 }
 
+fn of_share(language: Language, approval: &Approval) -> Dated {
+    let parties = approval.act.iter().flat_map(|act| &act.parties).map(MemberId::as_str);
+    let text = fill(Words::of(language).shared, &[&language.the_states(parties)]);
+    dated(language, approval.decide_time, Cell::from(text), Tone::Active)
+}
+
+/// One line for the states whose measures have begun on one day, and one for those that have ended theirs.
+fn of_measures(language: Language, entry: &Entry) -> Vec<Dated> {
+    let words = Words::of(language);
+    let mut lines = BTreeMap::<_, BTreeSet<&str>>::new();
+    for measure in &entry.measures {
+        for (date, is_end) in [(measure.from, false)].into_iter().chain(measure.ended.map(|ended| (ended, true))) {
+            let day = Date::new(date.year(), date.month().unwrap_or(1), date.day().unwrap_or(1));
+            let at = day.and_then(|day| day.to_zoned_datetime(TimeZone::UTC)).ok().map(|day| day.timestamp());
+            lines.entry((at, is_end, language.date(date))).or_default().insert(measure.member.as_str());
+        }
+    }
+    let lines = lines.into_iter().map(|((at, is_end, day), states)| {
+        let text = fill(if is_end { words.measure_ended } else { words.measure }, &[&language.of_states(states)]);
+        (at, Event::new(day, Cell::link(text, "#measures-listing")))
+    });
+    lines.collect()
+}
+
 /// Delisting requests and their refusals are left out.
 fn of_opinions(language: Language, opinions: &[Record]) -> Vec<Dated> {
     let words = Words::of(language);
@@ -142,6 +203,7 @@ fn of_ballot(language: Language, ballot: &Ballot) -> Event {
     let kinds =
         [(BallotKind::List, words.tabled), (BallotKind::Amend, words.amendment), (BallotKind::Delist, words.delisting)];
     let text = kinds.into_iter().find(|(kind, _)| *kind == ballot.kind).map_or(words.motion, |(_, text)| text);
+    let text = if ballot.ground.is_some_and(Ground::annuls) { words.annulment } else { text };
     let tone = match ballot.state {
         BallotState::Open => Tone::Active,
         BallotState::Adopted => Tone::Calm,

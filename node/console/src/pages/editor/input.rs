@@ -14,6 +14,10 @@ pub(crate) struct Group {
     pub(crate) list: Option<&'static str>,
     /// The value and the text of each button below it.
     pub(crate) buttons: Vec<(&'static str, &'static str)>,
+    /// Of the groups that have this line beside their title, one is open at a time.
+    pub(crate) folded_to: Option<String>,
+    /// Its inputs belong to no item, but are shown at the top of the new item of this list.
+    pub(crate) begins_new: Option<&'static str>,
 }
 
 pub(crate) struct Input {
@@ -40,7 +44,22 @@ impl Group {
     }
 
     pub(crate) fn titled(title: &str, hint: &'static str, inputs: Vec<Input>) -> Self {
-        Self { title: title.to_owned(), hint, inputs, list: None, buttons: Vec::new() }
+        Self {
+            title: title.to_owned(),
+            hint,
+            inputs,
+            list: None,
+            buttons: Vec::new(),
+            folded_to: None,
+            begins_new: None,
+        }
+    }
+
+    /// Folds the items of a list, each to its line. The new item has none.
+    pub(crate) fn fold(groups: &mut [Self], mut lines: impl Iterator<Item = String>) {
+        for group in groups {
+            group.folded_to = Some(lines.next().unwrap_or_default());
+        }
     }
 
     /// Radio buttons without a choice are left out.

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::Record;
 
-use super::input::Group;
+use super::input::{Group, Input};
 use super::marking;
 use super::merge::{Conflict, Merged, SEEN};
 use super::reader::Reader;
@@ -17,7 +17,7 @@ use crate::parts::{Confirm, Form, Item, Section, field_id};
 use crate::problem::{Problem, invalid_field};
 use crate::roster;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
+use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";
@@ -58,6 +58,8 @@ pub(crate) struct StepForm {
     parts: Vec<Part>,
     /// Whether it belongs to a stored draft, which has a task list.
     is_stored: bool,
+    /// Then several folded parts can be open.
+    has_errors: bool,
     confirm: Confirm,
 }
 
@@ -65,6 +67,8 @@ pub(crate) struct StepForm {
 struct Part {
     section: Section,
     is_item: bool,
+    folded_to: Option<String>,
+    is_open: bool,
     buttons: Vec<(&'static str, &'static str)>,
 }
 
@@ -80,11 +84,6 @@ impl StepForm {
             let label = if group.is_empty() { label } else { format!("{group} – {label}") };
             (label, if stored.is_empty() { words.empty.to_owned() } else { stored.join("\n") })
         };
-        let part = |group: Group| Part {
-            is_item: group.list.is_some(),
-            buttons: group.buttons.clone(),
-            section: group.into_section(visit),
-        };
         Self {
             words,
             intro,
@@ -92,10 +91,31 @@ impl StepForm {
             form: visit.form(),
             hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
             is_stored: false,
-            parts: merged.groups.into_iter().map(part).collect(),
+            has_errors: visit.problem.is_some(),
+            parts: parts(visit, merged.groups),
             confirm: Confirm::new(visit.language, sentence, words.save),
         }
     }
+}
+
+fn parts(visit: &Visit, groups: Vec<Group>) -> Vec<Part> {
+    let (beginnings, mut groups): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| group.begins_new.is_some());
+    for beginning in beginnings {
+        if let Some(new) = groups.iter_mut().rfind(|group| group.list == beginning.begins_new) {
+            new.inputs.splice(..0, beginning.inputs);
+        }
+    }
+    let wrong = visit.problem.as_ref().map(|problem| problem.fields(visit.language)).unwrap_or_default();
+    let is_wrong = |input: &Input| wrong.iter().any(|(field, _)| is_within(field, &input.name));
+    let first_new = groups.iter().position(|group| !group.buttons.is_empty()).filter(|_| wrong.is_empty());
+    let parts = groups.into_iter().enumerate().map(|(at, group)| Part {
+        is_item: group.list.is_some(),
+        folded_to: group.folded_to.clone(),
+        is_open: Some(at) == first_new || group.inputs.iter().any(is_wrong),
+        buttons: group.buttons.clone(),
+        section: group.into_section(visit),
+    });
+    parts.collect()
 }
 
 /// The address of a step, or else of the task list.

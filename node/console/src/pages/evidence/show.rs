@@ -15,7 +15,7 @@ use crate::pages::partners::held;
 use crate::pages::proposals::record::{record_of, shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
-use crate::parts::{Cell, CompleteForm, Fact, Item};
+use crate::parts::{Actions, Cell, CompleteForm, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -49,7 +49,7 @@ struct One {
     words: &'static Words,
     intro: String,
     about: Vec<Fact>,
-    actions: Vec<Cell>,
+    actions: Actions,
     /// Whether this person may share it.
     can_share: bool,
     /// `None` if the marking names no partner.
@@ -88,11 +88,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         },
         about: about(language, &record, own.as_ref(), targets),
         change_marking: marking::link(language, &record, &visit.path),
-        actions: changes
-            .chain(custody)
-            .chain(check::link(language, &record))
-            .chain(record_actions::links(visit, &record))
-            .collect(),
+        actions: Actions::of(
+            language,
+            changes.chain(custody).chain(check::link(language, &record)).chain(record_actions::links(visit, &record)),
+        ),
         can_share: share.is_some(),
         share: share.flatten(),
     };

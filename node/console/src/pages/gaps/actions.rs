@@ -16,7 +16,7 @@ use crate::texts::texts;
 
 texts! { struct Words {
     see_draft: "View the proposal", "Consulter la proposition";
-    see_approval: "View the request", "Consulter la demande";
+    see_approval: "View the approval", "Voir l’approbation";
     decide: "Decide the matches", "Trancher les rapprochements";
     decide_again: "Change the decision on the match", "Modifier la décision de rapprochement";
     each: "Open them one by one", "Les ouvrir une à une";

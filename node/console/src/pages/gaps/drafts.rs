@@ -37,7 +37,7 @@ texts! { struct Words {
     measures: "Measures that now await a colleague’s approval: {}.",
         "Mesures qui attendent maintenant l’approbation d’un collègue : {}.";
     table: "Check and table the drafts", "Vérifier et déposer les projets";
-    approval: "Check each measure in the request", "Vérifier chaque mesure dans la demande";
+    approval: "Check each measure in the approval", "Vérifier chaque mesure dans la demande";
     ending: "View the second request, which ends the old measures",
         "Consulter la seconde demande, qui lève les anciennes mesures";
     of_programme: "Complete those under {}", "Compléter celles du régime {}";

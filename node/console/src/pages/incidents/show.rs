@@ -15,7 +15,7 @@ use crate::pages::partners::held;
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
-use crate::parts::{Cell, CompleteForm, Fact, Item, Table, Tone};
+use crate::parts::{Actions, Cell, CompleteForm, Fact, Item, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -46,7 +46,7 @@ texts! { struct Words {
 struct One {
     words: &'static Words,
     note: String,
-    actions: Vec<Cell>,
+    actions: Actions,
     details: Vec<Fact>,
     about: Vec<Fact>,
     /// The address of its task list, if this person may edit and share it.
@@ -122,7 +122,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         } else {
             String::new()
         },
-        actions: add_evidence.into_iter().chain(record_actions::links(visit, &record)).collect(),
+        actions: Actions::of(visit.language, add_evidence.into_iter().chain(record_actions::links(visit, &record))),
         details,
         about: about.collect(),
         edit: editable.map(|_| format!("/incidents/{}/edit", record.id)),

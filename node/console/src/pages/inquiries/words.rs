@@ -4,9 +4,9 @@ use crate::texts::texts;
 
 texts! { pub(in crate::pages) struct Words {
     title: "Requests for assistance", "Demandes d’assistance";
-    by_due: "Received and own requests, by due date", "Demandes reçues et émises, par échéance";
+    by_due: "Requests for assistance, by due date", "Demandes reçues et émises, par échéance";
     from: "From {}", "Émise par {}";
-    request: "Request", "Demande";
+    request: "Request for assistance", "Demande d’assistance";
     due: "Reply due by", "Échéance de la réponse";
     draft: "Draft", "Brouillon";
     replied: "Replies: {} of {}", "Réponses : {} sur {}";
@@ -42,4 +42,5 @@ texts! { pub(in crate::pages) struct Words {
         donne accès.";
     nobody: "Its marking names no partner. Edit the request to choose who may get it.",
         "Son marquage ne désigne aucun partenaire. Modifiez la demande pour choisir qui peut la recevoir.";
+    navigation: "Assistance", "Assistance";
 } }

@@ -34,7 +34,7 @@ texts! { struct Words {
 } }
 
 /// The publications about an entry, the oldest first.
-pub(super) async fn publications(visit: &Visit, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
+pub(in crate::pages) async fn publications(visit: &Visit, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
     let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
     let parsed = leaves.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>();
     parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(visit.language, &error)))

@@ -23,7 +23,6 @@ texts! { struct Words {
     about: "About this entry", "À propos de cette inscription";
     history: "Full history of the entry", "Historique complet de l’inscription";
     number: "Reference", "Référence";
-    status: "Status", "Statut";
     ended: "No longer listed since", "Ne figure plus sur la liste depuis le";
     annulled: "Annulled on", "Annulée le";
     listed: "Listed", "Inscription";
@@ -98,7 +97,7 @@ pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: b
         published,
     };
     let content = PageContent::new(name(entry), HighestMarking::default(), &page)?
-        .status(status(language, entry).note(""))
+        .status(status(language, entry))
         .cautions(to_amend::warning(language, entry).map(Cell::from));
     let sections = [
         ("measures-listing", page.measures.table.caption.as_str(), true),
@@ -121,19 +120,18 @@ fn actions(visit: &Visit, entry: &Entry, was_amended: bool) -> Vec<Cell> {
     let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
     let has_erasable = was_amended || (!is_listed && takes_evidence && entry.public_part.is_some());
     let actions = [
-        (is_listed, words.attach, format!("/list/{id}/measure")),
-        (has_measure, words.end, format!("/list/{id}/end")),
-        (is_listed, words.keep, format!("/list/{id}/review")),
-        (is_listed, words.amend, format!("/proposals/new?entry={id}")),
-        (is_listed, words.delist, format!("/list/{id}/delist")),
-        (!is_listed && takes_evidence, words.annul, format!("/list/{id}/delist")),
-        (has_erasable, words.erase_texts, format!("/list/{id}/erase-texts")),
-        (is_listed, words.request, format!("/requests/register/{id}")),
-        (takes_evidence, words.dossier, format!("/list/{id}/dossier")),
+        (is_listed, Cell::link(words.attach, format!("/list/{id}/measure"))),
+        (has_measure, Cell::destructive(words.end, format!("/list/{id}/end"))),
+        (is_listed, Cell::link(words.keep, format!("/list/{id}/review"))),
+        (is_listed, Cell::link(words.amend, format!("/proposals/new?entry={id}"))),
+        (is_listed, Cell::destructive(words.delist, format!("/list/{id}/delist"))),
+        (!is_listed && takes_evidence, Cell::destructive(words.annul, format!("/list/{id}/delist"))),
+        (has_erasable, Cell::destructive(words.erase_texts, format!("/list/{id}/erase-texts"))),
+        (is_listed, Cell::link(words.request, format!("/requests/register/{id}"))),
+        (takes_evidence, Cell::link(words.dossier, format!("/list/{id}/dossier"))),
     ];
     let evidence = takes_evidence.then(|| add_evidence(visit.language, &LinkTarget::Entry(id.clone())));
-    let offered = actions.into_iter().filter(|(is_offered, ..)| *is_offered);
-    offered.map(|(_, text, to)| Cell::button(text, to)).chain(evidence).collect()
+    actions.into_iter().filter_map(|(is_offered, link)| is_offered.then_some(link)).chain(evidence).collect()
 }
 
 fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
@@ -148,7 +146,6 @@ fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
     let can_read = matches!(visit.person.role, Role::Operator | Role::Approver);
     let facts = [
         Some(Fact::new(words.number, entry.id.to_string())),
-        Fact::several(words.status, [status(language, entry)]),
         entry.end_time.map(|_| Fact::new(words.ended, language.time(entry.end_time))),
         entry.annul_time.map(|_| Fact::new(words.annulled, language.time(entry.annul_time))),
         Some(Fact::new(words.listed, language.time(entry.list_time))),

@@ -26,10 +26,10 @@ texts! { struct Words {
     replies: "Replies to requests for assistance sent by {}: {} in all", "Réponses à des demandes d’assistance envoyées par {} : {} au total";
     refusal: "Delisting request refused by {}: {}", "Demande de radiation rejetée par {} : {}";
     refusals: "Delisting requests refused by {}: {} in all", "Demandes de radiation rejetées par {} : {} au total";
-    grant: "Onward release authorised by {}: {}", "Transmission à un tiers autorisée par {} : {}";
-    grants: "Onward releases authorised by {}: {} in all", "Transmissions à un tiers autorisées par {} : {} au total";
-    denial: "Onward release refused by {}: {}", "Transmission à un tiers refusée par {} : {}";
-    denials: "Onward releases refused by {}: {} in all", "Transmissions à un tiers refusées par {} : {} au total";
+    grant: "Consent given by {} for: {}", "Accord donné par {} pour : {}";
+    grants: "Consents given by {}: {} in all", "Accords donnés par {} : {} au total";
+    denial: "Consent refused by {} for: {}", "Accord refusé par {} pour : {}";
+    denials: "Consents refused by {}: {} in all", "Accords refusés par {} : {} au total";
     recall: "Record recalled by {}", "Document rappelé par {}";
     recalls: "Records recalled by {}: {} in all", "Documents rappelés par {} : {} au total";
     listing: "Designation proposed by {} adopted: {}", "Adoption de la désignation proposée par {} : {}";

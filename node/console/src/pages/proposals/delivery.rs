@@ -13,7 +13,7 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     pending: "Awaiting approval", "En attente d’approbation";
-    request: "View the request", "Voir la demande";
+    request: "View the approval", "Voir l’approbation";
     not_sent: "Not sent", "Non envoyé";
     not_approved: "It was not approved. If it is still needed, submit it again.", "Ce message n’a pas été approuvé. S’il est toujours utile, soumettez-le de nouveau.";
     shared: "Shared", "Partagé";

@@ -167,7 +167,6 @@ pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     }
     let mut edited = page.read()?;
     links::ensure_chosen(&page.context)?;
-    incidents::cite_listed(&page.context, &mut edited.draft)?;
-    incidents::cite(&page.context, &mut edited.draft).await?;
+    incidents::cite(&page.context, &mut edited.reader, &mut edited.draft).await?;
     Box::pin(page.save(edited)).await
 }

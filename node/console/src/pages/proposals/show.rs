@@ -48,7 +48,7 @@ texts! { struct Words {
     orcon: "no onward release without your consent", "aucune transmission à un tiers sans votre accord";
     shared: "Shared with", "Partagée avec";
     amends: "Amends entry", "Modifie l’inscription";
-    struck: "Struck out of a set", "Écartée d’un lot";
+    struck: "Struck out of a batch", "Écartée d’un lot";
     author: "Drafted by", "Rédigée par";
     changed: "Last updated", "Dernière mise à jour";
 } }
@@ -98,7 +98,7 @@ pub(in crate::pages) async fn section(
     };
     let title = language.record_title(record);
     let title = if title.is_empty() { words.no_title } else { &title };
-    let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status).note(""));
+    let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status));
     let sections =
         [("questions", page.conversation.words.title, page.conversation.is_shown()), ("about", words.about, true)];
     let part = CasePart::new(content.with_undecided(visit, &record.id).await?, page.case.as_ref(), &sections);
@@ -186,7 +186,7 @@ fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Optio
     let amends = record.amends.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
     let facts = [
         Fact::several(words.number, [record.id.to_string()]),
-        Fact::several(words.status, [status_cell(language, record, status)]),
+        Fact::several(words.status, [status_cell(language, record, status).untagged()]),
         Fact::several(
             words.struck,
             record.struck_from.iter().map(|set| Cell::link(set.as_str(), format!("/approvals/{set}"))),

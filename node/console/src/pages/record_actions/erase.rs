@@ -43,7 +43,7 @@ texts! { struct Words {
         "Faites radier par les États l’inscription {}, qui repose sur lui, ou remplacer puis effacer ce texte.";
     for_entry: "Withdraw it: it is evidence for the listed entry {}.", "Retirez-le : il étaye l’inscription {}.";
     for_ballot: "Withdraw it: it is evidence for an open ballot.", "Retirez-le : il étaye un scrutin en cours.";
-    approval: "Have the request {} decided or withdrawn.", "Faites trancher ou retirer la demande {}.";
+    approval: "Have the approval {} decided or withdrawn.", "Faites trancher ou retirer la demande {}.";
     dossier: "Recall it: it is an exhibit of the approved dossier {}.",
         "Rappelez-le : c’est une pièce du dossier approuvé {}.";
     recall: "Recall it: it has gone to a partner or into a dossier.",

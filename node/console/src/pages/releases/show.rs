@@ -40,7 +40,7 @@ texts! { pub(super) struct Words {
     write: "Give a reason for the refusal.", "Indiquez le motif du refus.";
     choose_use: "Select one of these uses.", "Sélectionnez l’un de ces usages.";
     withdraw: "Withdraw the request", "Retirer la demande";
-    unseen: "Your ministry’s decision was approved, but {} cannot see it. Ask your policy officer whether the sharing policy for that partner allows “Replies and requests”.", "La décision de votre ministère a été approuvée, mais elle n’est pas accessible pour {}. Demandez à votre responsable des politiques de partage si la politique applicable à ce partenaire autorise les « Réponses et demandes ».";
+    unseen: "Your ministry’s decision was approved, but {} cannot see it. Ask your policy officer whether the sharing policy for that partner allows “Replies and formal messages”.", "La décision de votre ministère a été approuvée, mais elle n’est pas accessible pour {}. Demandez à votre responsable des politiques de partage si la politique applicable à ce partenaire autorise les « Réponses et messages officiels ».";
     again: "Make a new request", "Présenter une nouvelle demande";
     consent: "Consent to use “{}” in court", "Accord pour l’usage en justice de « {} »";
 } }

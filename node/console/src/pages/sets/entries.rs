@@ -27,7 +27,7 @@ texts! { struct Words {
         "Choisissez les inscriptions que votre État a réexaminées et maintient. Pour chacune, le délai jusqu’au \
         prochain réexamen recommence à courir.";
     review_check: "Check the entries that are maintained", "Vérifier les inscriptions maintenues";
-    review_sentence: "once a colleague has approved the set, each review is published and stays in the entry’s \
+    review_sentence: "once a colleague has approved the batch, each review is published and stays in the entry’s \
         history.",
         "dès l’approbation du lot par un collègue, chaque réexamen est publié et demeure dans l’historique.";
     delist: "Propose to delist several entries", "Proposer la radiation de plusieurs inscriptions";
@@ -36,7 +36,7 @@ texts! { struct Words {
         "Choisissez les inscriptions à radier pour un même motif. Chacune fera l’objet d’un scrutin distinct. Une \
         annulation par un juge ou une erreur d’identité se propose sur la page de l’inscription.";
     delist_check: "Give the ground for the delistings", "Indiquer le motif des radiations";
-    delist_sentence: "once a colleague has approved the set, all states receive each motion with your reasons. If your \
+    delist_sentence: "once a colleague has approved the batch, all states receive each motion with your reasons. If your \
         state proposed an entry, it can be delisted without any vote. A delisting ends no national measure.",
         "dès l’approbation du lot par un collègue, tous les États reçoivent chaque proposition et vos motifs. Une \
         inscription proposée par votre État peut être radiée sans vote. Une radiation ne lève aucune mesure nationale.";

@@ -29,7 +29,7 @@ texts! { struct Words {
     listed: "Listed on", "Date d’inscription";
     none: "No measure", "Aucune mesure";
     some: "Measure recorded", "Mesure enregistrée";
-    sentence: "once a colleague has approved the set, the measure is published with each of these entries. You can end it later, entry by entry, but it stays in their history.", "dès l’approbation du lot par un collègue, la mesure est publiée avec chacune de ces inscriptions. Vous pourrez la lever ensuite, inscription par inscription, mais elle restera dans leur historique.";
+    sentence: "once a colleague has approved the batch, the measure is published with each of these entries. You can end it later, entry by entry, but it stays in their history.", "dès l’approbation du lot par un collègue, la mesure est publiée avec chacune de ces inscriptions. Vous pourrez la lever ensuite, inscription par inscription, mais elle restera dans leur historique.";
     send: "Request approval", "Demander l’approbation";
 } }
 

@@ -31,9 +31,9 @@ texts! { struct Words {
     caption: "Nothing was done with these items", "Ces éléments n’ont pas été traités";
     item: "Item", "Élément";
     why: "Reason", "Motif";
-    approval: "View the request", "Consulter la demande";
+    approval: "View the approval", "Voir l’approbation";
     again: "Start a new selection", "Recommencer la sélection";
-    old_node: "Your ministry’s node runs an older version that does not accept sets. Deal with each item on its own page, or ask your administrator to upgrade the node.", "Le nœud de votre ministère utilise une version antérieure, qui n’accepte pas les lots. Traitez chaque élément sur sa propre page, ou demandez à votre administrateur de mettre le nœud à niveau.";
+    old_node: "Your ministry’s node runs an older version that does not accept batches. Deal with each item on its own page, or ask your administrator to upgrade the node.", "Le nœud de votre ministère utilise une version antérieure, qui n’accepte pas les lots. Traitez chaque élément sur sa propre page, ou demandez à votre administrateur de mettre le nœud à niveau.";
 } }
 
 #[derive(Template)]

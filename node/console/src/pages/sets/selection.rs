@@ -17,7 +17,7 @@ use crate::visit::Visit;
 texts! { struct Words {
     label: "Your selection", "Votre sélection";
     none: "Tick at least one item.", "Cochez au moins un élément.";
-    too_many: "A set can have at most {} items. Select fewer.", "Un lot compte au plus {} éléments. Réduisez votre sélection.";
+    too_many: "A batch can have at most {} items. Select fewer.", "Un lot compte au plus {} éléments. Réduisez votre sélection.";
     hint: "Tick items on this page, or select everything that the filter shows. You can untick items at the next step.", "Cochez des éléments sur cette page, ou sélectionnez tout le résultat du filtre. Vous pourrez en décocher à l’étape suivante.";
     more: "There are too many to list them all. Deal with these first.", "Les éléments sont trop nombreux pour être tous affichés. Traitez d’abord ceux-ci.";
     ticked: "Continue with the ticked items", "Continuer avec les éléments cochés";

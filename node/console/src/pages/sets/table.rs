@@ -36,7 +36,7 @@ texts! { struct Words {
     left_out: "Left out before for its higher marking", "Déjà exclue pour son marquage plus élevé";
     tick_it: "Left out unless you tick it", "Exclue, sauf si vous la cochez";
     amends: "Amends {}", "Modifie {}";
-    sentence: "once a colleague has approved the set, all states receive the public part of each proposal. You can withdraw a ballot afterwards, but they will have read it. A proposal drafted as an amendment is tabled as one. Incomplete proposals are left out, and the next page lists them.", "dès l’approbation du lot par un collègue, tous les États reçoivent la partie publique de chaque proposition. Vous pourrez ensuite retirer un scrutin, mais ils l’auront lue. Une proposition rédigée comme modification est déposée comme telle. Les propositions incomplètes sont exclues, et la page suivante en donne la liste.";
+    sentence: "once a colleague has approved the batch, all states receive the public part of each proposal. You can withdraw a ballot afterwards, but they will have read it. A proposal drafted as an amendment is tabled as one. Incomplete proposals are left out, and the next page lists them.", "dès l’approbation du lot par un collègue, tous les États reçoivent la partie publique de chaque proposition. Vous pourrez ensuite retirer un scrutin, mais ils l’auront lue. Une proposition rédigée comme modification est déposée comme telle. Les propositions incomplètes sont exclues, et la page suivante en donne la liste.";
     send: "Request approval", "Demander l’approbation";
 } }
 

@@ -5,8 +5,8 @@ use crate::texts::texts;
 texts! { pub(super) struct Words {
     open: "Open the task", "Ouvrir la tâche";
     and_others: "{} and others", "{} et d’autres";
-    decide: "Review the request", "Examiner la demande";
-    interrupted: "Continue the interrupted set: {}", "Reprendre le lot interrompu : {}";
+    decide: "Review and decide", "Examiner la demande";
+    interrupted: "Continue the interrupted batch: {}", "Reprendre le lot interrompu : {}";
     interrupted_note: "Some of its items may be done. Approve it again to carry out the others.",
         "Certains de ses éléments peuvent être exécutés. Approuvez-le de nouveau pour exécuter les autres.";
 

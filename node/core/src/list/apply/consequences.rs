@@ -12,6 +12,7 @@ use crate::list::command::{
     Withdraw,
 };
 use crate::list::consequence::{BallotAnswer, Consequence, Hypothesis};
+use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Consent, Decided, Publication};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
@@ -22,9 +23,12 @@ impl ListState {
     /// What would happen if a member did this now, and then nobody did anything more. Never empty. The state does not change.
     pub fn consequences(&self, member: MemberId, hypothesis: &Hypothesis) -> Vec<Consequence> {
         let refused = |refusal: Refusal| vec![Consequence::Refused { reason: refusal.code() }];
-        let mut found = self.try_out(member, hypothesis).unwrap_or_else(refused);
-        found.retain(|it| !matches!(it, Consequence::Delisted { entry } if self.is_only_delisted(entry)));
-        found
+        self.try_out(member, hypothesis).unwrap_or_else(refused)
+    }
+
+    /// The entry that a motion is about, if it has left the list already.
+    pub fn former_entry<'a>(&self, motion: &'a Motion) -> Option<&'a EntryId> {
+        motion.entry().filter(|id| self.is_only_delisted(id))
     }
 
     fn try_out(&self, member: MemberId, hypothesis: &Hypothesis) -> Result<Vec<Consequence>, Refusal> {
@@ -44,6 +48,7 @@ impl ListState {
         let checked = Checked::unsigned(command);
         let id = checked.command().ballot().unwrap_or_else(|| checked.payload_hash());
         let mut step = Step { checked: &checked, decision_key: standing.row.decision_key, leaf: 0, events: Vec::new() };
+        let former = self.former_entry(motion);
         let mut state = self.excerpt(motion);
         if !matches!(hypothesis, Hypothesis::NoAnswer(_)) {
             self.ensure_known_rules()?;
@@ -54,7 +59,7 @@ impl ListState {
         let ballot = state.ballot(&id).ok_or(Refusal::NoSuchBallot(id))?;
         if let Some(outcome) = outcome(ballot) {
             let veto = is_veto(ballot, &outcome, member).then_some(Consequence::Veto);
-            let effects = state.effects(id, member, &step.events);
+            let effects = state.effects(id, member, former, &step.events);
             return Ok([Consequence::EndsNow { outcome }].into_iter().chain(veto).chain(effects).collect());
         }
         let mut found = vec![Consequence::Open { yes_missing: yes_missing(ballot) }];
@@ -65,14 +70,14 @@ impl ListState {
             Some(outcome) => {
                 let is_adopted = outcome == BallotOutcome::Adopted;
                 found.push(Consequence::EndsLater { outcome, at: state.list_time });
-                found.extend(state.effects(id, member, &step.events));
+                found.extend(state.effects(id, member, former, &step.events));
                 if is_adopted {
                     return Ok(found);
                 }
             }
             None => found.push(Consequence::NoDeadline),
         }
-        found.extend(answered.if_adopted(id, member, &mut step));
+        found.extend(answered.if_adopted(id, member, former, &mut step));
         Ok(found)
     }
 
@@ -119,29 +124,44 @@ impl ListState {
     }
 
     /// The effects of an adoption. Empty if the motion cannot be carried out.
-    fn if_adopted(mut self, id: BallotId, member: MemberId, step: &mut Step<'_>) -> Vec<Consequence> {
+    fn if_adopted(
+        mut self,
+        id: BallotId,
+        member: MemberId,
+        former: Option<&EntryId>,
+        step: &mut Step<'_>,
+    ) -> Vec<Consequence> {
         step.events.clear();
         self.conclude(id, Verdict::Adopted, step);
         if self.ballot(&id).and_then(outcome) != Some(BallotOutcome::Adopted) {
             return Vec::new();
         }
         // The member can still acknowledge it.
-        let effects = self.effects(id, member, &step.events).into_iter();
+        let effects = self.effects(id, member, former, &step.events).into_iter();
         [Consequence::IfAdopted].into_iter().chain(effects.filter(|it| *it != Consequence::AbsencePublished)).collect()
     }
 
-    /// What the end of a ballot has erased and published.
-    fn effects(&self, id: BallotId, member: MemberId, events: &[Event]) -> Vec<Consequence> {
+    /// What the end of a ballot has erased and published. `former` is its entry, if that was off the list before.
+    fn effects(&self, id: BallotId, member: MemberId, former: Option<&EntryId>, events: &[Event]) -> Vec<Consequence> {
         let Some(ballot) = self.ballot(&id) else { return Vec::new() };
         let is_erased = |digest: Hex32| events.contains(&Event::TextErased(digest));
         let mut found = Vec::from_iter(is_erased(ballot.public_part).then_some(Consequence::TextErased));
+        found.extend(former.map(|entry| Consequence::StaysOffList { entry: entry.clone() }));
         let Some(decided) = events.iter().find_map(|event| self.decision(event).filter(|it| it.ballot == id)) else {
+            // A moot motion may have lost its texts to another ballot.
+            let is_moot = matches!(outcome(ballot), Some(BallotOutcome::Moot { .. }));
+            if let (Motion::EraseTexts { entry, .. }, false) = (&ballot.motion, is_moot) {
+                found.push(Consequence::TextsKept { entry: entry.clone() });
+            }
             return found;
         };
+        if let Motion::EraseTexts { entry, count } = &ballot.motion {
+            found.push(Consequence::EarlierTextsErased { entry: entry.clone(), count: *count });
+        }
         if let Motion::Delist { entry, .. } = &ballot.motion
             && let Some(entry) = self.entry(entry)
         {
-            found.push(Consequence::Delisted { entry: entry.id.clone() });
+            found.extend(former.is_none().then(|| Consequence::Delisted { entry: entry.id.clone() }));
             found.extend(is_erased(entry.public_part).then(|| Consequence::EntryErased { entry: entry.id.clone() }));
             let members: BTreeSet<MemberId> = entry.in_force(self.list_time).map(|measure| measure.member).collect();
             found.extend(

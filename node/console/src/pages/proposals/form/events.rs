@@ -2,6 +2,7 @@
 
 use comity_core::proposal::{Proposal, SubjectEvent};
 
+use crate::case::event_cell;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
@@ -23,7 +24,7 @@ texts! { struct Words {
 
 pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    context.items("events", [words.numbered, words.new], &proposal.events, |at, event| {
+    let mut groups = context.items("events", [words.numbered, words.new], &proposal.events, |at, event| {
         let line =
             |name, label, text: Option<String>| Input::line(&format!("{at}.{name}"), label, text.unwrap_or_default());
         let kind = event.map_or("", |it| it.kind.as_str());
@@ -33,7 +34,9 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
             line("authority", words.authority, event.and_then(|it| it.authority.clone())),
             line("reference", words.reference, event.and_then(|it| it.reference.clone())),
         ]
-    })
+    });
+    Group::fold(&mut groups, proposal.events.iter().map(|event| event_cell(language, event).text));
+    groups
 }
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {

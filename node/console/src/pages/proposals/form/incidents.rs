@@ -22,8 +22,10 @@ texts! { struct Words {
     numbered: "Incident {}", "Incident {}";
     new: "Add an incident", "Ajouter un incident";
     listed: "Cite an attack that is already on the list", "Citer une attaque qui figure déjà sur la liste";
-    listed_hint: "Select it here instead of typing it, so that the list shows it as one attack.",
-        "Sélectionnez-la ici au lieu de la saisir, afin que la liste la présente comme une seule attaque.";
+    listed_hint: "Select it, and leave its date, location and country empty. The list then shows it as one \
+        attack.",
+        "Sélectionnez-la, et laissez vides la date, le lieu et le pays. La liste la présentera comme une seule \
+        attaque.";
     recorded: "Cite an incident that your ministry has recorded", "Citer un incident enregistré par votre ministère";
     recorded_hint: "Its date, location, country and agent are copied into the part for publication. Nothing else is copied.", "Sa date, son lieu, son pays et l’agent employé sont repris dans la partie destinée à la publication. Rien d’autre n’est repris.";
     none: "None", "Aucun";
@@ -33,9 +35,12 @@ texts! { struct Words {
     attributed_by: "Who attributed the attack? (optional)", "Qui a attribué l’attaque ? (facultatif)";
     attributed_hint: "For example, the OPCW’s Investigation and Identification Team.",
         "Par exemple : l’Équipe d’enquête et d’identification de l’OIAC.";
+    two: "Add one attack at a time: select one, or enter its date, location and country.",
+        "Ajoutez une attaque à la fois : sélectionnez-en une, ou saisissez sa date, son lieu et son pays.";
 } }
 
 pub(crate) const PAGE: &str = "incidents";
+const NEW: &str = "incidents[new]";
 const LISTED: &str = "listed";
 const RECORDED: &str = "recorded";
 /// How many of the newest incidents are searched for the ministry's own.
@@ -69,26 +74,47 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     });
     let recorded = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
     let listed = context.attacks.iter().map(|it| Choice::new(&it.key, incident_cell(language, &it.mention).text));
+    let mut selects = Vec::new();
     for (name, label, hint, offered) in [
-        (RECORDED, words.recorded, words.recorded_hint, Vec::from_iter(recorded)),
         (LISTED, words.listed, words.listed_hint, Vec::from_iter(listed)),
+        (RECORDED, words.recorded, words.recorded_hint, Vec::from_iter(recorded)),
     ] {
         if !offered.is_empty() {
             let choices = [Choice::new("", words.none)].into_iter().chain(offered).collect();
-            groups.insert(0, Group::plain(vec![Input::select(name, label, choices, "").hint(hint)]));
+            selects.push(Input::select(name, label, choices, "").hint(hint));
         }
     }
+    Group::fold(&mut groups, proposal.incidents.iter().map(|mention| incident_cell(language, mention).text));
+    groups.insert(0, Group { begins_new: Some(PAGE), ..Group::plain(selects) });
     groups.extend(events::groups(context, proposal));
     groups
 }
 
 pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
     events::read(reader, proposal);
+    let is_selected = reader.optional(LISTED).or(reader.optional(RECORDED)).is_some();
     proposal.incidents = reader.items("incidents", |reader, at| {
-        let roles = reader.typed.all(&format!("{at}.roles")).filter_map(|code| code.parse().ok()).collect();
-        let attributed_by = reader.optional(&format!("{at}.attributed_by"));
-        Some(IncidentMention { roles, attributed_by, ..occurrence::read(reader, &format!("{at}."))? })
+        // Its fields then describe the selected attack, which `cite` adds.
+        if at == NEW && is_selected {
+            return None;
+        }
+        let mut mention = occurrence::read(reader, &format!("{at}."))?;
+        add_attribution(reader, at, &mut mention);
+        Some(mention)
     });
+}
+
+/// Adds what an item's fields say beside the date and the place. An empty field changes nothing.
+fn add_attribution(reader: &Reader, at: &str, mention: &mut IncidentMention) {
+    for role in reader.typed.all(&format!("{at}.roles")).filter_map(|code| code.parse::<Slug>().ok()) {
+        if !mention.roles.contains(&role) {
+            mention.roles.extend([role]);
+        }
+    }
+    let IncidentMention { agent, finding, attributed_by, .. } = mention;
+    for (name, value) in [("agent", agent), ("finding", finding), ("attributed_by", attributed_by)] {
+        *value = reader.optional(&format!("{at}.{name}")).or(value.take());
+    }
 }
 
 /// The link to the proposal's marking, if the selected incident could not be cited.
@@ -97,23 +123,47 @@ pub(crate) fn remedy(visit: &Visit, proposal: &Record) -> Option<Cell> {
     is_refused.then(|| marking::link(visit.language, proposal, &format!("{}?page={PAGE}", visit.path)))
 }
 
-/// Adds the attack of the list that was selected, if one was.
-pub(crate) fn cite_listed(context: &Context<'_>, proposal: &mut Proposal) -> Result<(), Problem> {
-    let key = context.visit.typed(LISTED);
-    if key.is_empty() || proposal.incidents.iter().any(|cited| attack::key(cited) == key) {
-        return Ok(());
+/// Cites the attack that was selected, if one was, with the roles and the finding of the new item.
+pub(crate) async fn cite(context: &Context<'_>, reader: &mut Reader, proposal: &mut Proposal) -> Result<(), Problem> {
+    let visit = context.visit;
+    let words = Words::of(visit.language);
+    let selected = match (visit.typed(LISTED), visit.typed(RECORDED)) {
+        ("", "") => return Ok(()),
+        (key, "") => {
+            let found = context.attacks.iter().find(|attack| attack.key == key);
+            found.ok_or_else(|| Problem::field(LISTED, words.gone))?.mention.clone()
+        }
+        ("", _) => selected_incident(context, proposal).await?,
+        _ => return Err(Problem::field(LISTED, words.two)),
+    };
+    let key = attack::key(&selected);
+    let typed = IncidentMention {
+        date: reader.value(&format!("{NEW}.date")).unwrap_or(selected.date),
+        place: reader.optional(&format!("{NEW}.place")).unwrap_or_else(|| selected.place.clone()),
+        country: reader.value(&format!("{NEW}.country")).or(selected.country),
+        ..selected.clone()
+    };
+    reader.check()?;
+    if attack::key(&typed) != key {
+        return Err(Problem::field(format!("{NEW}.date"), words.two));
     }
-    let gone = || Problem::field(LISTED, Words::of(context.visit.language).gone);
-    proposal.incidents.push(context.attacks.iter().find(|it| it.key == key).ok_or_else(gone)?.mention.clone());
+    let is_same = |cited: &IncidentMention| {
+        attack::key(cited) == key || (cited.date == selected.date && cited.place == selected.place)
+    };
+    if !proposal.incidents.iter().any(is_same) {
+        reader.rename(format!("incidents[{}]", proposal.incidents.len()), NEW.to_owned());
+        proposal.incidents.push(selected.clone());
+    }
+    if let Some(cited) = proposal.incidents.iter_mut().find(|cited| is_same(cited)) {
+        cited.country = selected.country.or(cited.country);
+        add_attribution(reader, NEW, cited);
+    }
     Ok(())
 }
 
-/// Adds the recorded incident that was selected, if one was.
-pub(crate) async fn cite(context: &Context<'_>, proposal: &mut Proposal) -> Result<(), Problem> {
+/// What may be published of the ministry's own incident that was selected.
+async fn selected_incident(context: &Context<'_>, proposal: &Proposal) -> Result<IncidentMention, Problem> {
     let (visit, words) = (context.visit, Words::of(context.visit.language));
-    if visit.typed(RECORDED).is_empty() {
-        return Ok(());
-    }
     let gone = || Problem::field(RECORDED, words.gone);
     let id = context.incidents.iter().find(|it| it.id.to_string() == visit.typed(RECORDED)).ok_or_else(gone)?.id;
     let record = Record::get(visit.node(), id).await?;
@@ -124,8 +174,5 @@ pub(crate) async fn cite(context: &Context<'_>, proposal: &mut Proposal) -> Resu
     {
         return Err(Problem::field(RECORDED, fill(words.higher, &[&record.banner])));
     }
-    if !proposal.incidents.iter().any(|cited| cited.date == incident.date && cited.place == incident.place) {
-        proposal.incidents.push(occurrence::of(&incident));
-    }
-    Ok(())
+    Ok(occurrence::of(&incident))
 }

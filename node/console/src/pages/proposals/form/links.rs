@@ -90,7 +90,7 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
             Input::line(&format!("{at}.{field}"), label, date.map(|date| language.date(date)).unwrap_or_default())
         });
         let relation = Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation);
-        vec![relation, from.hint(words.date_hint), until, name]
+        vec![name, relation, from.hint(words.date_hint), until]
     });
     if let Some(new) = groups.last_mut().filter(|_| context.visit.node().row().voting) {
         let hint = match context.found.len() {
@@ -98,7 +98,7 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
             CHOICES_MAX.. => words.many,
             _ => "",
         };
-        new.inputs.push(Input::one(NEW_END, words.who, candidates(context), "").hint(hint));
+        new.inputs.insert(1, Input::one(NEW_END, words.who, candidates(context), "").hint(hint));
         new.buttons.insert(0, (SEARCH, words.search));
     }
     groups
