@@ -27,7 +27,7 @@ use comity_client::answer::{EntryFilter, ListStatus};
 use comity_core::list::{EntryId, Motion};
 
 pub(crate) use self::entries::get as entry;
-pub(crate) use self::proven::{ProvenEntries, proven, proven_file, proven_folder};
+pub(crate) use self::proven::{ProvenEntries, proven, proven_file};
 pub(crate) use self::publish::stable_path;
 pub(crate) use self::verify::accept_as_current;
 

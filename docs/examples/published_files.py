@@ -47,6 +47,13 @@ class Proven:
     def is_forged(self, identifier):
         return self.edition >= 6 and identifier.get("scheme") == "false"
 
+    def hides_texts(self, entry: str) -> bool:
+        """Whether it is annulled, or from edition 9 on, wholly erased or merged into such an entry."""
+        while self.entries[entry]["status"] == "merged":
+            entry = self.entries[entry]["into"]
+        texts = [p["text"] for _, p in self.entries[entry]["history"] if p["event"] in ("listed", "amended")]
+        return self.is_annulled(entry) or (self.edition >= 9 and texts[-1] is None)
+
     def unsplit(self, text, instead):
         """A text in which each line separator is replaced. `instead` is a format for its code."""
         return text.translate({ord(c): instead.format(ord(c)) for c in SEPARATORS}) if self.edition >= 6 else text
@@ -73,7 +80,7 @@ class Proven:
 
     def standing(self, entry, size):
         """An entry's state at this size of the log; nothing where it was not listed, or its text is erased."""
-        if not self.was_listed(entry, size) or self.is_annulled(entry):
+        if not self.was_listed(entry, size) or self.hides_texts(entry):
             return None
         changes = self.changes(entry, size)
         part = [p["text"] for _, p in changes if p["event"] in ("listed", "amended")][-1]
@@ -133,7 +140,7 @@ def check(folder, proven, read_json, need):
         need(not path.is_symlink() and (path.is_file() or path.is_dir()), f"{path}: a symbolic link or a special file")
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
-    need(proven.edition in (1, 5, 6, 7, 8), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition in (1, 5, 6, 7, 8, 9), f"index.json: edition {proven.edition} is not known here")
     need(proven.edition >= 8 or proven.rules_version < 4, "index.json: its edition is too old for the rules")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]
@@ -375,7 +382,7 @@ def entities(proven, links, entry):
     made.append(decision(entry["id"], proven.genesis["name"], members, entry["listed"][:10], part))
     made += incidents(proven, entry["id"], part)
     made += proceedings(made[0], part)
-    made += [measure(entry["id"], one, status(proven, one, entry["changed"])) for one in entry["measures"]]
+    made += [measure(proven.edition, entry["id"], one, status(proven, one, entry["changed"])) for one in entry["measures"]]
     return [entity.as_json(proven, entry) for entity in made] + [stub.as_json(proven, None) for stub in stubs.values()]
 
 
@@ -614,9 +621,15 @@ def hyphenated(text: str) -> str:
     return "-".join(re.findall("[A-Za-z0-9]+", text))
 
 
-def measure(name, one, status):
+def measure_id(edition: int, name: str, member: str, own: str) -> str:
+    if edition < 9 or re.fullmatch("[A-Za-z0-9.-]*[A-Za-z0-9]", own):
+        return f"{name}-{member.lower()}-{own}"
+    return f"{name}--{member.lower()}-" + "".join(c if c.isalnum() else f"-{ord(c):02x}" for c in own)
+
+
+def measure(edition, name, one, status):
     """A member's measure."""
-    made = Entity(f"{name}-{one['member'].lower()}-{one['id']}", "Sanction", one["programme"])
+    made = Entity(measure_id(edition, name, one["member"], one["id"]), "Sanction", one["programme"])
     made.add("entity", name)
     made.add("country", *([one["member"].lower()] if len(one["member"]) == 2 else []))
     made.add("authority", one["member"])
@@ -866,9 +879,9 @@ def feed(proven):
     xml.text("name", name)
     xml.close("author")
     texts = {entry["id"]: entry["part"] for entry in proven.listed()}
-    if proven.edition >= 5:  # Whoever left the list keeps the name, unless it was annulled.
+    if proven.edition >= 5:  # Whoever left the list keeps the name, unless it is erased.
         for entry in proven.ids():
-            if not proven.is_annulled(entry):
+            if not proven.hides_texts(entry):
                 texts[entry] = [p["text"] for _, p in proven.entries[entry]["history"] if p["event"] in ("listed", "amended")][-1]
     called = {entry: f"{entry} ({primary_name(text['subject'])})" for entry, text in texts.items() if text}
     told = [(leaf, publication, sentence(proven, publication, called)) for leaf, publication in enumerate(proven.history)]

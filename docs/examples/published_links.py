@@ -99,13 +99,13 @@ class Links:
         found = {self.after_merges(entry) for entry in named if entry in self.subjects}
         if len(found & self.listed) == 1:
             (entry,) = found & self.listed
-            if not self.subjects[entry]:
+            if not self.subjects[entry] or self.proven.hides_texts(entry):
                 return None
             name = next(name["full"] for name in self.subjects[entry]["names"] if name.get("kind") == "primary")
             return End(entry, "listed", self.subjects[entry]["kind"], name, [])
         if found and not found & self.listed:
             entry = [entry for entry in self.subjects if entry in found][-1]
-            if not self.subjects[entry]:
+            if not self.subjects[entry] or self.proven.hides_texts(entry):
                 return None
             return End(f"{entry}-delisted", "delisted", self.subjects[entry]["kind"], f"{entry} (delisted)", [])
         links = self.by_key[how, what]

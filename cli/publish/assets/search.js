@@ -138,7 +138,8 @@
       const others = [...told(countries), ...told(states), ...attacks.flatMap((at) => [places[at], incidents[at][2]]), ...born.map(written)];
       const entry = thing(`entry/${id}.html`, notes, standing === 1 ? 1 : 0, names, [id, ...numbers], others, born);
       const details = [...positions.map((text) => [form.dataset.function, text]), ...attacks.map((at) => [form.dataset.incident, places[at]])];
-      entry.paragraphs = paragraphs[id];
+      entry.events = comityIndex.events?.[id] ?? [];
+      entry.paragraphs = [...entry.events, ...(paragraphs[id] ?? [])];
       return Object.assign(entry, { forged: forged[id]?.map(joined), positions: positions.flatMap(wordsOfOthers), details });
     });
     for (const [page, place, day, country, agents] of incidents) {
@@ -189,7 +190,7 @@
     return `${from > 0 ? "… " : ""}${runs.slice(from, to).join(" ")}${to < runs.length ? " …" : ""}`;
   };
 
-  // The entries with the words in their reasons, first those that have them in a row.
+  // The entries with the words in their reasons or events, first those that have them in a row.
   const findInReasons = (text, candidates) => {
     const phrase = stems(text).trim();
     // Only the last of words in a row may be unfinished.
@@ -198,7 +199,10 @@
     const found = candidates.flatMap((thing) => {
       const having = (wanted) => thing.paragraphs?.find((paragraph) => stemsOfParagraph(paragraph).includes(wanted));
       const wanted = phrase && (having(inRow) ? inRow : each.every(having) && each[0]);
-      const passage = () => [[form.dataset.reasons, excerpt(having(wanted), wanted)]];
+      // Events are shown whole, so that an acquittal is never cut off.
+      const passage = () => thing.events.includes(having(wanted))
+        ? [[form.dataset.events, thing.events[language]]]
+        : [[form.dataset.reasons, excerpt(having(wanted), wanted)]];
       return wanted ? [[wanted === inRow ? 2 : 1, thing, passage]] : [];
     });
     return found.sort(([a], [b]) => b - a);

@@ -1,7 +1,8 @@
 //! The editions of a published folder, and how their data files differ.
 
 use comity_core::edtf::PartialDate;
-use comity_core::list::{Measure, MeasureStanding};
+use comity_core::export::PublicList;
+use comity_core::list::{EntryId, Measure, MeasureStanding};
 use comity_core::subject::Identifier;
 use comity_core::{MemberId, Timestamp};
 
@@ -11,7 +12,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the published format. The index names it.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever, and so do its pages while it is the
-/// newest. All of these are released, so any change needs a new one. Write a change to a data file as
+/// newest. All before the ninth are released. Write a change to a data file as
 /// `if edition >= Edition::Ninth`. Pages are made in the newest edition only, so their code never asks for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edition {
@@ -27,11 +28,16 @@ pub enum Edition {
     /// The events of one attack have a common key, and a successor is a `Succession`. Files have the fields of
     /// document version 4.
     Eighth = 8,
+    /// Nothing but the proof has the texts of an entry that was merged into a wholly erased one. The ids of all
+    /// measures are valid in FollowTheMoney.
+    Ninth = 9,
 }
 
 impl Edition {
     /// The edition of a new folder, and of every site.
-    pub const NEWEST: Self = Self::Eighth;
+    pub const NEWEST: Self = Self::Ninth;
+    /// The edition of comity 0.5.0, which fits every version of the rules.
+    pub const PREVIOUS: Self = Self::Eighth;
     /// The oldest edition that is still published, without a site, for readers who have not upgraded.
     pub const OLDEST_PUBLISHED: Self = Self::Seventh;
 
@@ -47,9 +53,14 @@ impl Edition {
 
     /// `None` for an edition that this version does not know.
     pub fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth]
+        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh, Self::Eighth, Self::Ninth]
             .into_iter()
             .find(|edition| edition.number() == number)
+    }
+
+    /// Whether no text of an entry is shown, whatever the proof has.
+    pub(crate) fn hides_texts(self, list: &PublicList, id: &EntryId) -> bool {
+        list.is_annulled(id) || (self >= Self::Ninth && list.is_wholly_erased(id))
     }
 
     /// Whether a document is published as forged.

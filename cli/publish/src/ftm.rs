@@ -44,7 +44,8 @@ pub(crate) fn entities(proven: &Proven, links: &Links<'_>, standing: &Standing<'
     entities.extend(proceedings.unwrap_or_default());
     entities.extend(standing.measures.iter().map(|one| {
         let (member, measure, ended) = one;
-        ftm::measure(&id, *member, measure, *ended, standing.edition.status(one, standing.changed))
+        let status = standing.edition.status(one, standing.changed);
+        ftm::measure(standing.edition.number(), &id, *member, measure, *ended, status)
     }));
     let dataset = proven.genesis().document().entry_prefix.to_lowercase();
     for entity in &mut entities {

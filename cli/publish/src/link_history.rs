@@ -50,6 +50,9 @@ pub(crate) struct LinkHistory {
     /// INVARIANT: annulled and withheld entries are only in `annulled`, so that no position shows anything of them.
     entries: BTreeMap<EntryId, Life>,
     annulled: BTreeSet<EntryId>,
+    /// The entries to which no link leads, although the proof has their texts. Their official records still say which
+    /// links mean them, so that those do not become stubs with their names.
+    hidden: BTreeSet<EntryId>,
     /// The leaves that annul an entry or erase texts.
     erasures: BTreeSet<u64>,
     /// By leaf: the entry that gets a text there, or leaves the list.
@@ -93,6 +96,9 @@ impl LinkHistory {
                 history.erasures.extend(entry.history.iter().filter(|(_, it)| annuls(&it.event)).map(|(leaf, _)| leaf));
                 history.annulled.insert(entry.id.clone());
             } else {
+                if edition.hides_texts(list, &entry.id) {
+                    history.hidden.insert(entry.id.clone());
+                }
                 history.add(entry, edition, earlier_texts(entry).iter().chain(&entry.public_part));
             }
         }
@@ -203,7 +209,10 @@ impl<'a> Links<'a> {
         };
         let was_erased = |id: &EntryId| {
             let first = self.history.entries.get(id).and_then(|life| life.first_erased);
-            first.is_some_and(|leaf| leaf < self.size) && self.text(id).is_none()
+            match self.text(id) {
+                Some(_) => self.history.hidden.contains(id),
+                None => first.is_some_and(|leaf| leaf < self.size),
+            }
         };
         if entry.as_ref().is_some_and(was_erased) {
             return None;

@@ -166,7 +166,7 @@ impl Proven {
     /// Empty for the editions that do not resolve links.
     pub(crate) fn link_history(&self) -> &LinkHistory {
         self.link_history.get_or_init(|| match self.edition >= Edition::Seventh {
-            true => LinkHistory::new(&self.list.list, self.edition, |entry| self.earlier_texts(entry)),
+            true => LinkHistory::new(&self.list.list, self.edition, |entry| self.earlier_texts_in_proof(entry)),
             false => LinkHistory::default(),
         })
     }
@@ -214,14 +214,20 @@ impl Proven {
         self.list.list.entries().filter_map(|entry| self.now(entry))
     }
 
-    /// The name of an entry. A former entry keeps its name, unless it was annulled or the edition is the first.
+    /// Whether no text about an entry is shown, because it is annulled, withheld or wholly erased.
+    pub(crate) fn hides_texts(&self, id: &EntryId) -> bool {
+        self.edition.hides_texts(&self.list.list, id)
+    }
+
+    /// The last text of a present or former entry, if it may be shown.
+    pub(crate) fn text_of<'a>(&self, entry: &'a PublicEntry) -> Option<&'a PublicPart> {
+        entry.public_part.as_ref().filter(|_| !self.hides_texts(&entry.id))
+    }
+
+    /// The name in that text. The first edition names no former entry.
     pub(crate) fn name_of(&self, id: &EntryId) -> Option<&str> {
-        let is_named = |entry: &&PublicEntry| match self.edition {
-            Edition::First => entry.status == PublishedStatus::Listed,
-            _ => !self.list.list.is_annulled(&entry.id),
-        };
-        let entry = self.list.list.get(id).filter(is_named)?;
-        entry.public_part.as_ref().map(|part| part.subject.primary_name())
+        let is_named = |entry: &&PublicEntry| self.edition > Edition::First || entry.status == PublishedStatus::Listed;
+        Some(self.text_of(self.list.list.get(id).filter(is_named)?)?.subject.primary_name())
     }
 
     /// All entries, including former ones, by number.
@@ -270,7 +276,7 @@ impl Proven {
         if size >= self.list.size {
             return self.now(entry);
         }
-        if !self.was_listed(id, size) || self.list.list.is_annulled(id) {
+        if !self.was_listed(id, size) || self.hides_texts(id) {
             return None;
         }
         let (mut text_at, mut changed) = (None, entry.list_time);
@@ -295,16 +301,17 @@ impl Proven {
         })
     }
 
-    /// The earlier texts of an entry. An annulled entry has none, because they are erased.
+    /// The earlier texts of an entry. Empty if they may not be shown.
     pub(crate) fn earlier_texts(&self, entry: &PublicEntry) -> Vec<PublicPart> {
+        if self.hides_texts(&entry.id) { Vec::new() } else { self.earlier_texts_in_proof(entry) }
+    }
+
+    fn earlier_texts_in_proof(&self, entry: &PublicEntry) -> Vec<PublicPart> {
         let has_text =
             |event: &PublishedEvent| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
         let mut leaves: Vec<u64> =
             entry.history.iter().filter(|(_, p)| has_text(&p.event)).map(|(leaf, _)| *leaf).collect();
         leaves.pop();
-        if self.list.list.is_annulled(&entry.id) {
-            return Vec::new();
-        }
         let text = |leaf: u64| self.export.publications.get(usize::try_from(leaf).ok()?)?.text.as_ref();
         // INVARIANT: every text was read when the export was proved.
         leaves.into_iter().filter_map(|leaf| PublicPart::from_json(text(leaf)?.text.as_bytes()).ok()).collect()

@@ -24,6 +24,7 @@ mod lists;
 mod measures;
 mod other_lists;
 mod paths;
+mod proceedings;
 mod reasons;
 mod search;
 mod since;

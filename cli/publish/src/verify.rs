@@ -324,10 +324,10 @@ mod tests {
     /// Change these hashes only together with the edition, or while that is not released.
     #[test]
     fn the_newest_edition_has_the_same_pages_on_every_machine() {
-        assert_eq!(Edition::NEWEST, Edition::Eighth);
+        assert_eq!(Edition::NEWEST, Edition::Ninth);
         for (sample, sha256) in [
-            (FIRST_RULES, "d94dfd5c6fa2fe490b19d648c26a4711b3b09883eeb4cae2e47f789698fda9ce"),
-            (FOURTH_RULES, "56e6bfb2cd70c6664b2e4ead1b1b5e14c054f9ecb923ede1be05f387cd6f0dd6"),
+            (FIRST_RULES, "ae8bc36a2c430cc25dc2ed66739b62af1c6e148a2c46a281e89b663afa3709a1"),
+            (FOURTH_RULES, "03f56456b19d52c2554ebb162e48ac622592ca1bc4c496784ca15b5050c9ff6f"),
         ] {
             assert_eq!(sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES), sha256);
         }

@@ -3,7 +3,7 @@
 import json
 import sys
 
-from followthemoney import model
+from followthemoney import model, registry
 from followthemoney.entity import ValueEntity
 
 entities = [json.loads(line) for line in open(sys.argv[1], encoding="utf-8")]
@@ -13,6 +13,8 @@ if len(schemata) != len({json.dumps(entity) for entity in entities}):
     problems.append("an id stands for two entities")
 for entity in entities:
     schema, said = schemata[entity["id"]], entity["properties"]
+    if not registry.entity.validate(entity["id"]):
+        problems.append(f"{entity['id']}: the id is not valid")
     if schema is None:
         problems.append(f"{entity['id']}: there is no schema {entity['schema']}")
         continue

@@ -17,7 +17,7 @@ use serde::Serialize;
 use super::received::{Received, unproven};
 use crate::failure::Failure;
 use crate::known_voters::{self, ComparedOption, OlderOption};
-use crate::list::{ProvenEntries, accept_as_current, proven_folder};
+use crate::list::{ProvenEntries, accept_as_current};
 use crate::page::{Page, Style};
 use crate::session::Session;
 use crate::when;
@@ -86,8 +86,11 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         let entries = if list.is_file() {
             ProvenEntries::of_file(list, &genesis, &known)?
         } else {
-            ProvenEntries::Folder(Box::new(proven_folder(list, &genesis, &known)?))
+            ProvenEntries::of(list, &genesis, &known)?
         };
+        if let Some(warning) = entries.warning(list) {
+            session.output.note(&format!("warning: {warning}"));
+        }
         accept_as_current(session, list, &entries, *older).map(|()| entries)
     };
     let newer = list.as_ref().map(&mut current).transpose()?;

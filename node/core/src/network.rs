@@ -183,6 +183,18 @@ impl Network {
         Some(End { status, name, entry: Some(id.clone()) })
     }
 
+    /// For each delisted entry, the listed entries that have one of its official records.
+    pub fn relistings(&self) -> BTreeMap<EntryId, BTreeSet<EntryId>> {
+        let mut relistings: BTreeMap<EntryId, BTreeSet<EntryId>> = BTreeMap::new();
+        for holders in self.holders.values() {
+            for former in holders.iter().filter(|id| !self.is_listed(id)) {
+                let listed = holders.iter().filter(|id| self.is_listed(id));
+                relistings.entry(former.clone()).or_default().extend(listed.cloned());
+            }
+        }
+        relistings
+    }
+
     /// Where a link leads: by its number, or by an official record that only one entry has.
     pub fn end_of(&self, link: &Link) -> End {
         let by_record = || only_holder(self.holders.get(link.record.as_ref()?)?, |id| self.is_listed(id));

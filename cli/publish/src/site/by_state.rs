@@ -9,6 +9,7 @@ use comity_design::{StateRow, StateTable};
 
 use super::frame::Frame;
 use super::measures::states_in_force;
+use super::other_lists::{Citation, citations};
 use super::paths::entry_path;
 use super::sorted::Site;
 use super::words::{Language, order_of};
@@ -27,6 +28,26 @@ pub(super) fn states(site: &Site<'_>, language: Language) -> Vec<(MemberId, Stri
 pub(super) fn marks(site: &Site<'_>, entry: &PublicEntry, states: &[(MemberId, String)]) -> Vec<bool> {
     let in_force: BTreeSet<MemberId> = states_in_force(entry, site.now).collect();
     states.iter().map(|(member, _)| in_force.contains(member)).collect()
+}
+
+/// The lists that an entry cites, without those of the states that record their own measures here.
+fn other_states(
+    site: &Site<'_>,
+    entry: &PublicEntry,
+    states: &[(MemberId, String)],
+    language: Language,
+) -> Vec<Citation> {
+    let mut citations = citations(site.proven, entry, language);
+    citations.retain(|citation| citation.is_known && states.iter().all(|(_, name)| *name != citation.authority));
+    citations
+}
+
+/// The day on which they were recorded, or the first and the last one.
+fn days(citations: &[Citation], language: Language) -> String {
+    let times = BTreeSet::from_iter(citations.iter().map(|citation| citation.recorded));
+    let mut days = Vec::from_iter(times.first().into_iter().chain(times.last()).map(|time| language.day(*time)));
+    days.dedup();
+    days.join(" – ")
 }
 
 /// The path and the entries of each page. Former entries keep their places, so that no entry moves to another page.
@@ -52,14 +73,30 @@ impl<'a> ByStatePage<'a> {
     pub(super) fn new(site: &Site<'_>, frame: Frame<'a>, entries: &[&PublicEntry]) -> Self {
         let (states, words) = (states(site, frame.language), frame.words);
         let listed = entries.iter().filter(|entry| entry.status == PublishedStatus::Listed);
-        let rows = listed.filter_map(|entry| {
-            let (name, number) = (site.name_of(&entry.id)?, entry.id.to_string());
-            Some(StateRow { name, number, to: entry_path(&entry.id), marks: marks(site, entry, &states) })
+        let listed = Vec::from_iter(listed.map(|entry| (entry, other_states(site, entry, &states, frame.language))));
+        let cited = listed.iter().flat_map(|(_, citations)| citations).map(|citation| citation.authority.as_str());
+        let mut cited = Vec::from_iter(BTreeSet::from_iter(cited));
+        cited.sort_by_cached_key(|name| order_of(name));
+        let rows = listed.iter().filter_map(|(entry, citations)| {
+            Some(StateRow {
+                name: site.name_of(&entry.id)?,
+                number: entry.id.to_string(),
+                to: entry_path(&entry.id),
+                marks: marks(site, entry, &states),
+                cited: cited.iter().map(|name| citations.iter().any(|citation| citation.authority == *name)).collect(),
+                cited_on: days(citations, frame.language),
+            })
         });
         let mut rows: Vec<StateRow<'_>> = rows.collect();
         rows.sort_by_cached_key(|row| order_of(row.name));
         let states = states.iter().map(|(_, name)| name.as_str()).collect();
-        let table = StateTable { caption: words.mark_means, headings: [words.entry, words.state_count], states, rows };
+        let caption = if cited.is_empty() {
+            words.mark_means.to_owned()
+        } else {
+            [words.mark_means, StateTable::CITED, words.cited_means].join(" ")
+        };
+        let headings = [words.entry, words.state_count];
+        let table = StateTable { caption: &caption, headings, states, cited, cited_on: words.recorded_on, rows };
         let pages: Vec<String> = pages(site).map(|(path, _)| path).collect();
         let numbers = entries.first().zip(entries.last()).filter(|_| pages.len() > 1);
         let numbers = numbers.map(|(first, last)| format!("{} – {}", first.id, last.id));

@@ -108,7 +108,7 @@ impl<'a> EntryPage<'a> {
         let part = entry.public_part.as_ref()?;
         let subject = &part.subject;
         let primary = subject.names.iter().find(|name| name.full == subject.primary_name())?;
-        let heading = arabic_name(subject).filter(|_| language == Language::Arabic).unwrap_or(primary);
+        let heading = name_in(subject, language).unwrap_or(primary);
         let members = |members: &[comity_core::MemberId]| -> Vec<Value<'a>> {
             members.iter().map(|member| Value::own(language.member(*member))).collect()
         };
@@ -156,14 +156,26 @@ fn can_be_compared(subject: &Subject) -> bool {
         || subject.identifiers.iter().any(|one| !one.is_forged())
 }
 
-/// The name that heads an Arabic page. A weak or a former one does not, nor one in another language with that script.
-fn arabic_name(subject: &Subject) -> Option<&Name> {
-    let is_arabic = |name: &&Name| {
-        script_of(&name.full) == Some("Arab")
-            && name.language.as_ref().is_none_or(|it| matches!(it.as_str(), "ar" | "ara"))
+/// The name that heads a page: one in its language, or else one in its script that is the primary name or of no
+/// stated language. A weak or a former one never does.
+fn name_in(subject: &Subject, language: Language) -> Option<&Name> {
+    let (script, codes): (&str, &[&str]) = match language {
+        Language::English => ("Latn", &["en", "eng"]),
+        Language::French => ("Latn", &["fr", "fra", "fre"]),
+        Language::Arabic => ("Arab", &["ar", "ara"]),
+    };
+    let is_in_language = |name: &Name| {
+        name.language.as_ref().and_then(|tag| tag.as_str().split('-').next()).is_some_and(|code| codes.contains(&code))
     };
     let names = subject.names.iter().filter(|name| name.quality != NameQuality::Weak && name.kind != NameKind::Former);
-    names.filter(is_arabic).min_by_key(|name| name.kind != NameKind::Primary)
+    names
+        .filter(|name| script_of(&name.full) == Some(script))
+        .filter(|name| is_in_language(name) || name.kind == NameKind::Primary || name.language.is_none())
+        .min_by_key(|name| {
+            // A person's alias in another language can be a nickname, and not a translation.
+            let is_persons_own = subject.kind == SubjectKind::Person && name.kind == NameKind::Primary;
+            (!is_persons_own, !is_in_language(name), name.kind != NameKind::Primary)
+        })
 }
 
 /// Who it is, in one line.
@@ -277,6 +289,28 @@ mod tests {
             assert_eq!(script_of(name), Some(script), "{name}");
         }
         assert_eq!(script_of("12-3"), None);
+    }
+
+    #[test]
+    fn a_page_is_headed_by_a_name_in_its_language_or_else_in_its_script() {
+        let names = serde_json::json!([
+            { "full": "Центр", "kind": "primary" },
+            { "full": "Zentrum", "kind": "alias", "language": "de" },
+            { "full": "Old Centre", "kind": "former", "language": "en" },
+            { "full": "Tsentr", "kind": "alias" },
+            { "full": "Centre d’études", "kind": "alias", "language": "fra" },
+            { "full": "مرکز", "kind": "alias", "language": "fa" },
+        ]);
+        let subject = serde_json::from_value(serde_json::json!({ "kind": "organization", "names": names })).unwrap();
+        let headings = Language::ALL.map(|language| name_in(&subject, language).map(|name| name.full.as_str()));
+        assert_eq!(headings, [Some("Tsentr"), Some("Centre d’études"), None]);
+
+        let names = serde_json::json!([
+            { "full": "DORVAK, Emil", "kind": "primary" },
+            { "full": "Le Boucher", "kind": "alias", "language": "fr" },
+        ]);
+        let person = serde_json::from_value(serde_json::json!({ "kind": "person", "names": names })).unwrap();
+        assert_eq!(name_in(&person, Language::French).unwrap().full, "DORVAK, Emil");
     }
 
     #[test]

@@ -14,6 +14,8 @@ pub(crate) struct Value<'a> {
     pub(crate) is_own: bool,
     /// A remark in the site's language.
     pub(crate) note: String,
+    /// What has happened in court to the person whom it names.
+    pub(crate) events: String,
     /// A page in the same language that says more.
     pub(crate) path: Option<String>,
     /// Whether a script offers to copy it.
@@ -23,7 +25,14 @@ pub(crate) struct Value<'a> {
 impl<'a> Value<'a> {
     /// A text of the site, in the page's language.
     pub(crate) fn own(text: impl Into<Cow<'a, str>>) -> Self {
-        Self { text: text.into(), is_own: true, note: String::new(), path: None, is_copied: false }
+        Self {
+            text: text.into(),
+            is_own: true,
+            note: String::new(),
+            events: String::new(),
+            path: None,
+            is_copied: false,
+        }
     }
 
     /// A text of the entry, as the members decided it.

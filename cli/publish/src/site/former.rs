@@ -2,7 +2,8 @@
 
 use askama::Template;
 use comity_core::export::{PublicEntry, PublishedStatus};
-use comity_core::list::PublishedEvent;
+use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::proposal::SubjectEvent;
 
 use super::contact::{Addressee, addressees};
 use super::facts::{Fact, Facts, Value};
@@ -16,13 +17,16 @@ use super::sorted::Site;
 pub(crate) struct FormerPage<'a> {
     frame: Frame<'a>,
     id: String,
-    /// `None` if the entry was annulled.
+    /// `None` if the texts are erased.
     name: Option<&'a str>,
     title: &'static str,
     note: &'static str,
     /// The entry that it was merged into.
     now_at: Option<Link>,
+    /// The listed entries that have one of its official records.
+    relisted: Vec<Link>,
     facts: Vec<Fact<'a>>,
+    proceedings: Vec<&'a SubjectEvent>,
     /// The reasons that the members gave for the delisting.
     statement: Option<String>,
     /// Whether it is neither annulled nor merged, so that its page shows the measures that are still in force.
@@ -63,16 +67,15 @@ impl<'a> FormerPage<'a> {
                 facts.add(words.annulled_on, [Value::own(language.day(publication.list_time)).noted(why)]);
             }
         }
+        let link = |id: &EntryId| Link::new(id.to_string(), entry_path(id)).noted(site.name_of(id).unwrap_or_default());
         let (title, note, now_at) = match &entry.status {
             _ if site.proven.list().list.is_withheld(&entry.id) => (words.withheld, words.withheld_note, None),
             _ if is_annulled => (words.annulled, words.annulled_note, None),
-            PublishedStatus::Merged(into) => {
-                let link = Link::new(into.to_string(), entry_path(into)).noted(site.name_of(into).unwrap_or_default());
-                (words.merged, words.merged_note, Some(link))
-            }
+            PublishedStatus::Merged(into) => (words.merged, words.merged_note, Some(link(into))),
+            _ if site.proven.hides_texts(&entry.id) => (words.left, words.erased_note, None),
             _ => (words.left, words.left_note, None),
         };
-        // INVARIANT: an annulled entry shows neither measures nor the statement, which could name its subject.
+        // INVARIANT: an annulled entry shows no measures, which could name its subject.
         let is_delisted = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
         let mut states = if is_delisted { by_state(entry, site.now, language) } else { Vec::new() };
         for state in &mut states {
@@ -85,14 +88,18 @@ impl<'a> FormerPage<'a> {
             // The entry is no longer listed, so the proposer cannot correct it.
             addressee.is_proposer = false;
         }
+        // INVARIANT: once the texts are erased, neither the statement nor a link says who it was.
+        let text = site.proven.text_of(entry).filter(|_| is_delisted);
         Self {
             id: entry.id.to_string(),
             name: site.name_of(&entry.id),
             title,
             note,
             now_at,
+            relisted: text.and(site.relistings.get(&entry.id)).into_iter().flatten().map(link).collect(),
             facts: facts.0,
-            statement: left.filter(|_| is_delisted).and_then(|(leaf, _)| site.proven.statement(*leaf)),
+            proceedings: text.map(|part| SubjectEvent::in_order(&part.events)).unwrap_or_default(),
+            statement: text.and(left).and_then(|(leaf, _)| site.proven.statement(*leaf)),
             is_delisted,
             overall: Overall::of(entry, site.now, language),
             states,

@@ -46,7 +46,7 @@ pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
                 add(&mut incident(&mut incidents, mention).named, entry);
             }
         }
-        for mention in entry.public_part.iter().flat_map(|part| &part.incidents) {
+        for mention in proven.text_of(entry).into_iter().flat_map(|part| &part.incidents) {
             let incident = incident(&mut incidents, mention);
             if entry.status == PublishedStatus::Listed {
                 incident.agents.extend(mention.agent.as_deref());

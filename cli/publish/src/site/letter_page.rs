@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::proposal::PublicPart;
 
+use crate::proven::Proven;
+
 /// The most entries on a page, unless their names begin with the same letters.
 const PAGE_MAX_ENTRIES: usize = 200;
 /// If the rows are longer than this together, they are divided into numbered pages.
@@ -29,9 +31,9 @@ pub(crate) struct SortedEntry<'a> {
 }
 
 impl<'a> SortedEntry<'a> {
-    /// An entry under its present name, and hidden under the names of its earlier texts. Empty for an annulled entry.
-    pub(crate) fn under_all_names(entry: &'a PublicEntry, earlier: &[PublicPart]) -> Vec<Self> {
-        let Some(part) = &entry.public_part else { return Vec::new() };
+    /// An entry under its present name, and hidden under the names of its earlier texts. Empty if it has no name.
+    pub(crate) fn under_all_names(proven: &Proven, entry: &'a PublicEntry, earlier: &[PublicPart]) -> Vec<Self> {
+        let Some(part) = proven.text_of(entry) else { return Vec::new() };
         let name = part.subject.primary_name();
         let now = letters(name);
         let earlier = || earlier.iter().map(|part| part.subject.primary_name());

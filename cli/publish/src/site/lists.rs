@@ -13,6 +13,7 @@ use super::incidents::{Incident, day_and_country};
 use super::letter_page::{LetterPage, file, has_entries};
 use super::measures::states_in_force;
 use super::paths::{country_path, entry_path, state_folder};
+use super::proceedings;
 use super::sorted::{Site, countries_of};
 use super::words::{Language, order_of};
 
@@ -42,6 +43,8 @@ struct Row<'a> {
     id: String,
     kind: String,
     countries: String,
+    /// Only on the page of an attack, which accuses.
+    events: String,
 }
 
 impl<'a> ListPage<'a> {
@@ -76,6 +79,7 @@ impl<'a> ListPage<'a> {
                 id: entry.id.to_string(),
                 kind: language.term("kind", subject.kind.as_str()).into_owned(),
                 countries: language.listed(&countries),
+                events: String::new(),
             })
         };
         self.rows = letter_page.entries.iter().filter_map(row).collect();
@@ -170,7 +174,10 @@ pub(crate) fn incident<'a>(
         Link::new(incident.place.clone(), format!("{folder}index.html"))
     };
     let is_hidden = incident.listed.is_empty();
-    let page = ListPage::new(Frame { is_hidden, ..frame }).letter_page(&folder, letter_page, back);
+    let mut page = ListPage::new(Frame { is_hidden, ..frame }).letter_page(&folder, letter_page, back);
+    for (row, entry) in page.rows.iter_mut().zip(&letter_page.entries) {
+        row.events = proceedings::in_short(entry, language);
+    }
     let is_judged = is_first && !is_hidden;
     ListPage {
         is_record: true,

@@ -20,7 +20,7 @@ pub(crate) struct StateMeasures<'a> {
 
 /// One measure. A script in the browser uses the days to update its status.
 pub(crate) struct MeasureView<'a> {
-    pub(crate) id: &'a str,
+    pub(crate) legal_act: &'a str,
     /// The result of [`stands`].
     pub(crate) stands: &'static str,
     /// The first day in force. Empty if it is never in force.
@@ -29,7 +29,7 @@ pub(crate) struct MeasureView<'a> {
     pub(crate) until: String,
     /// The first day on which it is not in force, if its state ended it.
     pub(crate) ended: String,
-    /// Its kinds and legal basis.
+    /// Its kinds, programme and dates.
     pub(crate) facts: Vec<Fact<'a>>,
     /// The duties while it is in force.
     pub(crate) duties: Vec<Fact<'a>>,
@@ -105,7 +105,6 @@ fn view(measure: &Measure, ended: Option<PartialDate>, now: Timestamp, language:
     asked.dedup();
     let mut duties = Facts::default();
     duties.add(words.asked_here, asked.into_iter().map(|group| Value::own(language.term("asked", group))));
-    facts.add(words.legal_act, [Value::record(measure.legal_act.as_str())]);
     facts.add(words.programme, [Value::record(measure.programme.as_str())]);
     facts.add(words.reference, measure.reference.iter().map(|reference| Value::record(reference.as_str())));
     facts.add(words.from, [Value::own(language.date(measure.from))]);
@@ -113,7 +112,7 @@ fn view(measure: &Measure, ended: Option<PartialDate>, now: Timestamp, language:
     facts.add(words.ended, ended.map(|ended| Value::own(language.date(ended))));
     let imposes_something = measure.imposes.iter().any(Measure::is_kind);
     MeasureView {
-        id: measure.id.as_str(),
+        legal_act: &measure.legal_act,
         stands: stands(measure, ended, now),
         from: if imposes_something { first_day(measure.from) } else { String::new() },
         until: measure.until.map(last_day).unwrap_or_default(),

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::Timestamp;
 use comity_core::citation::{KnownList, official_number};
 use comity_core::export::PublicEntry;
 use comity_core::list::PublishedEvent;
@@ -14,29 +15,51 @@ use crate::proven::Proven;
 /// What a text says of one authority's listing.
 #[derive(Debug, Default, PartialEq)]
 struct Listing {
+    is_known: bool,
     numbers: BTreeSet<String>,
     programmes: BTreeSet<String>,
 }
 
-/// A line for each authority, with the day since which the entry has said so. An amendment of anything else does not
-/// renew that day, because nobody need have looked at the other list.
+/// An authority whose list an entry's text names.
+pub(super) struct Citation {
+    /// In the page's language.
+    pub(super) authority: String,
+    /// Whether that is the name of a state, the European Union or the United Nations, and not just any text.
+    pub(super) is_known: bool,
+    /// Numbers and programmes.
+    details: String,
+    /// Since when the entry has said so. An amendment of anything else does not renew that, because nobody need have
+    /// looked at the other list.
+    pub(super) recorded: Timestamp,
+}
+
+/// A dated line for each authority.
 pub(super) fn lines(proven: &Proven, entry: &PublicEntry, language: Language) -> Vec<Fact<'static>> {
+    let mut facts = Facts::default();
+    for Citation { authority, details, recorded, .. } in citations(proven, entry, language) {
+        let dated = format!("{} {}", language.words().recorded_on, language.day(recorded));
+        facts.add(authority, [Value::record(details).noted(dated)]);
+    }
+    facts.0.sort_by_cached_key(|fact| order_of(&fact.label));
+    facts.0
+}
+
+pub(super) fn citations(proven: &Proven, entry: &PublicEntry, language: Language) -> Vec<Citation> {
     let publications = entry.history.iter().rev().map(|(_, publication)| publication);
     let with_text =
         publications.filter(|it| matches!(it.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }));
     let earlier = proven.earlier_texts(entry);
     let texts = entry.public_part.iter().chain(earlier.iter().rev()).map(|part| listings(&part.subject, language));
     let newest_first = Vec::from_iter(texts.zip(with_text.map(|publication| publication.list_time)));
-    let mut facts = Facts::default();
+    let mut citations = Vec::new();
     for (authority, listing) in newest_first.first().into_iter().flat_map(|(present, _)| present) {
         let unchanged = newest_first.iter().take_while(|(listings, _)| listings.get(authority) == Some(listing));
-        let day = language.day(unchanged.last().map_or(entry.list_time, |(_, time)| *time));
+        let recorded = unchanged.last().map_or(entry.list_time, |(_, time)| *time);
         let details = Vec::from_iter(listing.numbers.iter().chain(&listing.programmes).map(String::as_str));
-        let dated = format!("{} {day}", language.words().recorded_on);
-        facts.add(authority.clone(), [Value::record(details.join(" · ")).noted(dated)]);
+        let details = details.join(" · ");
+        citations.push(Citation { authority: authority.clone(), is_known: listing.is_known, details, recorded });
     }
-    facts.0.sort_by_cached_key(|fact| order_of(&fact.label));
-    facts.0
+    citations
 }
 
 /// The listings of a subject, by the name of their authority.
@@ -47,26 +70,24 @@ fn listings(subject: &Subject, language: Language) -> BTreeMap<String, Listing> 
     for record in subject.source_records.iter().filter(|it| is_authority(it.list.as_str())) {
         let list = KnownList::of(record.list.as_str()).map_or("", |list| list.abbreviation);
         let number = official_number(record).map(|number| format!("{list} {number}").trim_start().to_owned());
-        listings.entry(authority(record.list.as_str(), language)).or_default().numbers.extend(number);
+        listing_of(&mut listings, record.list.as_str(), language).numbers.extend(number);
     }
     for programme in subject.programmes.iter().filter(|it| is_authority(&it.authority)) {
-        listings
-            .entry(authority(&programme.authority, language))
-            .or_default()
-            .programmes
-            .insert(programme.code.clone());
+        listing_of(&mut listings, &programme.authority, language).programmes.insert(programme.code.clone());
     }
     listings
 }
 
-/// The name of the state or body behind a list's id, or behind a programme's authority such as `US-OFAC`. Any other
-/// text stays as it is.
-fn authority(written: &str, language: Language) -> String {
+/// The listing of the state or body behind a list's id, or behind a programme's authority such as `US-OFAC`. Any other
+/// text is its own name.
+fn listing_of<'a>(listings: &'a mut BTreeMap<String, Listing>, written: &str, language: Language) -> &'a mut Listing {
     let code = KnownList::of(written).map(|list| list.authority).or(written.split('-').next());
     let name = code.and_then(|code| match code {
         "UN" => Some(language.words().united_nations),
         "UK" => language.named("region", "GB"),
         code => language.named("region", code),
     });
-    name.unwrap_or(written).to_owned()
+    let listing = listings.entry(name.unwrap_or(written).to_owned()).or_default();
+    listing.is_known |= name.is_some();
+    listing
 }

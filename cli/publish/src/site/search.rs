@@ -1,5 +1,5 @@
 //! The search index for browsers, as a script that sets one variable: names, numbers, positions, countries, states,
-//! incidents and reasons.
+//! incidents, reasons and events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +10,7 @@ use comity_core::subject::NameKind;
 use serde::Serialize;
 
 use super::measures::states_in_force;
+use super::proceedings;
 use super::sorted::{Site, countries_of};
 use super::words::Language;
 
@@ -25,6 +26,8 @@ struct Index<'a> {
     forged: BTreeMap<String, Vec<&'a str>>,
     /// Each paragraph of the listed entries' reasons, with the entries that have it. A cohort shares most of its text.
     reasons: BTreeMap<&'a str, BTreeSet<&'a EntryId>>,
+    /// The events of listed entries, in each language.
+    events: BTreeMap<&'a EntryId, [String; 3]>,
     /// Page, place, day, country, agents.
     incidents: Vec<(&'a str, &'a str, String, &'static str, &'a BTreeSet<&'a str>)>,
     /// The names of the countries in the index, in each language.
@@ -80,6 +83,7 @@ pub(crate) fn index(site: &Site<'_>) -> String {
         entries,
         forged: forged_numbers(site),
         reasons: reasons(site),
+        events: events(site),
         incidents,
         regions,
         letters: letters.collect(),
@@ -98,6 +102,12 @@ fn reasons<'a>(site: &Site<'a>) -> BTreeMap<&'a str, BTreeSet<&'a EntryId>> {
         }
     }
     reasons
+}
+
+fn events<'a>(site: &Site<'a>) -> BTreeMap<&'a EntryId, [String; 3]> {
+    let listed = site.entries.iter().filter(|entry| entry.status == PublishedStatus::Listed);
+    let lines = listed.map(|entry| (&entry.id, Language::ALL.map(|language| proceedings::in_full(entry, language))));
+    lines.filter(|(_, [english, ..])| !english.is_empty()).collect()
 }
 
 fn forged_numbers<'a>(site: &Site<'a>) -> BTreeMap<String, Vec<&'a str>> {

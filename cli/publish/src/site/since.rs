@@ -1,7 +1,7 @@
 //! Finds the pages that cannot have changed since an earlier position. Changes are tracked by entry, link, name, country, state and incident. In
 //! doubt, a page counts as changed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::ops::Bound;
 
 use comity_core::attack;
@@ -9,7 +9,7 @@ use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::network::{LinkedText, Network, Standing};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::CountryCode;
+use comity_core::subject::{CountryCode, SourceRecord};
 use comity_core::{MemberId, Timestamp};
 use comity_design::StateTable;
 
@@ -31,6 +31,12 @@ pub(crate) struct Since {
     entries: BTreeSet<EntryId>,
     /// The entries whose ties have changed, at either end.
     tied: BTreeSet<EntryId>,
+    /// The official records that the changed entries have or had.
+    records: HashSet<SourceRecord>,
+    /// The former entries with one of those records. Their pages lead to the listed entries that have it.
+    relisted: BTreeSet<EntryId>,
+    /// Whether an amendment may have changed events, which stand in any chain of command that has the entry.
+    has_other_events: bool,
     /// The letters under which the changed entries are or were found.
     letters: BTreeSet<String>,
     countries: BTreeSet<CountryCode>,
@@ -73,6 +79,9 @@ impl Since {
             is_same_position: size == proven.list().size,
             has_new_table: list.entries().step_by(StateTable::ROWS_MAX).any(|first| !existed(first, size)),
             tied: with_other_ties(proven, size, &entries),
+            records: HashSet::new(),
+            relisted: BTreeSet::new(),
+            has_other_events: false,
             letters: BTreeSet::new(),
             countries: BTreeSet::new(),
             states: BTreeSet::new(),
@@ -89,6 +98,13 @@ impl Since {
                 since.add_text(part, amended.contains(&entry.id));
             }
         }
+        for former in list.entries().filter(|entry| entry.status != PublishedStatus::Listed) {
+            let mut records = former.public_part.iter().flat_map(|part| &part.subject.source_records);
+            if records.any(|record| since.records.contains(record)) {
+                since.relisted.insert(former.id.clone());
+            }
+        }
+        add_merged(&mut since.relisted, list.entries());
         Some(since)
     }
 
@@ -96,7 +112,9 @@ impl Since {
         self.letters.insert(letters(part.subject.primary_name()));
         self.countries.extend(countries_in(part));
         let incidents: BTreeSet<String> = part.incidents.iter().map(attack::key).collect();
+        self.records.extend(part.subject.source_records.iter().cloned());
         if is_amended {
+            self.has_other_events |= !part.events.is_empty();
             self.renamed.extend(incidents.iter().cloned());
         }
         self.incidents.extend(incidents);
@@ -119,7 +137,7 @@ impl Since {
         let Content::Page(_, path, page) = &file.content else { return matches!(file.content, Content::Fixed(_)) };
         match page {
             Page::Entry(entry) | Page::Ties(entry, _) => {
-                !self.entries.contains(&entry.id) && !self.tied.contains(&entry.id)
+                [&self.entries, &self.tied, &self.relisted].iter().all(|changed| !changed.contains(&entry.id))
             }
             Page::ByState(entries) => !self.has_new_table && !entries.iter().any(|entry| self.concerns(entry)),
             Page::ChangesFrom(from) => {
@@ -129,7 +147,11 @@ impl Since {
             Page::Country(country, letter_page) => !self.countries.contains(country) || !self.is_on(letter_page),
             Page::State(member, letter_page) => !self.states.contains(member) || !self.is_on(letter_page),
             // The chain of command can lead to any entry.
-            Page::Incident(_, letter_page) if letter_page.prefix.is_empty() && !self.tied.is_empty() => false,
+            Page::Incident(_, letter_page)
+                if letter_page.prefix.is_empty() && (!self.tied.is_empty() || self.has_other_events) =>
+            {
+                false
+            }
             Page::Incident(_, letter_page) => {
                 let name = path.split('/').nth(1).unwrap_or_default();
                 !self.incidents.contains(name) || (!self.renamed.contains(name) && !self.is_on(letter_page))

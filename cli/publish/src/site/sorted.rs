@@ -24,6 +24,8 @@ pub(crate) struct Site<'a> {
     /// Former ones too, by number.
     pub(super) entries: Vec<&'a PublicEntry>,
     pub(super) network: Network,
+    /// See [`Network::relistings`].
+    pub(super) relistings: BTreeMap<EntryId, BTreeSet<EntryId>>,
     pub(super) names: Vec<LetterPage<'a>>,
     pub(super) countries: BTreeMap<CountryCode, Vec<LetterPage<'a>>>,
     pub(super) states: BTreeMap<MemberId, Vec<LetterPage<'a>>>,
@@ -43,7 +45,7 @@ impl<'a> Site<'a> {
                 states.entry(*member).or_default();
             }
             let earlier: Vec<PublicPart> = proven.earlier_texts(entry);
-            let sorted_entries = SortedEntry::under_all_names(entry, &earlier);
+            let sorted_entries = SortedEntry::under_all_names(proven, entry, &earlier);
             if sorted_entries.is_empty() {
                 continue;
             }
@@ -66,18 +68,20 @@ impl<'a> Site<'a> {
         let incidents = incidents::all(proven).into_iter().map(|(name, incident)| {
             let named = incident.named.iter().flat_map(|entry| {
                 let is_listed = incident.is_listed(entry);
-                let sorted_entries = SortedEntry::under_all_names(entry, &proven.earlier_texts(entry));
+                let sorted_entries = SortedEntry::under_all_names(proven, entry, &proven.earlier_texts(entry));
                 sorted_entries.into_iter().map(move |sorted| sorted.shown_if(is_listed))
             });
             let pages = all(named.collect());
             (name, (incident, pages))
         });
+        let network = Network::of(&proven.list().list);
         Self {
             proven,
             now,
             counts: Counts::of(proven),
             entries: proven.entries(),
-            network: Network::of(&proven.list().list),
+            relistings: network.relistings(),
+            network,
             // Annulled entries count, too: counting needs no text.
             names: divide_by_letters(names, proven.list().list.entries().len()),
             countries: countries.into_iter().map(|(country, entries)| (country, all(entries))).collect(),
@@ -86,10 +90,9 @@ impl<'a> Site<'a> {
         }
     }
 
-    /// The name of a present or former entry, unless it was annulled.
+    /// The name of a present or former entry, unless it is erased.
     pub(super) fn name_of(&self, id: &EntryId) -> Option<&'a str> {
-        let entry = self.proven.list().list.get(id).filter(|_| !self.is_annulled(id))?;
-        entry.public_part.as_ref().map(|part| part.subject.primary_name())
+        self.proven.name_of(id)
     }
 
     pub(super) fn is_annulled(&self, id: &EntryId) -> bool {

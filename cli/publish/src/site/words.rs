@@ -187,4 +187,20 @@ mod tests {
         assert_eq!(numbers, ["1,234,567", "1\u{202F}234\u{202F}567", "1,234,567"]);
         assert_eq!(Language::French.number(999), "999");
     }
+
+    #[test]
+    fn the_site_has_the_terms_of_the_console() {
+        let mut different = Vec::new();
+        for line in include_str!("../../../../node/console/src/terms.tsv").lines() {
+            let [group, code, english, french] = Vec::from_iter(line.split('\t'))[..] else { panic!("{line}") };
+            let differs = |language: Language, theirs: &str| {
+                language.known_term(group, code).is_some_and(|ours| ours.to_lowercase() != theirs.to_lowercase())
+            };
+            if differs(Language::English, english) || differs(Language::French, french) {
+                different.push((group, code));
+            }
+        }
+        // The public is also told what follows from a weak name.
+        assert_eq!(different, [("quality", "weak")]);
+    }
 }

@@ -42,7 +42,7 @@ fn brigade() -> (Coalition, [EntryId; 3]) {
     (coalition, [unit, first, second])
 }
 
-fn assert_in_order(page: &str, texts: &[&str]) {
+pub(crate) fn assert_in_order(page: &str, texts: &[&str]) {
     texts.iter().fold(page, |rest, text| rest.split_once(text).unwrap_or_else(|| panic!("{text}: {page}")).1);
 }
 
@@ -57,18 +57,23 @@ fn each_attack_shows_the_commander_of_its_day_and_follows_what_becomes_of_him() 
     };
     let [earlier, later] = pages(&coalition);
     assert_in_order(&earlier, &["Attributed by", "A &#60;panel", "Ordered it", "Vek", "Carried it out", "Brigade 9"]);
-    assert_in_order(&earlier, &["Chain of command", "Brigade 9", "2013 – 2015", "Vek", "Role: Ordered it"]);
-    assert_in_order(&later, &["Commanded by", "Orlo", "No role in this attack"]);
+    assert_in_order(
+        &earlier,
+        &["Chain of command", "Vek", "Role: Ordered it", "Acquittal", "Brigade 9", "2013 – 2015"],
+    );
+    assert_in_order(&earlier, &["Ordered it", "Vek", "Acquittal (May 2024)", "Carried it out", "Chain of command"]);
+    assert_in_order(&earlier, &["Who is listed for it", "Vek", "Acquittal (May 2024)"]);
+    assert_in_order(&later, &["Orlo", "No role in this attack", "Brigade 9", "Commanded by"]);
     assert!(!earlier.contains("Orlo") && ["Vek", "Ordered", "uncertain"].iter().all(|it| !later.contains(it)));
 
     coalition.amend(&second, &commander("Orlo", &unit, None, None));
-    assert_in_order(&pages(&coalition)[0], &["Commanded by", "Vek", "class=\"uncertain\"", "dates unknown", "Orlo"]);
+    assert_in_order(&pages(&coalition)[0], &["class=\"uncertain\"", "Orlo", "Vek", "Brigade 9", "dates unknown"]);
     let mut pilot = person("Pilot");
     pilot["incidents"] = json!([{ "date": "2014-08-21", "place": "Orvan", "roles": ["planned"] }]);
     pilot["subject"]["links"] = json!([{ "relation": "commanded_by", "name": "Vek" }]);
     coalition.list(&pilot);
     let [page, _] = pages(&coalition);
-    assert_in_order(&page, &["Ordered it", "Attributed by: A", "Planned it", "Chain of command", "Pilot", "Not named"]);
+    assert_in_order(&page, &["Ordered it", "Attributed by: A", "Planned it", "Chain of command", "Not named", "Pilot"]);
     assert!(!page.split_once("Planned it").unwrap().1.split_once("</dd>").unwrap().0.contains("Attributed"));
 
     for (entry, ground, name) in [(second, Ground::Death, "Orlo"), (first, Ground::MistakenIdentity, "Vek")] {
@@ -101,6 +106,7 @@ fn an_entry_has_its_events_in_order_and_its_reasons_in_the_language_of_the_page(
     assert_in_order(&french, &["Les &#60;motifs", "fait foi", "Texte original (anglais)", "What Vek did."]);
     assert_in_order(&arabic, &["What Vek did.", "<details>", "Les &#60;motifs"]);
     assert!(text(&files, "assets/index.js").contains("Les <motifs>."));
+    assert!(text(&files, "assets/index.js").contains("Acquittal (May 2024, A court, 23/114)"));
 }
 
 fn is_valid(dir: &Path, schema: &str) -> bool {

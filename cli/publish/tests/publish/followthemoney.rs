@@ -89,3 +89,24 @@ fn all_of(kind: &str) -> serde_json::Value {
         "incidents": [{"date": "2017-04-04/2017-04-05", "place": "Khan Shaykhun", "country": "SY", "agent": "sarin", "finding": "As found."}],
     })
 }
+
+#[test]
+#[ignore = "needs FollowTheMoney, Python"]
+fn every_measure_has_a_valid_id_of_its_own_and_valid_ones_stay() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut coalition = Coalition::new();
+    let entry = coalition.list(&crate::support::person("Vek"));
+    for id in ["2018/1542", "2018_1542", "2018-1542", "2018-2f1542", "2018.1542", "2018-", "2018.", "/", "/-2f", "//"] {
+        coalition.attach("DE", &entry, id);
+    }
+    coalition.publish(&dir);
+    assert_read(&need(Need::FollowTheMoney), &dir);
+    crate::independent::assert_accepted(&coalition, &dir);
+    let lines = crate::support::full(&dir);
+    for end in ["--de-2018-2f1542", "-de-2018-2f1542", "-de-2018.1542"] {
+        assert!(lines.contains(&format!("\"{entry}{end}\"")), "{end}");
+    }
+    let ids = std::collections::BTreeSet::from_iter(lines.split('"').filter(|text| text.contains("-de-")));
+    assert_eq!(ids.len(), 10);
+}

@@ -10,6 +10,7 @@ mod entry_page;
 mod folder;
 mod followthemoney;
 mod forged;
+mod former;
 mod fourth_rules;
 mod full_disk;
 mod hostile;

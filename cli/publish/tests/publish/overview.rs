@@ -62,3 +62,20 @@ fn a_renewed_table_links_to_its_new_page() {
     }
     assert_eq!(coalition.problem(&dir), None);
 }
+
+#[test]
+fn cited_states_that_are_no_members_are_set_apart_dated_and_not_counted() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut coalition = Coalition::new();
+    let mut part = person("Ada");
+    let records = ["ch-seco", "fr-tresor", "own-notes"].map(|list| serde_json::json!({ "list": list, "id": "1" }));
+    part["subject"]["source_records"] = records.to_vec().into();
+    coalition.list(&part);
+    coalition.publish_site(&dir);
+    let table = text(&contents(&dir), "en/states.html");
+    let order =
+        ["Nobody keeps that up to date", "Germany", "cited\"><span>Switzerland", "<td>0</td>", "○", "2026</td>"];
+    crate::attribution::assert_in_order(&table, &order);
+    assert_eq!(table.matches("○</td>").count(), 1, "{table}");
+}

@@ -122,7 +122,7 @@ impl World {
             }
             Step::Attach(entry, when) => {
                 let Some(entry) = of(*entry, &self.listed) else { return };
-                let id = format!("DE-{number}");
+                let id = format!("DE{}{number}", ["-", "/"][number % 2]);
                 let now = self.coalition.history.state.list_time().as_micros() / 1_000_000;
                 let soon = Timestamp::from_micros((now + 2 * DAY_SECONDS) * 1_000_000).unwrap().to_string();
                 let soon = soon[..10].parse().unwrap();
@@ -210,7 +210,7 @@ fn somebody(number: usize) -> Value {
     part["subject"]["source_records"] = json!([record(number)]);
     let links = [
         json!({ "relation": (["front_for", "employed_by"][number / 4 % 2]), "name": format!("Another {number}"), "record": record(number / 2) }),
-        json!({ "relation": "feeds", "name": format!("CW-2026-000{}", 1 + number % 4) }),
+        json!({ "relation": (["feeds", "commands"][number % 2]), "name": format!("CW-2026-000{}", 1 + number % 4) }),
     ];
     part["subject"]["links"] = links[..number % 3].into();
     if number % 4 == 1 {

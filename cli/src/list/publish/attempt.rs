@@ -71,8 +71,7 @@ pub(super) async fn once(
         (_, true) => Pages::Without,
         _ => Pages::AsBefore,
     };
-    let named = options.edition.map(|edition| EditionChoice { edition, is_raised_for_site: false });
-    let choice = named.unwrap_or_else(|| EditionChoice::of(&options.dir, pages));
+    let choice = EditionChoice::of(&options.dir, pages, options.edition);
     list.set_edition(choice.edition);
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
@@ -126,10 +125,10 @@ pub(super) async fn once(
     })?;
     if choice.is_raised_for_site {
         session.output.note(&format!(
-            "warning: the folder now has edition {}, which comity 0.4.0 and older refuse. For banks and others who \
-             have not upgraded, publish a second folder:  {}",
+            "warning: the folder now has edition {}, because it has a site. comity 0.5.0 screens against it, but \
+             cannot verify it, and older versions refuse it. For those who have 0.5.0, publish a second folder:  {}",
             choice.edition.number(),
-            for_older_readers()
+            for_older_readers(Edition::PREVIOUS.number())
         ));
     }
     // Update the cache last, so that it does not delay the publication.
@@ -141,8 +140,8 @@ pub(super) async fn once(
 }
 
 /// The command that publishes a folder for readers who have not upgraded.
-fn for_older_readers() -> String {
-    format!("comity list publish ANOTHER-DIR --files-only --edition {}", Edition::OLDEST_PUBLISHED.number())
+fn for_older_readers(edition: u32) -> String {
+    format!("comity list publish ANOTHER-DIR --files-only --edition {edition}")
 }
 
 fn refused(dir: &Path, error: &PublishError) -> NotPublished {
@@ -166,9 +165,9 @@ fn refused(dir: &Path, error: &PublishError) -> NotPublished {
             (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
         }
         PublishError::EditionTooOld(_) => {
-            (Exit::Usage, format!("repeat the command with --edition {}", Edition::NEWEST.number()))
+            (Exit::Usage, format!("repeat the command with --edition {}", Edition::PREVIOUS.number()))
         }
-        PublishError::SiteInOlderEdition(_) => (Exit::Usage, for_older_readers()),
+        PublishError::SiteInOlderEdition(edition) => (Exit::Usage, for_older_readers(*edition)),
         PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
         _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),
     };

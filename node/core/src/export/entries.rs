@@ -273,12 +273,22 @@ impl PublicList {
         self.status_after_merges(id) == Some(&PublishedStatus::Withheld)
     }
 
+    /// Whether the last text of an entry, or of the one that it was merged into, is erased. The rules keep the texts of
+    /// merged entries and the statement of the delisting even then.
+    pub fn is_wholly_erased(&self, id: &EntryId) -> bool {
+        self.after_merges(id).is_some_and(|entry| entry.public_part.is_none())
+    }
+
     fn status_after_merges(&self, id: &EntryId) -> Option<&PublishedStatus> {
-        let mut status = &self.entries.get(id)?.status;
-        while let PublishedStatus::Merged(into) = status {
-            status = &self.entries.get(into)?.status;
+        self.after_merges(id).map(|entry| &entry.status)
+    }
+
+    fn after_merges(&self, id: &EntryId) -> Option<&PublicEntry> {
+        let mut entry = self.entries.get(id)?;
+        while let PublishedStatus::Merged(into) = &entry.status {
+            entry = self.entries.get(into)?;
         }
-        Some(status)
+        Some(entry)
     }
 
     /// Whether a member proposed an entry and all entries that were merged into it.

@@ -71,13 +71,14 @@ fn with_links(id: &str, subject: &Subject, links: &[Link], forged: ForgedDocumen
 
 /// A member's measure on a subject. `status` describes its present state.
 pub fn measure(
+    edition: u32,
     subject: &str,
     member: MemberId,
     measure: &Measure,
     ended: Option<PartialDate>,
     status: String,
 ) -> Entity {
-    let mut sanction = Entity::new(format!("{subject}-{}-{}", member.to_lowercase(), measure.id), "Sanction");
+    let mut sanction = Entity::new(measure_id(edition, subject, member, measure), "Sanction");
     sanction.caption.clone_from(&measure.programme);
     sanction.add("entity", subject);
     countries(&mut sanction, &[member]);
@@ -90,6 +91,26 @@ pub fn measure(
     ended.or(measure.until).iter().for_each(|date| sanction.add("endDate", prefix(*date)));
     sanction.add("status", status);
     sanction
+}
+
+/// FollowTheMoney allows letters, digits, `.` and `-` in an id, and only a letter or a digit at its end.
+fn measure_id(edition: u32, subject: &str, member: MemberId, measure: &Measure) -> String {
+    let member = member.to_lowercase();
+    let own = measure.id.as_str();
+    let is_valid = !own.contains(['/', '_']) && !own.ends_with(['.', '-']);
+    if is_valid || edition < 9 {
+        return format!("{subject}-{member}-{own}");
+    }
+    // INVARIANT: no two measures get one id. No other id has two hyphens here, and the escapes can be undone.
+    let mut id = format!("{subject}--{member}-");
+    for byte in own.bytes() {
+        if byte.is_ascii_alphanumeric() {
+            id.push(char::from(byte));
+        } else {
+            id += &format!("-{byte:02x}");
+        }
+    }
+    id
 }
 
 /// The joint decision of members to list a subject. Its reason is the statement of case. `authority` is the name of the coalition.

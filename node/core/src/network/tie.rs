@@ -58,7 +58,7 @@ impl Tie {
     }
 
     /// The same link, as its other end sees it. `own` is this end.
-    pub(super) fn back_to(&self, own: End) -> Self {
+    pub(crate) fn back_to(&self, own: End) -> Self {
         Self { relation: self.relation.inverse(), end: own, period: self.period }
     }
 }

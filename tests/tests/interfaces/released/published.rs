@@ -66,7 +66,7 @@ fn changes(delta: &str) -> Vec<Value> {
 
 #[test]
 fn the_pages_of_an_older_edition_are_not_proven() {
-    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64), (SEVENTH, 7, 64)] {
+    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64), (SEVENTH, 7, 64), (EIGHTH, 8, 73)] {
         let machine = Machine::with(release);
         let assert_unproven = || {
             let said = machine.ok("verify list");
@@ -80,15 +80,9 @@ fn the_pages_of_an_older_edition_are_not_proven() {
         };
         assert_unproven();
         // A mirror can change a page together with its hash.
-        machine.forge(PAGE, "forged");
+        machine.forge("en/index.html", "forged");
         assert_unproven();
     }
-}
-
-#[test]
-fn the_released_pages_of_the_newest_edition_are_proven() {
-    let machine = Machine::with(EIGHTH);
-    assert_eq!(machine.ok("verify list --require-pages").lines().next(), Some(PROVEN));
 }
 
 #[test]
@@ -96,8 +90,8 @@ fn the_released_pages_of_the_newest_edition_are_proven() {
 fn the_released_program_proves_todays_folder_of_its_own_edition() {
     let machine = Machine::with(EIGHTH);
     let old = Programs::unpack(&Release::named(EIGHTH));
-    machine.publish("todays");
-    let (code, _, message) = machine.run(&old.comity, "verify todays --require-pages");
+    machine.publish("todays --files-only --edition 8");
+    let (code, _, message) = machine.run(&old.comity, "verify todays");
     assert_eq!(code, 0, "{message}");
 }
 
@@ -110,12 +104,13 @@ fn a_folder_without_a_site_keeps_its_edition_and_one_with_a_site_warns_once() {
         let (code, _, err) = machine.run(&program(), &format!("publish list{options} --from proof.json"));
         machine.ok("verify list");
         let index: Value = serde_json::from_str(&machine.read("index.json")).unwrap();
-        (code, index["edition"].as_u64().unwrap(), flat(&err).contains("--files-only --edition 7"))
+        (code, index["edition"].as_u64().unwrap(), flat(&err).contains("--files-only --edition"))
     };
-    assert_eq!(publish(""), (0, 8, true));
-    assert_eq!(publish(""), (0, 8, false));
-    assert_eq!(publish(" --edition 7"), (2, 8, true));
-    assert_eq!(publish(" --files-only --edition 6"), (2, 8, false));
+    assert_eq!(publish(""), (0, 9, true));
+    assert_eq!(publish(""), (0, 9, false));
+    assert_eq!(publish(" --edition 8"), (0, 9, true));
+    assert_eq!(publish(" --edition 7"), (2, 9, true));
+    assert_eq!(publish(" --files-only --edition 6"), (2, 9, false));
     assert_eq!(publish(" --files-only --edition 7"), (0, 7, false));
     assert_eq!(machine.read("index.json"), released);
     assert_eq!(publish(""), (0, 7, false));
@@ -140,7 +135,7 @@ fn the_released_program_screens_against_the_folder_for_older_readers() {
         flat(&String::from_utf8([output.stdout, output.stderr].concat()).unwrap())
     };
     let [refused, screened] = ["list", "older"].map(screen);
-    assert!(refused.contains("edition 8, which this version does not know"), "{refused}");
+    assert!(refused.contains("edition 9, which this version does not know"), "{refused}");
     assert!(screened.contains("CW-2026-0001"), "{screened}");
     assert_eq!(machine.run(&old.comity, "verify older").0, 0);
 }
@@ -212,7 +207,7 @@ fn unreleased_and_unknown_editions_are_refused_with_advice() {
 
 #[test]
 fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
-    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6), (SEVENTH, 7)] {
+    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6), (SEVENTH, 7), (EIGHTH, 8)] {
         let machine = Machine::with(release);
         machine.publish("newer");
         // Only a folder that passes is remembered.
@@ -221,7 +216,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         let position = &machine.json("verify list")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
-        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 8");
+        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 9");
         machine.refused("verify list", &problem);
         machine.ok("verify list/proof.json");
 
@@ -269,7 +264,7 @@ fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_fold
         assert_old("verify list/proof.json", 0, "PROVEN");
         assert_old("publish again --from proof.json", 0, "Published");
         if release == SIXTH {
-            assert_old("verify again", 8, "this machine has verified edition 8");
+            assert_old("verify again", 8, "this machine has verified edition 9");
         } else {
             assert_old("verify again", 0, "PROVEN");
         }

@@ -21,7 +21,7 @@ pub(super) const WORDS: Words = Words {
     private: "Ce site ne dépose aucun cookie et ne charge rien depuis un autre.",
 
     intro: "Les personnes, organisations, navires et aéronefs que les États membres ont inscrits ensemble pour leur rôle dans des attaques chimiques, et ce que chaque État leur a imposé.",
-    search_label: "Nom, numéro, fonction, pays, attaque, agent chimique ou mots des motifs",
+    search_label: "Nom, numéro, fonction, pays, attaque, agent chimique, acte judiciaire ou mots des motifs",
     search_button: "Rechercher",
     search_forged: "ce numéro est celui d’un faux document",
     search_hint: "Dans toute écriture et toute orthographe. Ajoutez une année de naissance pour voir d’abord les personnes nées cette année-là. Un numéro peut être celui d’un passeport, d’un navire ou d’une inscription.",
@@ -33,8 +33,8 @@ pub(super) const WORDS: Words = Words {
     search_nothing: "Rien ne correspond sur cette liste. Cela ne prouve pas qu’aucun État n’a pris de mesure : le nom peut s’écrire autrement, et des États prennent des mesures qui ne figurent pas sur cette liste.",
     search_matched: "Correspond à",
     search_reasons: "Dans les motifs",
-    search_only_reasons: "Aucun nom ni numéro inscrit ne correspond. Ces mots figurent seulement dans les motifs de \
-        ces inscriptions, ce qui ne vaut inscription pour personne d’autre.",
+    search_only_reasons: "Aucun nom ni numéro inscrit ne correspond. Ces mots figurent seulement dans les motifs ou \
+        les événements de ces inscriptions, ce qui ne vaut inscription pour personne d’autre.",
     search_approximately: "Ne correspond qu’approximativement à",
     search_query: "Recherche effectuée",
     search_time: "Date de la recherche, selon cet appareil",
@@ -47,6 +47,8 @@ pub(super) const WORDS: Words = Words {
     attacks: "Les attaques, par date",
     all_attacks: "Toutes les attaques",
     mark_means: "signifie que l’État applique une mesure.",
+    cited_means: "signifie que l’inscription cite la liste d’un État ou d’un organisme non membre, à la date \
+        indiquée dans la dernière colonne. Cette mention n’est ni tenue à jour ni comptée.",
     state_count: "Nombre d’États",
     browse: "Parcourir la liste",
     names_hint: "Toutes les inscriptions, par nom",
@@ -147,7 +149,9 @@ pub(super) const WORDS: Words = Words {
 
     left: "Ne figure plus sur cette liste",
     left_note: "Cette inscription a été radiée de la liste. Sa page demeure, afin que les anciennes références mènent quelque part.",
+    erased_note: "Cette inscription a été radiée de la liste, et les membres en ont effacé les textes.",
     left_measures: "La radiation ne met fin à rien de ce qu’un État a imposé selon son propre droit.",
+    relisted: "Mais une inscription portant la même référence officielle figure sur cette liste :",
     left_on: "Radiée le",
     left_why: "Motifs de la radiation",
     ground: "Motif",
@@ -173,6 +177,7 @@ pub(super) const WORDS: Words = Words {
     role: "Rôle",
     no_role: "Aucun rôle dans cette attaque n’est indiqué",
     not_named: "Nom omis, car aucune inscription en vigueur n’est liée",
+    unnamed: "nom omis",
     chain: "Chaîne de commandement à cette date",
     chain_note: "Figurer dans cette chaîne ne signifie pas avoir pris part à l’attaque. Un cadre en pointillé repose \
         sur un lien qui n’est pas établi à cette date. La chaîne ne reprend que les inscriptions en vigueur et peut \
@@ -269,12 +274,12 @@ pub(super) const WORDS: Words = Words {
         ]),
         ("name", &[("primary", "nom principal"), ("alias", "alias"), ("former", "ancien nom"), ("current", "nom actuel")]),
         ("gender", &[("male", "Masculin"), ("female", "Féminin"), ("other", "Autre")]),
-        ("quality", &[("strong", "distinctif"), ("weak", "faible : simple indice")]),
+        ("quality", &[("strong", "fiable"), ("weak", "peu fiable : simple indice")]),
         ("ground", &[
             ("court_annulment", "une juridiction a annulé l’inscription"),
             ("death", "la personne est décédée, ou l’organisme a été dissous"),
-            ("mistaken_identity", "quelqu’un d’autre était visé"),
-            ("criteria_no_longer_met", "les motifs ne sont plus valables"),
+            ("mistaken_identity", "erreur sur la personne"),
+            ("criteria_no_longer_met", "les critères d’inscription ne sont plus remplis"),
             ("other", "un autre motif, indiqué dans la décision"),
         ]),
         ("attack_role", &[
@@ -295,14 +300,14 @@ pub(super) const WORDS: Words = Words {
             ("death", "Décès"),
         ]),
         ("involvement", &[
-            ("develops", "en met au point"),
-            ("produces", "en fabrique"),
-            ("acquires", "en acquiert, ou ce qu’il faut pour en fabriquer"),
-            ("stockpiles", "en stocke"),
-            ("transfers", "en transfère"),
-            ("uses", "en emploie ou en prépare l’emploi"),
-            ("assists", "soutient ou encourage ceux qui y sont impliqués"),
-            ("associated", "a des liens avec ceux qui y sont impliqués"),
+            ("develops", "Mise au point"),
+            ("produces", "Fabrication"),
+            ("acquires", "Acquisition d’armes ou de moyens de fabrication"),
+            ("stockpiles", "Stockage"),
+            ("transfers", "Transfert"),
+            ("uses", "Emploi ou préparatifs en vue de leur emploi"),
+            ("assists", "Aide ou encouragement à ces activités"),
+            ("associated", "Association avec des personnes impliquées"),
         ]),
         ("event", &[
             ("listed", "Inscription"),
@@ -313,7 +318,7 @@ pub(super) const WORDS: Words = Words {
             ("measure_ended", "Fin d’une mesure"),
             ("texts_erased", "Effacement de textes antérieurs"),
             ("reviewed", "Réexamen et maintien"),
-            ("admitted", "Admission dans la fédération"),
+            ("admitted", "Admission dans la coalition"),
             ("suspended", "Suspension"),
             ("readmitted", "Réadmission"),
             ("expelled", "Exclusion"),

@@ -44,7 +44,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let rows = entries.iter().map(|entry| {
         let in_force = in_force(entry);
         let marks = states.iter().map(|state| in_force.contains(state)).collect();
-        StateRow { name: &entry.subject, number: entry.id.to_string(), to: format!("/list/{}", entry.id), marks }
+        StateRow {
+            name: &entry.subject,
+            number: entry.id.to_string(),
+            to: format!("/list/{}", entry.id),
+            marks,
+            ..StateRow::default()
+        }
     });
     let names = states.iter().map(|state| language.member(state.as_str())).collect();
     let table = StateTable {
@@ -52,6 +58,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         headings: [words.entry, words.count],
         states: names,
         rows: rows.collect(),
+        ..StateTable::default()
     };
     let (note, table) = if entries.is_empty() {
         (words.nobody.to_owned(), String::new())
