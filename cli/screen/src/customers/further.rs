@@ -61,7 +61,7 @@ impl FurtherColumns {
         unknown.map(cell).collect()
     }
 
-    /// Single cells come before joined ones. `has_kind` says whether the row has a kind of its own.
+    /// Single cells come before joined ones. `has_kind` says whether the row states its companies' kinds.
     pub(super) fn cells(&self, row: &[String], parties: &[Party], has_kind: bool) -> Vec<FurtherCell> {
         let mut cells = Vec::new();
         for (at, text) in row.iter().enumerate().filter(|(_, text)| !text.is_empty()) {

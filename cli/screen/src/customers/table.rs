@@ -70,8 +70,14 @@ impl Table {
 
     /// The cells that are searched beside these parties.
     pub(super) fn further_cells(&self, row: &GridRow, parties: &[Party]) -> Vec<FurtherCell> {
-        let has_kind = cells(row, self.data.iter().map(|it| &it.column), Field::Kind).next().is_some();
-        self.further.cells(&row.cells, parties, has_kind)
+        self.further.cells(&row.cells, parties, self.states_kind_of_companies(row))
+    }
+
+    /// Whether cells say what each company is. A kind that cannot be read, or may be another party's, says nothing.
+    fn states_kind_of_companies(&self, row: &GridRow) -> bool {
+        let all = Vec::from_iter(0..self.parties.len());
+        let mut companies = self.parties.iter().enumerate().filter(|(_, party)| party.role == Role::Company);
+        companies.all(|(at, _)| self.data_of(row, at, &all, &mut Vec::new()).kind.is_some())
     }
 
     /// Whether enough of the first rows have a name. A few rows can all be wrong by chance. Each is then reported.
@@ -138,7 +144,9 @@ impl Table {
     ///
     /// INVARIANT: a kind, a country or a date that may be another party's excludes nobody.
     fn data_of(&self, row: &GridRow, party: usize, present: &[usize], unread: &mut Vec<Field>) -> Customer {
-        let (mut customer, mut texts) = (Customer::default(), Vec::new());
+        let mut customer = Customer::default();
+        let mut texts = Vec::new();
+        let mut shared = Vec::new();
         for (DataColumn { column, parties }, order) in self.data.iter().zip(&self.day_orders) {
             let (field, owners) = (column.of.field, parties.iter().filter(|it| present.contains(it)).count());
             let is_needed = matches!(field, Field::Aliases | Field::Identifier);
@@ -148,12 +156,19 @@ impl Table {
                 _ => parties.contains(&party) && (is_needed || field == Field::BirthDate),
             };
             // Semicolons and line breaks separate the values in a cell.
-            let values = row.cells.get(column.at).filter(|_| is_given).into_iter().flat_map(|it| it.split([';', '\n']));
+            let values = row.cells.get(column.at).into_iter().flat_map(|it| it.split([';', '\n']));
             for value in values.filter_map(known) {
+                if !is_given {
+                    shared.extend(parties.contains(&party).then_some((field, *order, value)));
+                    continue;
+                }
                 customer.shares_dates |= field == Field::BirthDate && (owners > 1 || self.follows_stranger(column));
                 texts.push((field, *order, value));
             }
         }
+        // A party's own kind or country does not rule out another one that may be its, too.
+        shared.retain(|(field, ..)| texts.iter().any(|(own, ..)| own == field));
+        texts.extend(shared);
         let of = |field: Field| Vec::from_iter(texts.iter().filter(|it| it.0 == field).map(|it| it.2));
         let kinds = typed::usable(&of(Field::Kind), Field::Kind, unread, |text| spreadsheet::subject_kind(text).ok());
         customer.kind = kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first));

@@ -89,6 +89,9 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
     for (file, expected) in [
         ("id,name,Reference\n1,Helga Brandt,Oskar Dravenne", &["p C"][..]),
         ("Type,Company\ncompany,M/V Silver Tern", &["v -"]),
+        ("Company,Type\nDONATION FOR QORVEX,12", &["o A"]),
+        ("Name,Type,Company\nHelga Brandt,person,DONATION FOR QORVEX", &["o C"]),
+        ("Type,Account Holder 2,Type,Company Name\ncompany,Zarvand Solvent,person,Tern Air", &["c -"]),
         ("id,name\n9074729,Helga Brandt", &["v A"]),
         ("name,Billing,Delivery\nHelga Brandt,Oskar Dravenne,Oskar Dravenne", &["p B"]),
         ("name,Account Title,Mail\nOskar Dravenne,\"DRAVENNE, Mr Oskar savings\",oskar.dravenne@example.org", &["p -"]),
