@@ -13,8 +13,8 @@ use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, console, context, delisting, dossier, gaps, importing, intake, list, matching, measure,
-    member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
+    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, importing, intake, list, matching,
+    measure, member, node_status, personal_data, pki, policy, recall, records, release, screen, tasks, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:
@@ -94,6 +94,8 @@ pub(crate) enum Noun {
     /// Data protection: find what this member holds on a person, erase a record
     #[command(subcommand)]
     PersonalData(personal_data::PersonalDataCommand),
+    /// Print the changes to records as lines of JSON, for a ministry's own systems
+    Changes(changes::ChangesOptions),
     /// Official lists: import them into the node, see what their authorities changed
     #[command(subcommand)]
     Import(importing::ImportCommand),
@@ -199,6 +201,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Release(command) => Box::pin(release::run(command, session)).await,
         Noun::Recall(command) => Box::pin(recall::run(command, session)).await,
         Noun::PersonalData(command) => Box::pin(personal_data::run(command, session)).await,
+        Noun::Changes(options) => Box::pin(changes::run(options, session)).await,
         Noun::Import(command) => Box::pin(importing::run(command, session)).await,
         Noun::Match(command) => Box::pin(matching::run(command, session)).await,
         Noun::Gaps(command) => Box::pin(gaps::run(command, session)).await,

@@ -1,8 +1,9 @@
 //! Reads a node's stream, and resumes it after a lost connection.
 
+use std::path::Path;
 use std::time::{Duration, Instant};
 
-use comity_client::{CallError, StatusCode};
+use comity_client::{CallError, StatusCode, write_whole};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -23,10 +24,15 @@ pub(crate) enum Ended {
     Disconnected(Box<Failure>),
 }
 
-/// A resumable stream of leaves.
+/// A resumable stream.
 pub(crate) trait Feed {
-    /// The next leaf to read.
+    /// The next leaf to read, or another number that grows with what was read.
     fn next(&self) -> u64;
+
+    /// From where it goes on, for people.
+    fn place(&self) -> String {
+        format!("leaf {}", self.next())
+    }
 
     /// Connects and reads until the stream ends.
     async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure>;
@@ -69,7 +75,7 @@ pub(crate) async fn follow(
         if feed.next() > begun {
             backoff = BACKOFF_MIN;
         }
-        session.output.note(&format!("connecting again from leaf {}: {}", feed.next(), clean(lost.message())));
+        session.output.note(&format!("connecting again from {}: {}", feed.place(), clean(lost.message())));
         tokio::time::sleep(backoff).await;
         backoff = (backoff * 2).min(BACKOFF_MAX);
     }
@@ -95,4 +101,15 @@ pub(crate) fn retry_or_refuse(asked: &Asked, error: CallError) -> Result<Ended, 
     let failure = asked.refused(error);
     let is_final = is_final || failure.exit() == Exit::NotAuthenticated;
     if is_final { Err(failure) } else { Ok(Ended::Disconnected(Box::new(failure))) }
+}
+
+/// INVARIANT: what was printed is on the disk before the cursor moves past it, if the output is a file.
+pub(crate) fn save_cursor(path: &Path, cursor: &[u8]) -> Result<(), Failure> {
+    #[cfg(unix)]
+    if let Ok(output) = std::os::fd::AsFd::as_fd(&std::io::stdout()).try_clone_to_owned().map(std::fs::File::from)
+        && output.metadata().is_ok_and(|it| it.is_file())
+    {
+        output.sync_data().map_err(|error| Failure::error(format!("stdout cannot be written: {error}")))?;
+    }
+    write_whole(path, cursor).map_err(Failure::unwritable(path))
 }

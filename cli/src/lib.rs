@@ -8,6 +8,7 @@
 mod approve;
 mod audit;
 mod ballot;
+mod changes;
 mod client_errors;
 mod command_line;
 mod consequences;

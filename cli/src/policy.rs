@@ -284,7 +284,7 @@ async fn confirm(session: &mut Session<'_>) -> Result<(), Failure> {
     let confirmed = Policy::confirm_restored(&node).await.map_err(|error| asked.refused(error))?;
     let mut lines = Vec::from_iter(confirmed.people.then(|| "confirmed: the table of people".to_owned()));
     lines.extend(confirmed.partners.iter().map(|party| format!("confirmed: the policy for {party}")));
-    lines.extend(confirmed.imports.then(|| "confirmed: the names that may only import lists".to_owned()));
+    lines.extend(confirmed.imports.then(|| "confirmed: the names that may only import, read or draft".to_owned()));
     session.output.show(&confirmed, |_| {
         if lines.is_empty() { "nothing waits for confirmation".to_owned() } else { lines.join("\n") }
     })

@@ -102,7 +102,9 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::KeyNotPinned => {
             "if you made this key with  comity pki request, give its fingerprint to your policy officer; else make one"
         }
-        Reason::ImportsOnly => "comity context list, then repeat this with --context NAME of a person",
+        Reason::ImportsOnly | Reason::ReadOnly | Reason::DraftsOnly => {
+            "comity context list, then repeat this with --context NAME of a person"
+        }
         Reason::AuthorNotPinned => "comity approve no APPROVAL --reason TEXT",
         Reason::KeyTooNew => "repeat this with the context of an auditor whose key was pinned, or wait until then",
         Reason::WouldLockOut => {

@@ -5,6 +5,9 @@
 
 mod unary;
 
+/// The `FileDescriptorSet` of `comity.v1` and its imports, for gRPC reflection.
+pub const DESCRIPTORS: &[u8] = include_bytes!("generated/comity.v1.binpb");
+
 /// `comity.v1`, as generated: `tests/generated.rs` makes and checks it.
 #[allow(missing_docs, unreachable_pub, clippy::all, clippy::pedantic)]
 pub mod v1 {

@@ -5,6 +5,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use prost::Message as _;
+use prost_types::FileDescriptorSet;
+
 /// Set to anything, it has the test write the files.
 const WRITE: &str = "COMITY_WRITE_GENERATED";
 
@@ -18,30 +21,39 @@ const PACKAGES: [(&str, &str, bool, &str); 2] = [
 fn the_generated_code_is_what_the_protos_say() {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     for (folder, package, has_servers, generated) in PACKAGES {
-        let mut made = made_from(&checkout.join(folder), package, has_servers);
+        let mut descriptors = compile(&checkout.join(folder), package);
+        let mut made = made_from(descriptors.clone(), has_servers);
         if generated.starts_with("proto/") {
+            descriptors.file.iter_mut().for_each(|file| file.source_code_info = None);
+            compare(&checkout.join(generated).with_extension("binpb"), &descriptors.encode_to_vec());
             made = with_one_codec_for_unary_calls(&made);
         }
-        let generated = checkout.join(generated);
-        if std::env::var_os(WRITE).is_some() {
-            fs::write(&generated, &made).unwrap();
-        }
-        assert!(
-            fs::read_to_string(&generated).unwrap() == made,
-            "{} is not what {folder} says. Write it anew: {WRITE}=1 cargo test --workspace --test generated",
-            generated.display()
-        );
+        compare(&checkout.join(generated), made.as_bytes());
     }
 }
 
-fn made_from(folder: &Path, package: &str, has_servers: bool) -> String {
+fn compare(generated: &Path, made: &[u8]) {
+    if std::env::var_os(WRITE).is_some() {
+        fs::write(generated, made).unwrap();
+    }
+    assert!(
+        fs::read(generated).unwrap() == made,
+        "{} is not what the protos say. Write it anew: {WRITE}=1 cargo test --workspace --test generated",
+        generated.display()
+    );
+}
+
+fn compile(folder: &Path, package: &str) -> FileDescriptorSet {
     let mut protos: Vec<PathBuf> =
         fs::read_dir(folder.join(package)).unwrap().map(|entry| entry.unwrap().path()).collect();
     protos.retain(|path| path.extension().is_some_and(|extension| extension == "proto"));
     protos.sort();
     let mut compiler = protox::Compiler::new([folder]).unwrap();
     compiler.include_imports(true).include_source_info(true).open_files(&protos).unwrap();
+    compiler.file_descriptor_set()
+}
 
+fn made_from(descriptors: FileDescriptorSet, has_servers: bool) -> String {
     let made = tempfile::tempdir().unwrap();
     tonic_prost_build::configure()
         .build_server(has_servers)
@@ -49,7 +61,7 @@ fn made_from(folder: &Path, package: &str, has_servers: bool) -> String {
         .btree_map(".comity.v1.Code")
         .emit_rerun_if_changed(false)
         .out_dir(made.path())
-        .compile_fds(compiler.file_descriptor_set())
+        .compile_fds(descriptors)
         .unwrap();
     let files: Vec<PathBuf> = fs::read_dir(made.path()).unwrap().map(|entry| entry.unwrap().path()).collect();
     let [file] = &files[..] else { panic!("one package was expected: {files:?}") };

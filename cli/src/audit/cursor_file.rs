@@ -3,12 +3,13 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
+use comity_client::Node;
 use comity_client::accesses::Cursor;
-use comity_client::{Node, write_whole};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::failure::Failure;
+use crate::following::save_cursor;
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -44,14 +45,7 @@ impl CursorFile {
         file.save().map(|()| file)
     }
 
-    /// INVARIANT: what was printed is on the disk before the cursor moves past it, if the output is a file.
     pub(super) fn save(&self) -> Result<(), Failure> {
-        #[cfg(unix)]
-        if let Ok(output) = std::os::fd::AsFd::as_fd(&std::io::stdout()).try_clone_to_owned().map(std::fs::File::from)
-            && output.metadata().is_ok_and(|it| it.is_file())
-        {
-            output.sync_data().map_err(|error| Failure::error(format!("stdout cannot be written: {error}")))?;
-        }
-        write_whole(&self.path, &comity_core::canonical::to_vec(self)).map_err(Failure::unwritable(&self.path))
+        save_cursor(&self.path, &comity_core::canonical::to_vec(self))
     }
 }

@@ -1,3 +1,5 @@
+# yaml-language-server: $schema=evidence.schema.json
+# For your editor, put that file beside this one: comity evidence add --schema > evidence.schema.json
 # An evidence reference: a pointer to material that stays where it is. `comity evidence add MATERIAL -f FILE` adds its sha256 and its
 # size. Where the material is on another network, write them here: sha256: "64 hexadecimal digits", bytes: 48211
 title: Intercepted call of 4 April 2017

@@ -1,3 +1,5 @@
+# yaml-language-server: $schema=proposal.schema.json
+# For your editor, put that file beside this one: comity proposal draft --schema > proposal.schema.json
 # A proposal: a member's case for designating a subject. Only `title`, `marking`, `subject` and `statement_of_case` must
 # be there. Keep it as draft.yaml, then: comity proposal draft -f draft.yaml
 title: "QASRELI, Bahur Imdad"

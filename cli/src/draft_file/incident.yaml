@@ -1,3 +1,5 @@
+# yaml-language-server: $schema=incident.schema.json
+# For your editor, put that file beside this one: comity incident add --schema > incident.schema.json
 # An incident: an attack, as this member knows of it. Everything but title, marking, date and place may be left out.
 title: Attack of 4 April 2017
 marking:

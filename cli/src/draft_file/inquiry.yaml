@@ -1,3 +1,5 @@
+# yaml-language-server: $schema=inquiry.schema.json
+# For your editor, put that file beside this one: comity inquiry add --schema > inquiry.schema.json
 # A request for assistance. It needs at least one entry, subject or incident.
 case: IIT 2027/14             # your own reference
 marking:

@@ -20,7 +20,10 @@ keys:
   desk-7:
     operator: [4be1c07a93d25f684be1c07a93d25f684be1c07a93d25f684be1c07a93d25f68]
 # These names can only import official lists, also with `enforced: false`.
-imports_only: [import-job]";
+imports_only: [import-job]
+# These can only read, or read and write drafts.
+read_only: [mirror]
+drafts_only: [case-system]";
 
 #[derive(Debug, Clone, Args)]
 #[group(multiple = false)]
@@ -81,6 +84,8 @@ fn show(session: &mut Session<'_>, found: &PinnedKeys) -> Result<(), Failure> {
         page.fields("author", found.author.iter().map(ToString::to_string));
         page.fields("approver", found.approver.iter().map(ToString::to_string));
         page.fields("imports only", &found.pins.imports_only);
+        page.fields("read only", &found.pins.read_only);
+        page.fields("drafts only", &found.pins.drafts_only);
         let unconfirmed = |at| format!("a change on the node's machine, {}", when::local(Some(at)));
         page.fields("UNCONFIRMED", found.unconfirmed_time.map(unconfirmed));
         let rows = found.pins.pins().map(|(name, role, key)| vec![name.to_owned(), role.to_string(), key.to_string()]);

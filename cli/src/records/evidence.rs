@@ -45,7 +45,7 @@ pub(crate) enum EvidenceCommand {
         #[arg(long, value_name = "HEX")]
         sha256: Option<Hex32>,
         /// The description, YAML or JSON; `-` reads stdin
-        #[arg(short, long, value_name = "FILE", required_unless_present = "example")]
+        #[arg(short, long, value_name = "FILE", required_unless_present_any = ["example", "schema"])]
         file: Option<String>,
         /// Check it and send nothing
         #[arg(long)]
@@ -53,6 +53,9 @@ pub(crate) enum EvidenceCommand {
         /// Print an example description to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run", "material", "sha256"])]
         example: bool,
+        /// Print the document's JSON Schema, with which editors complete and check it
+        #[arg(long, conflicts_with_all = ["file", "dry_run", "material", "sha256", "example"])]
+        schema: bool,
         /// An id for this request, so that repeating the command stores only one reference
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
@@ -143,6 +146,7 @@ pub(crate) struct Custody {
 
 pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
+        EvidenceCommand::Add { schema: true, .. } => session.output.line(draft_file::EVIDENCE_SCHEMA),
         EvidenceCommand::Add { example: true, .. } => session.output.line(draft_file::EVIDENCE_EXAMPLE),
         EvidenceCommand::Add { material, sha256, file, dry_run, request_id, .. } => {
             let described = read_description(session, file.as_deref().unwrap_or("-")).await?.document;

@@ -22,7 +22,7 @@ pub(crate) enum IncidentCommand {
     )]
     Add {
         /// The incident, YAML or JSON; `-` reads stdin
-        #[arg(short, long, value_name = "FILE", required_unless_present = "example")]
+        #[arg(short, long, value_name = "FILE", required_unless_present_any = ["example", "schema"])]
         file: Option<String>,
         /// Check it and send nothing
         #[arg(long)]
@@ -30,6 +30,9 @@ pub(crate) enum IncidentCommand {
         /// Print an example to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run"])]
         example: bool,
+        /// Print the document's JSON Schema, with which editors complete and check it
+        #[arg(long, conflicts_with_all = ["file", "dry_run", "example"])]
+        schema: bool,
         /// An id for this request, so that repeating the command stores only one incident
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
@@ -75,6 +78,7 @@ pub(crate) enum IncidentCommand {
 
 pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
+        IncidentCommand::Add { schema: true, .. } => session.output.line(draft_file::INCIDENT_SCHEMA),
         IncidentCommand::Add { example: true, .. } => session.output.line(draft_file::INCIDENT_EXAMPLE),
         IncidentCommand::Add { file, dry_run, request_id, .. } => {
             let document = read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;

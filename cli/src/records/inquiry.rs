@@ -32,7 +32,7 @@ pub(crate) enum InquiryCommand {
     )]
     Add {
         /// The request, YAML or JSON; `-` reads stdin
-        #[arg(short, long, value_name = "FILE", required_unless_present = "example")]
+        #[arg(short, long, value_name = "FILE", required_unless_present_any = ["example", "schema"])]
         file: Option<String>,
         /// Check it and send nothing
         #[arg(long)]
@@ -40,6 +40,9 @@ pub(crate) enum InquiryCommand {
         /// Print an example to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run"])]
         example: bool,
+        /// Print the document's JSON Schema, with which editors complete and check it
+        #[arg(long, conflicts_with_all = ["file", "dry_run", "example"])]
+        schema: bool,
         /// An id of your choice, so that repeating the command stores only one record
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
@@ -104,6 +107,7 @@ pub(crate) enum InquiryCommand {
 
 pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
+        InquiryCommand::Add { schema: true, .. } => session.output.line(draft_file::INQUIRY_SCHEMA),
         InquiryCommand::Add { example: true, .. } => session.output.line(draft_file::INQUIRY_EXAMPLE),
         InquiryCommand::Add { file, dry_run, request_id, .. } => {
             let document = read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;

@@ -25,7 +25,7 @@ pub(crate) enum ProposalCommand {
     )]
     Draft {
         /// The draft, YAML or JSON; `-` reads stdin
-        #[arg(short, long, value_name = "FILE", required_unless_present = "example")]
+        #[arg(short, long, value_name = "FILE", required_unless_present_any = ["example", "schema"])]
         file: Option<String>,
         /// Check it and send nothing
         #[arg(long)]
@@ -33,6 +33,9 @@ pub(crate) enum ProposalCommand {
         /// Print an example draft to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run"])]
         example: bool,
+        /// Print the document's JSON Schema, with which editors complete and check it
+        #[arg(long, conflicts_with_all = ["file", "dry_run", "example"])]
+        schema: bool,
         /// An id for this request, so that repeating the command with the same document stores only one draft and gives
         /// the same answer
         #[arg(long, value_name = "ID")]
@@ -101,6 +104,7 @@ pub(crate) enum ProposalCommand {
 
 pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
+        ProposalCommand::Draft { schema: true, .. } => session.output.line(draft_file::PROPOSAL_SCHEMA),
         ProposalCommand::Draft { example: true, .. } => session.output.line(draft_file::EXAMPLE),
         ProposalCommand::Draft { file, dry_run, request_id, .. } => {
             let document = party_groups::read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;

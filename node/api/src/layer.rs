@@ -31,6 +31,7 @@ use crate::connection::ConnectionInfo;
 use crate::reading;
 use crate::recorded_stream::RecordedStream;
 use crate::revocations::Revocations;
+use crate::standard;
 use crate::status;
 use crate::table::{self, Listener, Recording, Rpc};
 
@@ -235,8 +236,8 @@ impl Shared {
 
     /// Returns an answer whose record is durable. A stream ends if the log later fails, or its key is unpinned.
     fn recorded(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, answer: Answer) -> Answer {
-        let Some(rpc) = row.filter(|rpc| rpc.ends_with_log) else { return answer };
-        answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.peer.clone(), body)))
+        let Some(rpc) = row.filter(|rpc| rpc.ends_with_log || standard::has(rpc)) else { return answer };
+        answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.clone(), body)))
     }
 
     /// INVARIANT: no list is silently shorter. Any answer may have left a damaged row out, so each one says so.

@@ -26,6 +26,7 @@ mod roster;
 mod roster_fetching;
 mod serve;
 mod services;
+mod standard;
 pub mod status;
 mod strangers;
 pub mod table;

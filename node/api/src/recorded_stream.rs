@@ -9,12 +9,12 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use comity_app::Node;
-use comity_identity::Peer;
 use http::HeaderMap;
 use http_body::Frame;
 use tonic::body::Body;
 use tonic::{Code, Status};
 
+use crate::connection::ConnectionInfo;
 use crate::status;
 use crate::table::{Listener, Rpc};
 
@@ -32,15 +32,20 @@ pub(crate) struct RecordedStream {
 
 impl RecordedStream {
     /// Forwards answers while the log can be written and the reader is admitted, then ends with an error.
-    pub(crate) fn new(node: Arc<Node>, rpc: &'static Rpc, reader: Peer, answers: Body) -> Self {
+    pub(crate) fn new(node: Arc<Node>, rpc: &'static Rpc, connection: ConnectionInfo, answers: Body) -> Self {
         let is_person = rpc.listener == Listener::Operator;
         let refusal = Box::pin(async move {
+            let reader = &connection.peer;
+            let mut stopping = node.stopping();
             tokio::select! {
-                (_, why) = node.access_log.wait_for_write_failure() => {
+                // Health and reflection outlast a failure of the log, and would never end by themselves.
+                () = connection.lifetime.over(), if !rpc.ends_with_log => Status::unavailable("the connection ends"),
+                _ = stopping.wait_for(|stops| *stops), if !rpc.ends_with_log => Status::unavailable("the node stops"),
+                (_, why) = node.access_log.wait_for_write_failure(), if rpc.ends_with_log => {
                     status::access_log_unavailable(is_person.then_some(why))
                 }
                 why = node.pins.refused(&reader.id, reader.logged.key, rpc), if is_person => {
-                    status::not_admitted(why, &reader)
+                    status::not_admitted(why, reader)
                 }
             }
         });

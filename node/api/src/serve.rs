@@ -25,6 +25,7 @@ use crate::in_process::InProcess;
 use crate::layer::AccessLayer;
 use crate::revocations::Revocations;
 use crate::services;
+use crate::standard::with_reflection;
 use crate::strangers::{RefusedHandshakeQuota, record_refused};
 use crate::table::Listener;
 use crate::tally::{Tally, record_connections};
@@ -102,33 +103,40 @@ impl ListenerParts {
         Ok(self.serve(listener, limits, Port::Peer, tls, routes))
     }
 
-    /// Serves this member's people.
+    /// Serves this member's people. `health` is `grpc.health.v1`.
     ///
     /// # Errors
     /// TLS cannot be set up.
-    pub fn serve_people(&self, listener: TcpListener, limits: ListenerLimits) -> Result<JoinHandle<()>, TlsSetupError> {
+    pub fn serve_people(
+        &self,
+        listener: TcpListener,
+        limits: ListenerLimits,
+        health: Routes,
+    ) -> Result<JoinHandle<()>, TlsSetupError> {
         let (trust, member) = (self.trust.clone(), self.node.members.member());
         let tls = match &self.dns {
             Some(dns) => operator_config(&self.credentials, dns, trust, member)?,
             None => server_config(&self.credentials, trust, Expectation::people_of(member))?,
         };
-        Ok(self.serve(listener, limits, Port::Operator, tls, self.services_for_people()))
+        Ok(self.serve(listener, limits, Port::Operator, tls, self.services_for_people(with_reflection(health))))
     }
 
     /// Serves the same calls to the console within this process. `refused` are the browsers that its port did not admit.
     pub fn serve_in_process(&self, limits: ListenerLimits, refused: RefusedHandshakes) -> (InProcess, JoinHandle<()>) {
         let (in_process, incoming) = InProcess::new();
-        (in_process, self.serve_connections(incoming, refused, limits, Port::Console, self.services_for_people()))
+        let routes = self.services_for_people(Routes::default());
+        (in_process, self.serve_connections(incoming, refused, limits, Port::Console, routes))
     }
 
-    fn services_for_people(&self) -> Routes {
+    fn services_for_people(&self, others: Routes) -> Routes {
         let node = || Arc::clone(&self.node);
         let records = v1::record_service_server::RecordServiceServer::new(services::Records::new(node()));
         let policies = v1::policy_service_server::PolicyServiceServer::new(services::Policies::new(node()));
         let imports = v1::import_service_server::ImportServiceServer::new(services::Imports::new(node()));
         let gaps = v1::gap_service_server::GapServiceServer::new(services::Gaps::new(node()));
         let revocations = services::RevocationLists::new(node(), self.revocations.clone());
-        Routes::new(records.max_decoding_message_size(MESSAGE_MAX_BYTES))
+        others
+            .add_service(records.max_decoding_message_size(MESSAGE_MAX_BYTES))
             .add_service(v1::release_service_server::ReleaseServiceServer::new(services::Releases::new(node())))
             .add_service(v1::recall_service_server::RecallServiceServer::new(services::Recalls::new(node())))
             .add_service(policies.max_decoding_message_size(MESSAGE_MAX_BYTES))

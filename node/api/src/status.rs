@@ -7,7 +7,7 @@ use std::collections::HashMap;
 
 use comity_app::{AppError, ServingState};
 use comity_core::code::{Code as _, RawCode};
-use comity_core::pins::{FINGERPRINT, NotAdmitted};
+use comity_core::pins::{FINGERPRINT, NotAdmitted, Restriction};
 use comity_core::reason::Reason;
 use comity_core::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
 use comity_core::{FieldViolation, Role, Violations};
@@ -155,7 +155,11 @@ pub(crate) fn not_admitted(why: NotAdmitted, caller: &Peer) -> Status {
         NotAdmitted::NotPinned => {
             (Reason::KeyNotPinned, format!("your key is not pinned for {name} as {role}; its fingerprint is {key}"))
         }
-        NotAdmitted::ImportsOnly => {
+        NotAdmitted::Restricted(Restriction::Reading) => (Reason::ReadOnly, format!("{name} may only read")),
+        NotAdmitted::Restricted(Restriction::Drafting) => {
+            (Reason::DraftsOnly, format!("{name} may only read, and write drafts that are neither shared nor tabled"))
+        }
+        NotAdmitted::Restricted(Restriction::Imports) => {
             (Reason::ImportsOnly, format!("{name} may only make ordinary imports of official lists"))
         }
     };

@@ -4,7 +4,8 @@ pub use comity_core::rpc::{Listener, RPCS, Recording, Rpc};
 
 /// The row of a request path such as `/comity.v1.ListService/GetEntry` on a listener.
 pub fn find(listener: Listener, path: &str) -> Option<&'static Rpc> {
-    Rpc::find(path.strip_prefix("/comity.v1.")?).filter(|rpc| rpc.listener == listener)
+    let row = path.strip_prefix("/comity.v1.").map_or_else(|| crate::standard::find(path), Rpc::find);
+    row.filter(|rpc| rpc.listener == listener)
 }
 
 #[cfg(test)]
@@ -52,6 +53,9 @@ mod tests {
         assert!(find(Listener::Peer, "/comity.v1.ListService/GetEntry").is_none());
         assert!(find(Listener::Operator, "/comity.v1.PeerService/Exchange").is_none());
         assert!(find(Listener::Operator, "/comity.v1.ListService/getentry").is_none());
-        assert!(find(Listener::Operator, "/grpc.health.v1.Health/Check").is_none());
+        for path in ["/grpc.health.v1.Health/Check", "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"] {
+            assert_eq!(find(Listener::Operator, path).unwrap().recording, Recording::ByConnection);
+            assert!(find(Listener::Peer, path).is_none());
+        }
     }
 }

@@ -121,6 +121,11 @@ impl Tokens {
         Some(position)
     }
 
+    /// A short digest with which nobody but this node can test a guess.
+    pub(crate) fn digest(&self, bytes: &[u8]) -> u64 {
+        self.number(b"digest\0", bytes)
+    }
+
     fn tag(&self, list: &str, person: &str, position: u64) -> [u8; TAG_BYTES] {
         let mut mac = mac(&self.key);
         update(&mut mac, list, person, position);
@@ -132,9 +137,13 @@ impl Tokens {
     }
 
     fn pad(&self, tag: &[u8; TAG_BYTES]) -> u64 {
+        self.number(b"pad\0", tag)
+    }
+
+    fn number(&self, purpose: &[u8], bytes: &[u8]) -> u64 {
         let mut mac = mac(&self.key);
-        mac.update(b"pad\0");
-        mac.update(tag);
+        mac.update(purpose);
+        mac.update(bytes);
         mac.finalize().into_bytes().iter().take(8).fold(0, |pad, byte| (pad << 8) | u64::from(*byte))
     }
 }

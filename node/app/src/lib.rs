@@ -102,6 +102,7 @@ pub use recalls::erasure::ErasurePreview;
 pub use recalls::take_back::Chosen;
 pub use recalls::{OutgoingRecalls, RecallView, Recalls};
 pub use records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+pub use records::feed::{Encode, FeedBatch, FeedChange, GoneReason, RecordFeed};
 pub use records::holders::HeldRecord;
 pub use records::reading::RecordPage;
 pub use records::shown::{CopyFacts, Origin, OwnFacts, ShownRecord};

@@ -36,6 +36,7 @@ use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
+use crate::records::feed::{Encode, RecordFeed};
 use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
 use crate::tasks::{self, Tasks};
@@ -123,6 +124,7 @@ pub struct Node {
     pub reminders: Reminders,
     store: NationalStore,
     started: Timestamp,
+    readers: Readers,
     stopping: watch::Sender<bool>,
 }
 
@@ -156,7 +158,7 @@ impl Node {
             parts.policy_dir,
         );
         let cosigner = KnownSync::new(parts.cosigner);
-        let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers);
+        let agreed_list = AgreedList::new(members.clone(), store.clone(), consensus.clone(), cosigner, readers.clone());
         let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
         let delistings = Delistings::new(members.clone(), store.clone(), consensus.clone(), records.clone());
         let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), records.clone());
@@ -264,8 +266,19 @@ impl Node {
             tasks,
             store,
             started: comity_system::now(),
+            readers,
             stopping,
         }
+    }
+
+    /// Opens a person's feed of changes to records, after a cursor that it has given them or from the beginning.
+    ///
+    /// # Errors
+    /// They must start again without the cursor, too many watches are open, or the store failed.
+    #[boxed]
+    pub async fn record_feed(&self, person: &SpiffeId, cursor: &str, encode: Encode) -> Result<RecordFeed, AppError> {
+        let log_origin = self.access_log.access_log_origin();
+        RecordFeed::open(&self.records, &self.readers, person, log_origin, cursor, encode).await
     }
 
     /// Begins a call with a request id that creates neither an approval nor a draft.

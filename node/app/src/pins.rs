@@ -213,7 +213,7 @@ impl PinnedKeys {
         self.store(next).await
     }
 
-    /// Ends the warning that a restore may have undone `imports_only`. Returns whether there was one.
+    /// Ends the warning that a restore may have undone a restriction. Returns whether there was one.
     ///
     /// # Errors
     /// The store failed.
@@ -302,7 +302,7 @@ fn ensure_not_locked_out(pins: &Pins, who: &SpiffeId, key: Hex32) -> Result<(), 
     let problem = match pins.admits(who, key) {
         Ok(()) => return Ok(()),
         Err(NotAdmitted::NotPinned) => format!("it would lock you out: keys.{name}.{role} lacks your key {key}"),
-        Err(NotAdmitted::ImportsOnly) => format!("it would lock you out: imports_only has your name {name}"),
+        Err(NotAdmitted::Restricted(field)) => format!("it would lock you out: {field} has your name {name}"),
     };
     Err(AppError::Precondition { reason: Reason::WouldLockOut, problem })
 }

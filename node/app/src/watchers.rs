@@ -1,4 +1,4 @@
-//! Limits on concurrent watches and exports of the list and the access log.
+//! Limits on concurrent watches and exports of the list, the records and the access log.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -73,7 +73,7 @@ impl Watchers {
             return Err(AppError::Exhausted {
                 reason: Reason::TooManyWatchers,
                 problem: format!(
-                    "{all} watch this node's list or its access log, {own} of them in your name: at most \
+                    "{all} watch this node's list, records or access log, {own} of them in your name: at most \
                      {WATCHERS_MAX}, and {WATCHERS_MAX_PER_PERSON} for one person; end one first"
                 ),
             });

@@ -114,7 +114,11 @@ pub(crate) async fn run(
     phase.send_replace(Phase::Node(Arc::clone(&node), listeners.credentials.clone(), asked_here));
     let ordering = consensus.service().map_or_else(Routes::default, |service| Routes::new(service.into_server()));
     let peers = listeners.serve_peers(peer_port, limits(&config.peer), ordering)?;
-    let people = listeners.serve_people(operator_port, limits(&config.operator))?;
+    let (reporter, health_service) = tonic_health::server::health_reporter();
+    // The default is Serving.
+    reporter.set_service_status(health::NODE, ServingStatus::NotServing).await;
+    let people =
+        listeners.serve_people(operator_port, limits(&config.operator), Routes::new(health_service.clone()))?;
     let console = console_listener.zip(console_files.as_ref());
     let console = console
         .map(|(port, files)| console_port::serve(port, files, &listeners, limits(&config.operator)))
@@ -125,9 +129,6 @@ pub(crate) async fn run(
             let _ = console.await;
         }
     };
-    let (reporter, health_service) = tonic_health::server::health_reporter();
-    // The default is Serving.
-    reporter.set_service_status(health::NODE, ServingStatus::NotServing).await;
     let health_port = health_port.map(|port| listeners.serve_health(port, Routes::new(health_service)));
     let mut tasks = JoinSet::new();
     // These run before the access log is confirmed, because restoring a log requires writing to it.

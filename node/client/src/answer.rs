@@ -113,6 +113,7 @@ pub use self::recall::{
 };
 pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
+pub use self::record::feed::{RecordEvent, RecordEvents, RecordFeed};
 pub use self::record::filtered::{Filtered, NeedsItsId};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
 pub use self::refused_page::PageRefusal;

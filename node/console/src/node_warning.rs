@@ -71,10 +71,10 @@ texts! { struct Words {
         auditor must check them, and confirm it.",
         "Les clés épinglées ont été restaurées ou remplacées sur le serveur du nœud ({}), sans l’accord de deux \
         personnes. Un auditeur doit les vérifier et le confirmer.";
-    imports_unconfirmed: "The names that may only import official lists were restored or replaced on the node’s \
+    imports_unconfirmed: "The names that may only import, read or draft were restored or replaced on the node’s \
         machine. A policy officer must check and confirm them.",
-        "Les noms limités à l’import des listes officielles ont été restaurés ou remplacés sur le serveur du nœud. Le \
-        responsable des politiques doit les vérifier et les confirmer.";
+        "Les noms limités à l’import, à la lecture ou à la rédaction ont été restaurés ou remplacés sur le \
+        serveur du nœud. Le responsable des politiques doit les vérifier et les confirmer.";
     policies_unconfirmed: "A restore may have undone changes to clearances or policies. A policy officer must \
         apply them again, or confirm what is in force.",
         "Une restauration a pu annuler des modifications d’habilitations ou de politiques. Le responsable des \

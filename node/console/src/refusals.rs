@@ -87,6 +87,12 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
             "Your ministry admits only pinned keys, and yours is not pinned for this name and role.",
             "Votre ministère n’admet que des clés épinglées, et la vôtre ne l’est pas pour ce nom et ce rôle.",
         ],
+        Reason::ReadOnly => ["This certificate may only read.", "Ce certificat ne permet que la lecture."],
+        Reason::DraftsOnly => [
+            "This certificate may only read, and write drafts that are neither shared nor tabled.",
+            "Ce certificat ne permet que de lire et de rédiger des projets qui ne sont ni partagés ni déposés.",
+        ],
+        Reason::StartAgain => ["The feed must be read again from its start.", "Le flux doit être relu depuis le début."],
         Reason::ImportsOnly => [
             "This certificate may only import official lists.",
             "Ce certificat ne permet que d’importer des listes officielles.",

@@ -270,4 +270,6 @@ pub fn check_answer(own: MemberId, about: RecordId, of: &Marking, marking: &Mark
 }
 
 #[cfg(test)]
+mod schemas;
+#[cfg(test)]
 mod tests;

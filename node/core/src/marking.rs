@@ -17,6 +17,7 @@ use crate::violation::{FieldProblem, Violations};
 
 /// A restriction on what a receiver may do with a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Caveat {
     /// No onward release without the originator's consent.
@@ -34,6 +35,7 @@ impl Caveat {
 
 /// Whether the record may be used in legal proceedings, the least strict first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Handling {
     /// It may.
@@ -94,6 +96,7 @@ impl<'de> Deserialize<'de> for Compartment {
 
 /// The restrictions on a record. Every record has a marking.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Marking {
     pub tier: Tier,

@@ -30,8 +30,42 @@ crate::words! {
         SwitchedOff = "switched_off",
         Pinned = "pinned",
         Unpinned = "unpinned",
-        Restricted = "imports_only",
-        Unrestricted = "not_imports_only",
+        ImportsOnly = "imports_only",
+        NotImportsOnly = "not_imports_only",
+        ReadOnly = "read_only",
+        NotReadOnly = "not_read_only",
+        DraftsOnly = "drafts_only",
+        NotDraftsOnly = "not_drafts_only",
+    }
+}
+
+crate::words! {
+    /// All that a system may do under its name, with its field in the document. None requests or gives an approval.
+    pub enum Restriction {
+        Imports = "imports_only",
+        Reading = "read_only",
+        Drafting = "drafts_only",
+    }
+}
+
+impl Restriction {
+    fn allows(self, rpc: &Rpc) -> bool {
+        match self {
+            Self::Imports => rpc.admits == Admits::Importers,
+            Self::Reading => rpc.only_reads,
+            Self::Drafting => rpc.only_reads || rpc.admits == Admits::Drafters,
+        }
+    }
+
+    fn event(self, is_added: bool) -> PinEvent {
+        match (self, is_added) {
+            (Self::Imports, true) => PinEvent::ImportsOnly,
+            (Self::Imports, false) => PinEvent::NotImportsOnly,
+            (Self::Reading, true) => PinEvent::ReadOnly,
+            (Self::Reading, false) => PinEvent::NotReadOnly,
+            (Self::Drafting, true) => PinEvent::DraftsOnly,
+            (Self::Drafting, false) => PinEvent::NotDraftsOnly,
+        }
     }
 }
 
@@ -47,6 +81,12 @@ pub struct Pins {
     /// The names that may only import official lists, whether or not the keys are enforced.
     #[serde(default)]
     pub imports_only: BTreeSet<String>,
+    /// Those that may only read. This and the next field are left out while empty, because 0.5.0 refuses them.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub read_only: BTreeSet<String>,
+    /// Those that may only read, and write drafts.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub drafts_only: BTreeSet<String>,
 }
 
 /// One key under one name, in one role.
@@ -56,7 +96,7 @@ pub type Pin<'a> = (&'a str, Role, Hex32);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NotAdmitted {
     NotPinned,
-    ImportsOnly,
+    Restricted(Restriction),
 }
 
 impl Pins {
@@ -79,15 +119,21 @@ impl Pins {
     }
 
     fn check(&self) -> Result<(), Violations> {
-        if self.pins().count().max(self.keys.len()) + self.imports_only.len() > Self::MAX_ITEMS {
+        if self.pins().count().max(self.keys.len()) + self.restricted().count() > Self::MAX_ITEMS {
             return Err(Violations::one("keys", FieldProblem::TooMany { max: Self::MAX_ITEMS }));
         }
         let mut violations = Violations::default();
         let names = self.keys.keys().map(|name| ("keys", name));
-        for (field, name) in names.chain(self.imports_only.iter().map(|name| ("imports_only", name))) {
+        for (field, name) in names.chain(self.restricted().map(|(name, restriction)| (restriction.as_str(), name))) {
             if format!("spiffe://a/operator/{name}").parse::<SpiffeId>().is_err() {
                 let problem = Cause::PersonName.explained("expected the name in a certificate, such as desk-7");
                 violations.push(format!("{field}.{name}"), problem);
+            }
+        }
+        for (name, restriction) in self.restricted() {
+            if let Some(other) = self.restriction_of(name).filter(|other| *other != restriction) {
+                let problem = format!("is in {other}, too: a name has one restriction");
+                violations.push(format!("{restriction}.{name}"), FieldProblem::NotAllowed.explained(problem));
             }
         }
         let mut holders = BTreeMap::new();
@@ -111,6 +157,24 @@ impl Pins {
         })
     }
 
+    /// The names with a restriction.
+    pub fn names(&self, restriction: Restriction) -> &BTreeSet<String> {
+        match restriction {
+            Restriction::Imports => &self.imports_only,
+            Restriction::Reading => &self.read_only,
+            Restriction::Drafting => &self.drafts_only,
+        }
+    }
+
+    /// Every name that has a restriction.
+    pub fn restricted(&self) -> impl Iterator<Item = (&String, Restriction)> {
+        Restriction::ALL.iter().flat_map(|restriction| self.names(*restriction).iter().map(|name| (name, *restriction)))
+    }
+
+    fn restriction_of(&self, name: &str) -> Option<Restriction> {
+        Restriction::ALL.iter().copied().find(|restriction| self.names(*restriction).contains(name))
+    }
+
     fn has(&self, (name, role, key): Pin<'_>) -> bool {
         self.keys.get(name).and_then(|roles| roles.get(&role)).is_some_and(|keys| keys.contains(&key))
     }
@@ -128,7 +192,7 @@ impl Pins {
         if self.enforced && !self.has((who.name(), who.role(), key)) {
             return Err(NotAdmitted::NotPinned);
         }
-        if self.imports_only.contains(who.name()) { Err(NotAdmitted::ImportsOnly) } else { Ok(()) }
+        self.restriction_of(who.name()).map_or(Ok(()), |restriction| Err(NotAdmitted::Restricted(restriction)))
     }
 
     /// Like [`Self::admits`], for one call.
@@ -137,7 +201,8 @@ impl Pins {
     /// Why the call is refused.
     pub fn admits_call(&self, who: &SpiffeId, key: Hex32, rpc: &Rpc) -> Result<(), NotAdmitted> {
         match (self.admits(who, key), rpc.admits) {
-            (_, Admits::AnyKey) | (Err(NotAdmitted::ImportsOnly), Admits::Importers) => Ok(()),
+            (_, Admits::AnyKey) => Ok(()),
+            (Err(NotAdmitted::Restricted(restriction)), _) if restriction.allows(rpc) => Ok(()),
             (admitted, _) => admitted,
         }
     }
@@ -169,13 +234,12 @@ impl Pins {
             (true, false) => Touched::resource(PINS).by(PinEvent::SwitchedOff.as_str()),
             _ => Touched::resource(PINS),
         }];
-        for (one, other, pin, name) in [
-            (self, before, PinEvent::Pinned, PinEvent::Restricted),
-            (before, self, PinEvent::Unpinned, PinEvent::Unrestricted),
-        ] {
+        for (one, other, pin, is_added) in
+            [(self, before, PinEvent::Pinned, true), (before, self, PinEvent::Unpinned, false)]
+        {
             changes.extend(one.beyond(other).map(|it| key(pin, it)));
-            let names = one.imports_only.difference(&other.imports_only);
-            changes.extend(names.map(|it| of(PINS.to_owned(), name, it.clone())));
+            let names = one.restricted().filter(|(name, restriction)| !other.names(*restriction).contains(*name));
+            changes.extend(names.map(|(name, to)| of(PINS.to_owned(), to.event(is_added), name.clone())));
         }
         changes
     }

@@ -23,6 +23,7 @@ use crate::violation::{Cause, FieldProblem, Violations};
 /// A complete proposal. When it is tabled, all members see its public part. Only those who may read the record see `assessment`, and only
 /// those who may read sources see `sources`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Proposal {
     pub title: String,
@@ -82,6 +83,7 @@ pub struct ProposalRead {
 
 /// A sanction that the proposer asks for.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MeasureSought {
     /// `asset_freeze`, `travel_ban`, `arms_embargo`, …
@@ -92,6 +94,7 @@ pub struct MeasureSought {
 
 /// An attack, with what may be published about it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct IncidentMention {
     pub date: DateRange,
@@ -136,6 +139,7 @@ impl IncidentMention {
 
 /// A source of information, with the two grades of NATO (STANAG 2511): how reliable the source is, and how likely the information.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Source {
     pub description: String,
@@ -144,6 +148,7 @@ pub struct Source {
     pub reliability: Option<Reliability>,
     /// 1 (confirmed) to 6 (cannot be judged).
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1, max = 6)))]
     pub credibility: Option<u8>,
     /// Where the originator keeps it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -152,6 +157,7 @@ pub struct Source {
 
 /// How reliable a source is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 pub enum Reliability {
     /// Completely reliable.
     A,

@@ -1,8 +1,11 @@
 //! The table of RPCs: who may call each, on which listener, within what time, how it is recorded, and its words for auditors. A node
 //! refuses a call that has no row before any handler sees it.
 
+mod row;
+
 use std::time::Duration;
 
+pub use self::row::{Admits, Listener, Recording, Rpc};
 use crate::Role;
 
 /// Long, because the client parses the list while it sends it.
@@ -27,19 +30,25 @@ const ADMINS: &[Role] = &[Role::Admin];
 /// Every RPC that a node serves.
 #[rustfmt::skip]
 pub const RPCS: &[Rpc] = &[
-    Rpc::for_people("RecordService/CreateRecord", OPERATORS, ["created a draft", "rédaction d’un projet"]).repeatable(),
-    Rpc::for_people("RecordService/UpdateRecord", OPERATORS, ["saved a new version", "enregistrement d’une nouvelle version"]).repeatable(),
+    Rpc::for_people("RecordService/CreateRecord", OPERATORS, ["created a draft", "rédaction d’un projet"])
+        .repeatable().for_drafters(),
+    Rpc::for_people("RecordService/UpdateRecord", OPERATORS, ["saved a new version", "enregistrement d’une nouvelle version"])
+        .repeatable().for_drafters(),
     Rpc::for_people("RecordService/AddCustodyEvent", OPERATORS, ["recorded a handover of its material", "consignation d’une remise de sa pièce"]).repeatable(),
     Rpc::for_people("RecordService/ChangeConditions", OPERATORS,
         ["changed its provider’s conditions", "modification des conditions du fournisseur"]).repeatable(),
     Rpc::for_people("RecordService/GetRecord", READERS, ["opened it", "ouverture"]),
     Rpc::for_people("RecordService/ListRecords", READERS, ["saw it in a list", "consultation dans une liste"]),
+    Rpc::for_people("RecordService/WatchRecords", READERS,
+        ["followed it in the feed of changes", "suivi dans le flux des modifications"])
+        .routine().stream().within_ms(COMPARISON_DEADLINE_MS),
     Rpc::for_people("RecordService/ListTitles", READERS, ["read titles only", "lecture des seuls titres"]),
     Rpc::for_people("RecordService/ListDrafts", OPERATORS, ["read it together with other drafts", "lecture avec d’autres projets"]),
     Rpc::for_people("RecordService/ExportDrafts", OPERATORS, ["exported it to a spreadsheet", "exportation vers un tableur"]),
     Rpc::for_people("RecordService/NoteLeftOutDrafts", OPERATORS,
         ["left it out of a selection of drafts", "exclusion d’une sélection de projets"]).repeatable(),
-    Rpc::for_people("RecordService/SaveDrafts", OPERATORS, ["checked or saved it together with other drafts", "vérification ou enregistrement avec d’autres projets"]).repeatable().within_ms(120_000),
+    Rpc::for_people("RecordService/SaveDrafts", OPERATORS, ["checked or saved it together with other drafts", "vérification ou enregistrement avec d’autres projets"])
+        .repeatable().within_ms(120_000).for_drafters(),
     Rpc::for_people("RecordService/PreviewShare", OPERATORS, ["previewed who would see it", "aperçu de qui le verrait"]),
     Rpc::for_people("RecordService/ShareRecords", OPERATORS, ["asked to share it with partners", "demande de partage avec des partenaires"]).repeatable(),
     Rpc::for_people("RecordService/GiveOpinion", OPERATORS, ["asked to give an opinion on it", "demande d’avis à son sujet"]).repeatable(),
@@ -52,7 +61,8 @@ pub const RPCS: &[Rpc] = &[
     ).needs_list(),
     Rpc::for_people("DossierService/ListDossiers", READERS,
         ["listed the dossiers", "liste des dossiers"]).needs_list().reads_list(),
-    Rpc::for_people("DossierService/ExportDossier", OPERATORS, ["exported it in a dossier for an authority", "exportation dans un dossier pour une autorité"]).needs_list().reads_list(),
+    Rpc::for_people("DossierService/ExportDossier", OPERATORS, ["exported it in a dossier for an authority", "exportation dans un dossier pour une autorité"])
+        .needs_list().reads_list().for_outsiders(),
     Rpc::for_people("ReleaseService/RequestRelease", OPERATORS, ["requested its onward release", "demande de transmission à un tiers"]).repeatable(),
     Rpc::for_people("ReleaseService/AnswerRelease", OPERATORS, ["answered a request for onward release", "réponse à une demande de transmission à un tiers"]).repeatable(),
     Rpc::for_people("ReleaseService/ListReleases", READERS, ["viewed requests for onward release", "consultation des demandes de transmission à un tiers"]),
@@ -192,7 +202,8 @@ pub const RPCS: &[Rpc] = &[
         ["ticked off a task, or reopened it", "tâche marquée comme faite, ou rouverte"]).repeatable(),
 
     Rpc::for_people("MemberService/ListMembers", EVERYBODY, ["viewed the members", "consultation des membres"]).reads_list(),
-    Rpc::for_people("MemberService/Invite", ADMINS, ["created an invitation", "création d’une invitation"]).needs_list().stream(),
+    Rpc::for_people("MemberService/Invite", ADMINS, ["created an invitation", "création d’une invitation"])
+        .needs_list().stream().for_outsiders(),
     Rpc::for_people("MemberService/ChangeKeys", ADMINS, ["requested a change of keys", "demande de changement de clés"]).needs_list().repeatable(),
     Rpc::for_people("MemberService/SubmitSigned", ADMINS, ["submitted a signed command", "soumission d’une commande signée"]).needs_list().repeatable(),
 
@@ -286,81 +297,6 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_nodes("ConsensusService/Announce", ["announced decisions that are not in the list yet", "annonce de décisions qui ne sont pas encore dans la liste"]).counted().needs_list(),
 ];
 
-/// Where an RPC is served.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Listener {
-    /// Nodes of other members.
-    Peer,
-    /// People of this member.
-    Operator,
-}
-
-impl Listener {
-    /// Its name in logs.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Peer => "peer",
-            Self::Operator => "operator",
-        }
-    }
-}
-
-/// How an RPC is recorded in the access log.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Recording {
-    /// A leaf for each call, durable before anything is answered.
-    EachCall,
-    /// Counted, with a leaf at fixed intervals: consensus and cosigning, which carry nothing secret.
-    ByConnection,
-    /// Counted in the same way if it succeeds and touches nothing. Otherwise it gets a leaf like [`Self::EachCall`].
-    Routine,
-}
-
-/// Whom an RPC admits besides those with all the rights of their role. See [`crate::pins`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Admits {
-    NobodyElse,
-    /// Names that are restricted to imports.
-    Importers,
-    /// Those, and keys that are not pinned.
-    AnyKey,
-}
-
-/// One RPC.
-#[derive(Debug, Clone, Copy)]
-pub struct Rpc {
-    /// `Service/Method`, without the package.
-    pub name: &'static str,
-    /// Where it is served.
-    pub listener: Listener,
-    /// The roles that may call it.
-    pub roles: &'static [Role],
-    /// Whether it is exempt from the pinned keys.
-    pub admits: Admits,
-    /// How it is recorded.
-    pub recording: Recording,
-    /// Whether it reads the replicated list. It then waits for the read barrier, unless the caller accepts stale data.
-    pub reads_list: bool,
-    /// Whether it reads or changes the list, so that a recipient's node, which holds none, refuses it.
-    pub needs_list: bool,
-    /// Whether a suspended or expelled member may call it while consensus still needs its node.
-    pub allowed_while_needed: bool,
-    /// Whether suspended or expelled members may call it, for example to answer recalls.
-    pub allowed_when_suspended: bool,
-    /// Whether it is also answered while the node does not serve, because its access log is unconfirmed or behind.
-    pub while_held: bool,
-    /// Whether its answer is a stream that ends when the access log cannot be written. An exchange records each page by itself.
-    pub ends_with_log: bool,
-    /// The longest that a call may take until it is answered, or until a stream begins, in milliseconds.
-    pub deadline_ms: u64,
-    /// Whether its request has a `request_id`. Repeated with the same id, the call is executed once and gets the first answer.
-    pub is_repeatable: bool,
-    /// What the caller did, for auditors: "opened it".
-    pub english: &'static str,
-    /// The same in French, as a noun: "ouverture".
-    pub french: &'static str,
-}
-
 impl Rpc {
     /// The row of `Service/Method`.
     pub const fn find(name: &str) -> Option<&'static Self> {
@@ -386,81 +322,6 @@ impl Rpc {
     /// The longest that a call may take.
     pub fn deadline(&self) -> Duration {
         Duration::from_millis(self.deadline_ms)
-    }
-}
-
-/// The parts of a row.
-impl Rpc {
-    const fn for_people(name: &'static str, roles: &'static [Role], [english, french]: [&'static str; 2]) -> Self {
-        Self {
-            name,
-            listener: Listener::Operator,
-            roles,
-            admits: Admits::NobodyElse,
-            recording: Recording::EachCall,
-            reads_list: false,
-            needs_list: false,
-            allowed_while_needed: false,
-            allowed_when_suspended: false,
-            while_held: false,
-            ends_with_log: false,
-            deadline_ms: 30_000,
-            is_repeatable: false,
-            english,
-            french,
-        }
-    }
-
-    const fn for_nodes(name: &'static str, words: [&'static str; 2]) -> Self {
-        Self { listener: Listener::Peer, deadline_ms: 10_000, ..Self::for_people(name, &[Role::Node], words) }
-    }
-
-    const fn repeatable(self) -> Self {
-        Self { is_repeatable: true, ..self }
-    }
-
-    const fn needs_list(self) -> Self {
-        Self { needs_list: true, ..self }
-    }
-
-    const fn reads_list(self) -> Self {
-        Self { reads_list: true, ..self }
-    }
-
-    const fn counted(self) -> Self {
-        Self { recording: Recording::ByConnection, ..self }
-    }
-
-    const fn routine(self) -> Self {
-        Self { recording: Recording::Routine, ..self }
-    }
-
-    const fn while_needed(self) -> Self {
-        Self { allowed_while_needed: true, ..self }
-    }
-
-    const fn when_suspended(self) -> Self {
-        Self { allowed_when_suspended: true, ..self }
-    }
-
-    const fn before_serving(self) -> Self {
-        Self { while_held: true, ..self }
-    }
-
-    const fn for_importers(self) -> Self {
-        Self { admits: Admits::Importers, ..self }
-    }
-
-    const fn for_any_key(self) -> Self {
-        Self { admits: Admits::AnyKey, ..self }
-    }
-
-    const fn stream(self) -> Self {
-        Self { ends_with_log: true, ..self }
-    }
-
-    const fn within_ms(self, deadline_ms: u64) -> Self {
-        Self { deadline_ms, ..self }
     }
 }
 

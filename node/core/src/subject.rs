@@ -28,6 +28,7 @@ use crate::violation::{FieldProblem, Violations};
 
 /// The kind of subject. In FollowTheMoney, this is the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum SubjectKind {
     Person,
@@ -63,6 +64,7 @@ impl SubjectKind {
 
 /// The kinds of names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NameKind {
     /// The name that the subject is listed under. There is exactly one.
@@ -77,6 +79,7 @@ pub enum NameKind {
 
 /// How useful a name is for screening.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NameQuality {
     /// Matches must be examined.
@@ -88,6 +91,7 @@ pub enum NameQuality {
 
 /// A name in one script.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Name {
     /// The complete name, as the source writes it.
@@ -152,6 +156,7 @@ impl<'de> Deserialize<'de> for Script {
 
 /// A number or code that an authority uses for the subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Identifier {
     /// `passport`, `national_id`, `tax_id`, `registration_number`, `imo_number`, `digital_currency_address`, …
@@ -180,6 +185,7 @@ impl Identifier {
 
 /// The place where the subject lives, works or is registered. It has at least one part.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Address {
     /// Street, building or post-office box.
@@ -211,6 +217,7 @@ impl Address {
 
 /// A telephone number, an e-mail address or a web site of the subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Contact {
     /// `phone`, `email`, `website`.
@@ -221,6 +228,7 @@ pub struct Contact {
 
 /// A sanctions programme of an authority, such as `NPWMD` of `US-OFAC`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Programme {
     pub authority: String,
@@ -230,6 +238,7 @@ pub struct Programme {
 
 /// A link to another subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Link {
     /// `linked_to`, `owned_by`, `acts_for`, …
@@ -249,6 +258,7 @@ pub struct Link {
 
 /// Details that only ships and aircraft have.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Craft {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -271,10 +281,12 @@ pub struct Craft {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Subject {
     pub kind: SubjectKind,
     /// Exactly one name is `primary`.
+    #[cfg_attr(test, schemars(length(min = 1)))]
     pub names: Vec<Name>,
     /// Dates of birth or foundation. Sources can give several.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -105,7 +105,7 @@ crate::code::codes! {
         /// This node holds records of a partner that the partner has lost.
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
         /// Nobody has applied or confirmed the table of people, or these policies, since a loss was declared. With
-        /// `imports`, it is about the names that may only import official lists.
+        /// `imports`, it is about the names that may only import, read or draft.
         PoliciesUnconfirmed = "POLICIES_UNCONFIRMED" { people: bool, partners: Vec<MemberId>, imports: Option<bool> },
         /// The node took the pinned keys from its file at that time, and no auditor has confirmed it.
         PinsUnconfirmed = "PINS_UNCONFIRMED" { at: Timestamp, is_off: bool },

@@ -47,6 +47,7 @@ pub(crate) struct Database {
     pools: KnownSync<Pools>,
     lease: Arc<Lease>,
     queued: watch::Sender<u64>,
+    changed: watch::Sender<()>,
     has_erased: watch::Sender<bool>,
     /// Only for SQLite.
     files: Option<Arc<DatabaseFiles>>,
@@ -110,6 +111,7 @@ impl Database {
             pools: KnownSync::new(pools),
             lease: Arc::default(),
             queued: watch::Sender::new(0),
+            changed: watch::Sender::new(()),
             has_erased: watch::Sender::new(false),
             files: None,
             is_unsynced: Arc::default(),
@@ -242,6 +244,15 @@ impl Database {
         Ok(())
     }
 
+    pub(crate) fn watch_changes(&self) -> watch::Receiver<()> {
+        self.changed.subscribe()
+    }
+
+    /// The same database, for transactions that [`Self::watch_changes`] does not report.
+    pub(crate) fn unwatched(&self) -> Self {
+        Self { changed: watch::Sender::new(()), ..self.clone() }
+    }
+
     /// Changes when a transaction erases something.
     pub(crate) fn watch_erasures(&self) -> watch::Receiver<bool> {
         self.has_erased.subscribe()
@@ -328,6 +339,9 @@ impl Writing {
             None => crate::sql::query("COMMIT").execute(connection).await.map(drop),
         };
         // After the commit, so that watchers can read it. A commit that failed may have been stored.
+        if effect != Effect::Unchanged {
+            self.database.changed.send_replace(());
+        }
         if effect == Effect::Erased {
             self.database.has_erased.send_replace(true);
         }

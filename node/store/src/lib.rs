@@ -16,6 +16,7 @@ pub mod access_log;
 pub mod answered;
 pub mod approvals;
 pub mod copies;
+pub mod feed_steps;
 pub mod judgements;
 pub mod lost;
 pub mod markings;

@@ -20,6 +20,7 @@ use crate::database::Database;
 use crate::erasing::Eraser;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
+use crate::feed_steps::FeedSteps;
 use crate::judgements::Judgements;
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
@@ -142,7 +143,7 @@ impl NationalStore {
             official_lists: OfficialLists::new(database.clone()),
             judgements: Judgements::new(database.clone(), sealer.clone()),
             answered_calls: AnsweredCalls::new(database.clone(), sealer.clone()),
-            witness: Witness::new(database.clone()),
+            witness: Witness::new(database.unwatched()),
             access_log,
             database,
             sealer,
@@ -210,6 +211,16 @@ impl NationalStore {
     /// Small facts about the store itself.
     pub fn ticks(&self) -> Ticks {
         Ticks::new(self.inner.database.clone())
+    }
+
+    /// What followers of the feed of records were shown.
+    pub fn feed_steps(&self) -> FeedSteps {
+        FeedSteps::new(self.inner.database.unwatched())
+    }
+
+    /// Changes after each transaction that has changed anything but the access log, its witnessing or the feed's steps.
+    pub fn watch_changes(&self) -> watch::Receiver<()> {
+        self.inner.database.watch_changes()
     }
 
     pub fn used_keys(&self) -> UsedKeys {
@@ -311,7 +322,7 @@ async fn prepare(
     }
     Lease::take(database).await?;
     let sealer = identity::keys(&mut database.writer().await?, key_file).await?;
-    let access_log = AccessLog::open(database.clone()).await?;
+    let access_log = AccessLog::open(database.unwatched()).await?;
     let lease = Arc::clone(database.lease());
     let restored = RestoredFile::beside(&last_write)?;
     lease.history().open(&mut database.writer().await?, last_write, access_log.position()).await?;

@@ -1087,6 +1087,40 @@ pub struct Record {
     pub grants: ::prost::alloc::vec::Vec<Caution>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchRecordsRequest {
+    /// That of the last answer that the caller has stored. If empty, every record comes as created.
+    #[prost(string, tag = "1")]
+    pub cursor: ::prost::alloc::string::String,
+    /// Waits for further changes. Otherwise the stream ends with the first answer that is current.
+    #[prost(bool, tag = "2")]
+    pub follow: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WatchRecordsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub events: ::prost::alloc::vec::Vec<RecordEvent>,
+    /// Store it in one transaction with the events. It is valid for this name and role, until unused for 90 days.
+    #[prost(string, tag = "2")]
+    pub cursor: ::prost::alloc::string::String,
+    /// With these events the caller has caught up.
+    #[prost(bool, tag = "3")]
+    pub current: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordEvent {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// created, changed or gone. The caller must delete what is gone.
+    #[prost(string, tag = "2")]
+    pub change: ::prost::alloc::string::String,
+    /// Unless it is gone: the whole record as in GetRecord, without amends, cautions and grants.
+    #[prost(message, optional, tag = "3")]
+    pub record: ::core::option::Option<Record>,
+    /// Why it is gone: withdrawn, recalled or erased. Empty for a partner's retraction, an expiry, or a raised marking.
+    #[prost(string, tag = "4")]
+    pub reason: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTitlesRequest {
     /// At most 1000 ids of records.
     #[prost(string, repeated, tag = "1")]
@@ -1838,6 +1872,32 @@ pub mod record_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecordService", "ListRecords"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The changes to the records that the caller may see, own and partners', since a cursor. The first answer comes at
+        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor. Since 0.6.0.
+        pub async fn watch_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::WatchRecordsResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/WatchRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "WatchRecords"));
+            self.inner.server_streaming(req, path, codec).await
+        }
         /// Only the titles and markings of records that this node holds and the caller is cleared for. It opens no record. Withdrawn and
         /// recalled ones are left out.
         pub async fn list_titles(
@@ -2134,6 +2194,21 @@ pub mod record_service_server {
             request: tonic::Request<super::ListRecordsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the WatchRecords method.
+        type WatchRecordsStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::WatchRecordsResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// The changes to the records that the caller may see, own and partners', since a cursor. The first answer comes at
+        /// once. START_AGAIN means: delete everything from this feed, and call without a cursor. Since 0.6.0.
+        async fn watch_records(
+            &self,
+            request: tonic::Request<super::WatchRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<Self::WatchRecordsStream>,
             tonic::Status,
         >;
         /// Only the titles and markings of records that this node holds and the caller is cleared for. It opens no record. Withdrawn and
@@ -2555,6 +2630,52 @@ pub mod record_service_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/WatchRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct WatchRecordsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::ServerStreamingService<super::WatchRecordsRequest>
+                    for WatchRecordsSvc<T> {
+                        type Response = super::WatchRecordsResponse;
+                        type ResponseStream = T::WatchRecordsStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::WatchRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::watch_records(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WatchRecordsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -19129,7 +19250,7 @@ pub struct ConfirmPoliciesResponse {
     /// The partners whose policies were unconfirmed.
     #[prost(string, repeated, tag = "2")]
     pub partners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// Whether the names that may only import official lists were unconfirmed.
+    /// Whether the names that may only import, read or draft were unconfirmed.
     #[prost(bool, tag = "3")]
     pub imports: bool,
 }
@@ -19139,7 +19260,7 @@ pub struct Pins {
     /// 0 before the first document.
     #[prost(uint64, tag = "1")]
     pub version: u64,
-    /// JSON: `enforced`, `keys` by name and role, and `imports_only`.
+    /// JSON: `enforced`, `keys` by name and role, `imports_only` and, unless empty, `read_only` and `drafts_only`.
     #[prost(bytes = "vec", tag = "2")]
     pub document: ::prost::alloc::vec::Vec<u8>,
     /// Both are empty for a version that the node took from its file.

@@ -7,9 +7,9 @@ use std::process::{Command, Output};
 
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
-use comity_core::Role::{Admin, Operator};
+use comity_core::Role::{Admin, Operator, Policy};
 use comity_demo::federation::Host;
-use comity_testkit::{Need, need};
+use comity_testkit::{Need, need, wait_until};
 
 fn page() -> String {
     fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/writing-a-client.md")).unwrap()
@@ -17,7 +17,10 @@ fn page() -> String {
 
 /// The page's first code block in this language.
 fn block(language: &str) -> String {
-    let page = page();
+    block_in(&page(), language)
+}
+
+fn block_in(page: &str, language: &str) -> String {
     let (_, rest) = page.split_once(&format!("\n```{language}\n")).unwrap();
     rest.split_once("\n```\n").unwrap().0.to_owned() + "\n"
 }
@@ -79,11 +82,22 @@ async fn the_documented_call_with_grpcurl_lists_the_entries() {
     let typed = section.split("```").nth(1).unwrap().strip_prefix("text").unwrap().replace("\n$ ", "\n");
     let (_, port) = host.operator.rsplit_once(':').unwrap();
     let typed = typed.replace(":7444", &format!(":{port}")).replace("/tmp/comity/fr", host.folder.to_str().unwrap());
-    let checkout = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
-    let output = Command::new("sh").args(["-c", &typed]).current_dir(checkout).output().unwrap();
+    let output = Command::new("sh").args(["-c", &typed]).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(answer["entries"][0]["id"], ada, "{answer}");
+
+    let (credentials, _) = typed.split_once("-H ").unwrap();
+    for (call, expected) in [
+        ("list", "comity.v1.RecordService"),
+        ("grpc.health.v1.Health/Check", "SERVING"),
+        ("comity.v1.RecordService/GetRecord", r#""reason": "FIELD_INVALID""#),
+    ] {
+        let output = Command::new("sh").args(["-c", &format!("{credentials} localhost:{port} {call} 2>&1")]).output();
+        let printed = String::from_utf8(output.unwrap().stdout).unwrap();
+        assert!(printed.contains(expected), "{printed}");
+        assert!(!printed.contains("PeerService"), "{printed}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -130,4 +144,54 @@ async fn the_documented_example_runs_unchanged() {
     let (_, port) = other.operator.rsplit_once(':').unwrap();
     let (said, failed) = client.run(&format!("localhost:{port}"), &other.folder);
     assert!(said.is_empty() && failed.contains("UNAVAILABLE"), "{said}{failed}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow; needs Python"]
+async fn the_documented_mirror_follows_an_edit_a_restart_and_a_recall() {
+    let python = need(Need::Python);
+    let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
+    let dir = setup.federation.folder.display().to_string();
+    let issue =
+        ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];
+    setup.ok("FR", Admin, &issue).await;
+    let host = start_with_dns_names(&mut setup).await;
+    let client = Client::new(Path::new(&python), setup.file_at("client"));
+    let source = block_in(page().split_once("## Follow the records").unwrap().1, "python");
+    fs::write(client.folder.join("mirror.py"), source).unwrap();
+    let printed = setup.file_at("printed");
+    let mut mirror = tokio::process::Command::new(python);
+    mirror.args(["mirror.py", &format!("localhost:{}", host.operator.rsplit_once(':').unwrap().1)]);
+    mirror.args(["ca.pem", "operator-desk-1.pem", "operator-desk-1.key"].map(|file| host.folder.join(file)));
+    mirror.arg("records").current_dir(&client.folder).stdout(fs::File::create(&printed).unwrap());
+    let _mirror = mirror.kill_on_drop(true).spawn().unwrap();
+    let file_of = |id: &str| client.folder.join(format!("records/record-{id}.json"));
+    let until = async |file: &Path, text: &str| {
+        wait_until(text, async || fs::read_to_string(file).is_ok_and(|it| it.contains(text))).await;
+    };
+
+    let own = setup.draft("FR", &[]).await;
+    until(&file_of(&own), "The quiet title").await;
+    let edited = setup.file("edited.json", &fs::read_to_string(file_of(&own)).unwrap().replace("quiet", "second"));
+    setup.ok("FR", Operator, &["proposal", "edit", &own, "-f", &edited]).await;
+    until(&file_of(&own), "The second title").await;
+
+    let policy = setup.file("fr.cedar", crate::onward::READS);
+    setup.approved("DE", Policy, &["policy", "apply", "--party", "FR", &policy]).await;
+    let theirs = setup.draft("DE", &["FR"]).await;
+    setup.approved("DE", Operator, &["proposal", "share", &theirs, "--with", "FR"]).await;
+    until(&file_of(&theirs), "The quiet title").await;
+
+    let france = setup.host_of("FR");
+    setup.federation.stop(france, PATIENCE).await;
+    setup.federation.spawn(france).unwrap();
+    setup.federation.wait_serving(france, PATIENCE).await.unwrap();
+    setup.approved("DE", Operator, &["recall", "start", &theirs, "--reason", "a source is at risk"]).await;
+    until(&printed, &format!("gone {theirs}")).await;
+    assert!(!file_of(&theirs).exists());
+    assert_eq!(fs::read_to_string(&printed).unwrap().matches(&own).count(), 2, "nothing comes again after a restart");
+
+    let people = setup.file("people.yaml", "default: {tier: restricted}");
+    setup.approved("FR", Policy, &["policy", "people", "--apply", &people]).await;
+    wait_until("the mirror to start again", async || !file_of(&own).exists()).await;
 }

@@ -56,6 +56,7 @@ mod ministry;
 mod next_commands;
 mod notified;
 mod onward;
+mod own_systems;
 mod pages;
 mod partitions;
 mod party_groups;

@@ -6,7 +6,7 @@ use comity_core::Role::{self, Operator};
 use comity_testkit::wait_until;
 use serde_json::Value;
 
-const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
+pub(crate) const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 
 async fn policies(setup: &Setup, pairs: &[(&str, &str)]) {

@@ -6,6 +6,7 @@ mod local_status;
 pub mod next_node;
 pub mod renewal;
 mod runner;
+pub mod schemas;
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -248,9 +249,13 @@ impl Setup {
         command
     }
 
-    /// Runs a command that must succeed.
+    /// Runs a command that must succeed. A document in its answer must be valid under its schema.
     pub async fn ok(&self, member: &str, role: Role, arguments: &[&str]) -> Value {
-        self.runner.json(&self.context(member, role), arguments).await.unwrap()
+        let answer = self.runner.json(&self.context(member, role), arguments).await.unwrap();
+        if let Some((kind, document)) = answer["kind"].as_str().zip(answer.get("document")) {
+            assert_eq!(schemas::objection(kind, document), None);
+        }
+        answer
     }
 
     /// Runs a command that must end with this exit code, and whose error must contain these words.

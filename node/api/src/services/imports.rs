@@ -9,7 +9,7 @@ use comity_core::access::Touched;
 use comity_core::canonical;
 use comity_core::designation::Designation;
 use comity_core::list::EntryId;
-use comity_core::pins::NotAdmitted;
+use comity_core::pins::{NotAdmitted, Restriction};
 use comity_core::subject::{Slug, SourceRecord};
 use comity_proto::v1;
 use comity_store::official::{Change, ListSettings};
@@ -51,7 +51,7 @@ impl v1::import_service_server::ImportService for Imports {
         if !self.node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
             let newest = self.node.official_lists.snapshots(None, None).await.map_err(status::of)?;
             if first.anyway || newest.iter().any(|it| it.list == list && it.member != first.member.parse().ok()) {
-                return Err(status::not_admitted(NotAdmitted::ImportsOnly, &caller.peer));
+                return Err(status::not_admitted(NotAdmitted::Restricted(Restriction::Imports), &caller.peer));
             }
         }
         let author = &caller.peer.id;

@@ -1,6 +1,8 @@
 //! `RecordService`.
 
 mod drafts;
+mod feed;
+mod leaf;
 
 use std::sync::Arc;
 
@@ -16,9 +18,11 @@ use comity_system::now;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
+pub(crate) use self::leaf::seen;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::repeated::Repeatable;
+use crate::services::chunks::Answers;
 use crate::services::service::service;
 use crate::status;
 
@@ -29,15 +33,6 @@ pub(crate) fn record_id(field: &str, text: &str, scope: &AccessScope) -> Result<
     let id: RecordId = parse(field, text)?;
     scope.touch(Touched::record(id, None));
     Ok(id)
-}
-
-/// The shown version of a record and, for a partner's record, how much of it this member has.
-pub(crate) fn seen(record: &ShownRecord) -> Touched {
-    let touched = Touched::record(record.id, Some(record.version));
-    match &record.origin {
-        Origin::Own(_) => touched,
-        Origin::Received(copy) => touched.by(copy.level),
-    }
 }
 
 pub(crate) fn record_versions(
@@ -132,6 +127,7 @@ impl v1::record_service_server::RecordService for Records {
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         let expected: VersionId = parse("etag", &request.etag)?;
+        drafts::ensure_may_edit(&self.node, &caller, vec![id]).await?;
         // Receives the new version, unless this call is a repetition.
         let (made, mut revised) = oneshot::channel();
         let revise = move |node: Arc<Node>, author| async move {
@@ -220,6 +216,15 @@ impl v1::record_service_server::RecordService for Records {
             grants = grants_of(&self.node, &caller.peer.id, id, &scope).await?;
         }
         Ok(Response::new(v1::Record { amends, cautions, grants, ..convert::record(view) }))
+    }
+
+    type WatchRecordsStream = Answers<v1::WatchRecordsResponse>;
+
+    async fn watch_records(
+        &self,
+        request: Request<v1::WatchRecordsRequest>,
+    ) -> Result<Response<Self::WatchRecordsStream>, Status> {
+        feed::watch(&self.node, request).await.map(Response::new)
     }
 
     async fn list_records(

@@ -3,11 +3,11 @@
 use comity_core::document::Document;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
-use comity_store::records::{NewRecord, Revision, StoredRecord};
+use comity_store::records::{NewRecord, RecordState, Revision, StoredRecord};
 use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::boxed::boxed;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::records::Records;
 use crate::records::shown::ShownRecord;
@@ -55,6 +55,17 @@ impl Records {
     async fn show_own(&self, person: &SpiffeId, row: StoredRecord) -> Result<ShownRecord, AppError> {
         let own = self.own(person, row).await?;
         self.show(person, RecordView::Own(Box::new(own))).await
+    }
+
+    /// Whether the present version of one of these records, which the person may see, is shared or tabled.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn has_shared_or_tabled(&self, person: &SpiffeId, ids: &[RecordId]) -> Result<bool, AppError> {
+        let rows = self.store.records().get_many(ids).await.map_err(InternalError::Store)?;
+        let mut visible = rows.iter().filter(|row| self.may_see_own(person, row));
+        Ok(visible.any(|row| !row.shares.is_empty() || row.state == RecordState::Tabled))
     }
 
     /// Replaces the document of an own record.

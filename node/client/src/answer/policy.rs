@@ -59,7 +59,7 @@ pub struct Confirmed {
     /// The table of people.
     pub people: bool,
     pub partners: Vec<MemberId>,
-    /// The names that may only import official lists.
+    /// The names that may only import, read or draft.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub imports: bool,
 }

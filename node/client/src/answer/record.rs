@@ -2,6 +2,7 @@
 
 pub(super) mod calls;
 pub(super) mod drafts;
+pub(super) mod feed;
 pub(super) mod filtered;
 
 use std::collections::BTreeSet;

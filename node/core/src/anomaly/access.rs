@@ -21,6 +21,7 @@ pub(super) const READS: &[&str] = &[
     "SetService/ListApprovalItems",
     "RecordService/ListDrafts",
     "RecordService/ExportDrafts",
+    "RecordService/WatchRecords",
     "DossierService/ExportDossier",
     "PersonalDataService/SearchPerson",
 ];

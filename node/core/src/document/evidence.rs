@@ -14,6 +14,7 @@ use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Evidence {
     pub title: String,
@@ -44,6 +45,7 @@ pub struct Evidence {
     pub reliability: Option<Reliability>,
     /// How likely the information is: 1 (confirmed) to 6 (cannot be judged).
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, schemars(range(min = 1, max = 6)))]
     pub credibility: Option<u8>,
     /// Everybody who had the material, in order. New events are only added at the end. Reveals the source.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

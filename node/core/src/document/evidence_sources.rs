@@ -27,6 +27,7 @@ pub struct EvidenceSources {
 
 /// When and by whom material was collected.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Collected {
     pub date: DateRange,
@@ -38,6 +39,7 @@ pub struct Collected {
 
 /// The material was given to somebody else.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CustodyEvent {
     pub from: String,

@@ -11,6 +11,7 @@ use crate::subject::{CountryCode, Subject, check_prose, check_text};
 use crate::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Incident {
     pub title: String,
@@ -34,6 +35,7 @@ pub struct Incident {
 
 /// A statement that somebody is responsible.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Attribution {
     /// Who made it: `OPCW Investigation and Identification Team`.

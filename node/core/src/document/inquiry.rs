@@ -16,6 +16,7 @@ use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A request for records that the asker does not hold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Inquiry {
     pub marking: Marking,
@@ -32,6 +33,7 @@ pub struct Inquiry {
     #[serde(rename = "use")]
     pub intended_use: IntendedUse,
     /// The last day for a reply.
+    #[cfg_attr(test, schemars(with = "String", pattern("^[0-9]{4}-[0-9]{2}-[0-9]{2}$")))]
     pub due: Date,
 }
 

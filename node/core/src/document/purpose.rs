@@ -9,6 +9,7 @@ use crate::marking::Handling;
 
 /// What the receiver may do with a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, serde::Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum IntendedUse {
     /// To direct an inquiry, and not as evidence.

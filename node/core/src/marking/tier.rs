@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// How much harm it would do if the record became known, the least first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Tier {
     /// For everybody.

@@ -50,7 +50,7 @@ pub struct PinsInForce {
     /// For each name: since when only keys that are still pinned have been admitted under it.
     since: BTreeMap<String, Timestamp>,
     pub unconfirmed: Option<Unconfirmed>,
-    /// Such a change while no key was pinned can only concern `imports_only`, which a policy officer confirms.
+    /// Such a change while no key was pinned can only concern restricted names, which a policy officer confirms.
     #[serde(default)]
     pub are_imports_unconfirmed: bool,
     /// When the file switched pinning off, until it is on again or two people have left it off.

@@ -122,3 +122,30 @@ fn the_largest_change_fits_into_a_leaf() {
     let leaf = AccessRecord { touched, ..AccessRecord::new(day(1), "this node", PINS_APPLIED) };
     assert!(crate::canonical::to_vec(&leaf).len() < 256 * 1024);
 }
+
+#[test]
+fn a_system_changes_nothing_but_drafts_and_signs_nothing_for_outsiders() {
+    let pins = Pins::from_json(br#"{"enforced":false,"read_only":["mirror"],"drafts_only":["cases"]}"#).unwrap();
+    let calls = |who: &str, is_admitted: bool, is_change: bool| {
+        let rows = RPCS.iter().filter(|rpc| rpc.is_repeatable == is_change);
+        let rows = rows.filter(|rpc| pins.admits_call(&id(who), key(1), rpc).is_ok() == is_admitted);
+        Vec::from_iter(rows.filter_map(|rpc| rpc.name.split('/').nth(1)))
+    };
+    assert_eq!(calls("approver/mirror", true, true), ["SubmitRevocationList"]);
+    assert_eq!(
+        calls("operator/cases", true, true),
+        ["CreateRecord", "UpdateRecord", "SaveDrafts", "SubmitRevocationList"]
+    );
+    for who in ["operator/mirror", "operator/cases"] {
+        assert_eq!(calls(who, false, false), ["ExportDossier", "Invite"]);
+    }
+    let views = Vec::from_iter(Pins::default().changes(&pins).into_iter().filter_map(|touched| touched.view));
+    assert_eq!(views, ["not_read_only", "not_drafts_only"]);
+}
+
+#[test]
+fn a_name_has_one_restriction_and_unused_ones_are_left_out() {
+    let refused = Pins::from_json(br#"{"enforced":false,"read_only":["a"],"drafts_only":["a"]}"#).unwrap_err();
+    assert!(refused.to_string().contains("drafts_only.a: is in read_only, too"), "{refused}");
+    assert_eq!(crate::canonical::to_vec(&Pins::default()), br#"{"enforced":false,"keys":{},"imports_only":[]}"#);
+}

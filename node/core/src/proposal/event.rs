@@ -12,6 +12,7 @@ const AHEAD_MICROS: i64 = 14 * 3_600 * 1_000_000;
 
 /// Something that has happened to the subject. It is no measure, and does not say that the subject is wanted today.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SubjectEvent {
     /// `warrant`, `indictment`, `conviction`, `acquittal`, `warrant_quashed`, `death`, …

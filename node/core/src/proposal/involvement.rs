@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// The criteria for listing, from Council Regulation (EU) 2018/1542, article 2(3).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Involvement {
     Develops,

@@ -9,6 +9,7 @@ use crate::violation::{FieldProblem, Violations};
 
 /// A translation of the statement of case. Only the statement itself is authentic.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Translation {
     /// BCP 47 in lower case, such as `ar` or `pt-br`.

@@ -11,6 +11,7 @@ use crate::subject::text::{SHORT_MAX_CHARS, short};
 use crate::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SourceRecord {
     /// The list: `us-ofac-sdn`, `un-sc`, …

@@ -224,8 +224,8 @@ impl fmt::Display for Warning {
                  this node does not hold, arrives again only once {partner}'s people decide on it. What this node holds of it may have been \
                  withdrawn shortly before the loss: {partner}'s people may have to withdraw it again"
             ),
-            Self::PoliciesUnconfirmed { imports: Some(true), .. } => "the names that may only import lists were \
-                restored or replaced on the node's machine: a policy officer must check and confirm them".to_owned(),
+            Self::PoliciesUnconfirmed { imports: Some(true), .. } => "the names that may only import, read or draft \
+                were restored or replaced on the node's machine: a policy officer must check and confirm them".to_owned(),
             Self::PoliciesUnconfirmed { people, partners, .. } => {
                 let policies = (!partners.is_empty()).then(|| format!("the policies for {}", codes(partners)));
                 let what = Vec::from_iter(people.then(|| "the table of people".to_owned()).into_iter().chain(policies));

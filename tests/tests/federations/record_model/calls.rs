@@ -8,6 +8,7 @@ use comity_proto::v1;
 use futures::future::LocalBoxFuture;
 
 use crate::record_model::answer::Answer;
+use crate::record_model::follower::WATCH_RECORDS;
 use crate::record_model::model::{Action, Approval, Record};
 use crate::record_model::plan::Kind;
 
@@ -145,7 +146,7 @@ const EXEMPT: &[(&str, &str)] = &[
 
 /// The calls that sequences make.
 pub fn covered() -> BTreeSet<&'static str> {
-    READS.iter().map(|read| read.rpc).chain(STEPS.iter().copied()).collect()
+    READS.iter().map(|read| read.rpc).chain(STEPS.iter().copied()).chain([WATCH_RECORDS]).collect()
 }
 
 #[test]

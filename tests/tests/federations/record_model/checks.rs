@@ -10,11 +10,12 @@ use comity_proto::v1;
 use comity_testkit::wait_until;
 use futures::future::join_all;
 use prost::Message as _;
-use tonic::Code;
+use tonic::{Code, Response};
 
 use crate::record_model::answer::Answer;
 use crate::record_model::calls::{About, READS};
 use crate::record_model::documents::{absent_record, canaries_in};
+use crate::record_model::follower::{Follower, WATCH_RECORDS};
 use crate::record_model::ministries::{Ministries, head};
 use crate::record_model::model::{Canary, Model};
 use crate::record_model::plan::{ACTIONS, Kind, MEMBERS, Person, STAFF, SUSPENDED};
@@ -51,6 +52,7 @@ pub struct Checks {
     got: BTreeSet<(usize, String, &'static str, usize)>,
     /// The versions that the access logs have as sent.
     sent: HashSet<(String, String)>,
+    followers: HashMap<Person, Follower>,
     /// The calls that have succeeded.
     pub answered: BTreeSet<&'static str>,
 }
@@ -114,6 +116,10 @@ impl Checks {
             // A suspended node begins to warn of its roster after some seconds, whatever the step was.
             let is_steady = !model.is_suspended || person.member != SUSPENDED;
             let before = self.last.remove(&person).filter(|it| is_steady && it.0 == knowledge);
+            if person.reads_records() {
+                let followed = self.follow(model, nodes, person, before.is_some()).await;
+                followed.map_err(|what| format!("{person:?}, {WATCH_RECORDS}: {what}"))?;
+            }
             let before = before.map(|it| it.1).unwrap_or_default();
             for (question, answer, ids) in &answers {
                 let rpc = READS[question.0].rpc;
@@ -128,6 +134,20 @@ impl Checks {
             self.last.insert(person, (knowledge, answers.into_iter().map(|(it, answer, _)| (it, answer)).collect()));
         }
         self.compare_with_logs(model, ministries).await
+    }
+
+    async fn follow(
+        &mut self,
+        model: &Model,
+        nodes: &Ministries,
+        person: Person,
+        is_hidden: bool,
+    ) -> Result<(), Fault> {
+        let follower = self.followers.entry(person).or_default();
+        let came = follower.follow(nodes.node(person), is_hidden).await?;
+        follower.compare_with_list(nodes.node(person)).await?;
+        came.into_iter()
+            .try_for_each(|it| self.search(model, person, WATCH_RECORDS, &Answer::of(Ok(Response::new(it)))))
     }
 
     /// Fails if an answer has a text or an id that the person may not get.

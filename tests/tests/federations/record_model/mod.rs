@@ -3,6 +3,7 @@
 //!
 //! - nobody gets a text or an id that they are not cleared for, or that two people and the policy did not release;
 //! - a step that is hidden from a person changes none of their answers, times aside;
+//! - a mirror that is kept from a person's feed equals their list, and no hidden step moves its cursor;
 //! - whoever got a text is in `who-saw`;
 //! - what was taken back reaches no partner and no dossier;
 //! - whatever a partner can read, the originator's "who has it" shows, also during a suspension;
@@ -16,6 +17,7 @@ mod answer;
 mod calls;
 mod checks;
 mod documents;
+mod follower;
 mod ministries;
 mod model;
 mod plan;

@@ -128,6 +128,7 @@ impl Caller<'_> {
                 v1::ReportRefusedPageRequest { page, reason, ids: Vec::new() }.encode_to_vec()
             }
             "RecordService/ListRecords" => v1::ListRecordsRequest::default().encode_to_vec(),
+            "RecordService/WatchRecords" => v1::WatchRecordsRequest::default().encode_to_vec(),
             "RecordService/ListDrafts" | "RecordService/ExportDrafts" => {
                 v1::ListDraftsRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
             }

@@ -22,7 +22,7 @@ const NO_FREE_TEXT: &str = "request_id page_token id ids etag about record recor
     action outcome resource origin root report_sha256 payload_type payload envelope kind kinds birth_date countries \
     identifiers a b page list issuer scope programmes published unread more_ids candidate after received due status \
     imposes from until ended measure overrule ground to intended_use tick with_sources approval proof_sha256 ending \
-    marking export key text_sha256 cases filter.name ListRecords.title ListBallots.name ListEntries.name \
+    cursor marking export key text_sha256 cases filter.name ListRecords.title ListBallots.name ListEntries.name \
     ListSubjects.name ScreenName.name SearchPerson.name ReportRefusedPage.reason RequestDossier.add CheckPolicy.text \
     TestPolicy.text SimulatePolicy.text PreviewPolicies.text DeletePartyGroup.name ExtendGroupPolicy.name \
     DeclineGroupPolicy.name recall motion_json";

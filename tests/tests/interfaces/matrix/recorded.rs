@@ -97,8 +97,9 @@ impl Journal {
                 }
                 let who = who.to_string();
                 wrong.extend(find_missing_fields(&record));
-                // The end of a watch and a refused page are second records of the same call.
-                if record.action == WATCH_ENDED || record.action.starts_with("console page ") {
+                // The end of a watch, an answer of the feed and a refused page are second records of the same call.
+                let is_of_feed = record.action == "RecordService/WatchRecords" && !record.touched.is_empty();
+                if is_of_feed || record.action == WATCH_ENDED || record.action.starts_with("console page ") {
                     continue;
                 }
                 if let (PAGE_SENT, Some(page), Some(member)) = (record.action.as_str(), &record.page, record.member) {

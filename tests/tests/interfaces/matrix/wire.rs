@@ -24,6 +24,7 @@ const STREAMS: &[&str] = &[
     "GapService/ListGaps",
     "ListService/ExportList",
     "ListService/WatchList",
+    "RecordService/WatchRecords",
     "AuditService/WatchAccessRecords",
     "AuditService/CheckAccessLog",
     "MemberService/Invite",

@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
 use comity_core::access::{NOTHING_SHOWN, Touched};
+use comity_core::pins::{NotAdmitted, Restriction};
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use tonic::{Request, Status};
 
-use crate::caller::context;
+use crate::caller::{Caller, context};
 use crate::convert::{self, parse};
 use crate::paging::PAGE_MAX;
 use crate::repeated::Repeatable;
@@ -82,11 +83,12 @@ pub(super) async fn save(
     node: &Arc<Node>,
     request: Request<v1::SaveDraftsRequest>,
 ) -> Result<v1::SaveDraftsResponse, Status> {
-    let (_, scope) = context(&request)?;
+    let (caller, scope) = context(&request)?;
     let call = Repeatable::new(node, &request, |r| &r.request_id)?;
     let v1::SaveDraftsRequest { drafts, check_only, .. } = request.into_inner();
     check_count("drafts", drafts.len())?;
     let named: Vec<String> = drafts.iter().map(|draft| draft.id.clone()).collect();
+    ensure_may_edit(node, &caller, named.iter().filter_map(|id| id.parse().ok()).collect()).await?;
     let drafts = drafts.into_iter().enumerate().map(write).collect::<Result<Vec<_>, _>>()?;
     let save = move |node: Arc<Node>, author| async move {
         let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
@@ -157,5 +159,16 @@ fn written(written: DraftWritten) -> v1::DraftWritten {
             let refusal = v1::Code { code: error.reason().as_str().to_owned(), ..Default::default() };
             v1::DraftWritten { refusal: Some(refusal), message: error.to_string(), ..empty }
         }
+    }
+}
+
+/// A restricted name edits only drafts, since an edit takes a record away from partners to whom two people gave it.
+pub(super) async fn ensure_may_edit(node: &Node, caller: &Caller, ids: Vec<RecordId>) -> Result<(), Status> {
+    if node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
+        return Ok(());
+    }
+    match node.records.has_shared_or_tabled(&caller.peer.id, &ids).await.map_err(status::of)? {
+        true => Err(status::not_admitted(NotAdmitted::Restricted(Restriction::Drafting), &caller.peer)),
+        false => Ok(()),
     }
 }

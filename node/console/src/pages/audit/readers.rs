@@ -7,12 +7,13 @@ use comity_client::accesses::{Part, Seen, Touch};
 use comity_core::{Role, SpiffeId};
 
 /// The calls that show the content of a record to a person.
-pub(super) const OPENINGS: [&str; 6] = [
+pub(super) const OPENINGS: [&str; 7] = [
     "RecordService/GetRecord",
     "ApprovalService/GetApproval",
     "SetService/ListApprovalItems",
     "RecordService/ListDrafts",
     "RecordService/ExportDrafts",
+    "RecordService/WatchRecords",
     "DossierService/ExportDossier",
 ];
 /// The calls with which a person writes it.

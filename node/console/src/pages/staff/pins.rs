@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use comity_client::answer::PinnedKeys;
-use comity_core::pins::{PINS, Pins};
+use comity_core::pins::{PINS, Pins, Restriction};
 use comity_core::{Role, SpiffeId};
 
 use crate::language::Language;
@@ -46,6 +46,8 @@ texts! { pub(super) struct Words {
         "l’avertissement disparaît pour tous. Rien d’autre ne change.";
     button: "Confirm the change", "Confirmer la modification";
     confirmed: "You have confirmed the change.", "Vous avez confirmé la modification.";
+    read_only: "May only read", "Ne peut que lire";
+    drafts_only: "May only read and write drafts", "Ne peut que lire et rédiger des projets";
 } }
 
 #[derive(Template)]
@@ -63,9 +65,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let found = PinnedKeys::get(visit.node()).await?;
     let colleague =
         |label, who: &Option<SpiffeId>| Fact::several(label, who.iter().map(|who| visit.colleague(&who.to_string())));
+    let restricted = |to| Fact::several(label(words, to), found.pins.names(to).iter().map(|it| visit.display_name(it)));
     let facts = [
         Some(Fact::new(words.pinning, if found.pins.enforced { words.on } else { words.off })),
-        Fact::several(words.imports_only, found.pins.imports_only.iter().map(|name| visit.display_name(name))),
+        restricted(Restriction::Imports),
+        restricted(Restriction::Reading),
+        restricted(Restriction::Drafting),
         Fact::several(words.last, found.apply_time.map(|at| language.time(Some(at)))),
         colleague(words.author, &found.author),
         colleague(words.approver, &found.approver),
@@ -92,6 +97,14 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::new(PATH, Words::of(visit.language).confirmed))
 }
 
+fn label(words: &Words, restriction: Restriction) -> &'static str {
+    match restriction {
+        Restriction::Imports => words.imports_only,
+        Restriction::Reading => words.read_only,
+        Restriction::Drafting => words.drafts_only,
+    }
+}
+
 /// What an approver reads: each thing that differs, or everything if there is no `before`.
 pub(crate) fn change(language: Language, title: &str, before: Option<&Pins>, after: &Pins) -> Change {
     let words = Words::of(language);
@@ -103,7 +116,7 @@ pub(crate) fn change(language: Language, title: &str, before: Option<&Pins>, aft
             if is_new { new } else { old }.push(value.to_owned());
         };
         add(0, words.pinning, if pins.enforced { words.on } else { words.off });
-        pins.imports_only.iter().for_each(|name| add(1, words.imports_only, name));
+        pins.restricted().for_each(|(name, restriction)| add(1, label(words, restriction), name));
         for (name, role, key) in pins.pins() {
             add(2, &fill(words.key_of, &[name, language.role(role)]), &in_groups(&key.to_string()));
         }
