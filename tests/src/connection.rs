@@ -64,7 +64,11 @@ impl NodeConnection {
     /// The error of the node or of the connection.
     pub async fn hand_in(&self, command: &Signed, patience: Duration) -> Result<Answer, Status> {
         use v1::submit_response::Result as Wire;
-        let message = v1::SubmitRequest { sender: Some(self.sender.clone()), command: Some(command.to_wire()) };
+        let message = v1::SubmitRequest {
+            commands: Vec::new(),
+            sender: Some(self.sender.clone()),
+            command: Some(command.to_wire()),
+        };
         let mut request = Request::new(message);
         request.set_timeout(patience);
         // The node knows the deadline. This one also ends the call if the node does not answer.

@@ -21,7 +21,6 @@ mod mentions;
 mod motions;
 mod named;
 mod order;
-mod pace;
 mod raising;
 mod set_attention;
 mod set_corrections;
@@ -72,7 +71,6 @@ pub struct Fields {
     delistings: Delistings,
     order: TablingOrder,
     last_comparison: LastComparison,
-    pace: std::sync::Mutex<pace::Pace>,
 }
 
 /// The bytes from which a ballot's id is computed, so that a signer need not trust this node.
@@ -124,7 +122,6 @@ impl Ballots {
             delistings,
             order: TablingOrder::default(),
             last_comparison: LastComparison::default(),
-            pace: std::sync::Mutex::default(),
         }))
     }
 

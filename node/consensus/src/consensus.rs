@@ -21,12 +21,13 @@ use tonic::transport::Channel;
 use crate::applied::{Applied, Position};
 use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
+use crate::forwarding::Forwarder;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::peers::Peers;
 use crate::pool::Pool;
 use crate::pull::Puller;
-use crate::server::{PeerConsensus, Proposer};
+use crate::server::PeerConsensus;
 use crate::state_machine::Raft;
 use crate::stored_states::StoredStates;
 
@@ -50,10 +51,10 @@ pub(crate) struct Inner {
     pub(crate) log: LogStore,
     pub(crate) applied: Applied,
     pub(crate) peers: Peers,
-    pub(crate) proposer: Proposer,
+    pub(crate) forwarder: Forwarder,
     /// One permit for each command that is being submitted.
     pub(crate) submissions: Semaphore,
-    pub(crate) busy_answers: std::sync::atomic::AtomicU64,
+    pub(crate) batch_submissions: Semaphore,
     pub(crate) pool: Pool,
     pub(crate) leader_contact: LeaderContact,
     pub(crate) quorum_age: QuorumAge,

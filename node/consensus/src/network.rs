@@ -150,6 +150,7 @@ impl Follower for PeerNetwork {
         let answer = self
             .peers
             .call(self.target, timeout, message, move |mut client, mut request| async move {
+                request.metadata_mut().insert(wire::TAKES_BATCHES, MetadataValue::from_static("1"));
                 if follows {
                     request.metadata_mut().insert(wire::FOLLOWS, MetadataValue::from_static("1"));
                 }

@@ -343,6 +343,10 @@ impl Peers {
         confirmed.entry(node).or_default().append_answer(asked, answer)
     }
 
+    pub(crate) fn member_of(&self, node: NodeId) -> Option<MemberId> {
+        self.known().get(&node).map(|peer| peer.member)
+    }
+
     /// Makes one call. `timeout` is extended by the time that the request needs on the slowest line.
     pub(crate) async fn call<Q: prost::Message, R, F>(
         &self,

@@ -9,6 +9,7 @@ use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::Instant;
 
 use crate::consensus::{Consensus, Inner};
+use crate::forwarding::Priority;
 use crate::pool::{PendingCommand, RESUBMIT_MAX_COMMANDS};
 use crate::types::Command;
 use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, BATCH_MAX_BYTES};
@@ -96,7 +97,8 @@ impl Inner {
             async move {
                 let Ok(answer) = call.await else { return };
                 if !answer.commands.is_empty()
-                    && let Err(error) = self.pool.take_announced(answer.commands, &self.applied).await
+                    && let Some(from) = self.peers.member_of(node)
+                    && let Err(error) = self.pool.take_announced(answer.commands, from, &self.applied).await
                 {
                     tracing::debug!(node, %error, "what a node says is not decided cannot be taken");
                 }
@@ -112,7 +114,7 @@ impl Inner {
         }
         let due = futures::stream::iter(self.pool.resubmit_due(now));
         due.for_each_concurrent(RESUBMIT_MAX_COMMANDS, |command| async move {
-            if let Err(error) = self.attempt(&command).await {
+            if let Err(error) = self.attempt(&command, Priority::Single).await {
                 tracing::debug!(%error, "a command could not be handed in again");
             }
         })

@@ -8,9 +8,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::MemberId;
 use comity_core::canonical::Hex32;
-use comity_core::list::{Checked, Submission};
+use comity_core::list::{self, Checked, Choice, Submission};
+use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use openraft::EntryPayload;
 use tokio::time::Instant;
@@ -23,9 +23,17 @@ use crate::types::{Command, Outcome};
 use crate::verify;
 use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 
-/// How many commands are kept, in total and per member, so that no member can fill the pool.
-const MAX_COMMANDS: usize = 1_024;
+/// The places that are reserved for each other member's node.
 const MAX_OF_MEMBER: usize = 64;
+/// How many of its places a node fills with commands that are not urgent. Nodes before 0.6.0 make room for no command.
+const MAX_NOT_URGENT: usize = 60;
+/// How many of its own commands a node keeps. Those beyond its places wait for one.
+const MAX_OWN: usize = 4_096;
+/// A command that is not urgent waits this much longer for each other own command, since a batch takes its time.
+const PATIENCE_PER_COMMAND: Duration = Duration::from_millis(25);
+const PATIENCE_MAX: Duration = Duration::from_secs(10);
+/// A command that can miss a deadline is sent again, to nodes that were away or had no free place yet.
+const ANNOUNCE_AGAIN_AFTER: Duration = Duration::from_secs(10);
 /// A command is dropped when this many entries were added to the log without it.
 const MAX_AGE_ENTRIES: u64 = 50_000;
 /// A command that was submitted here is sent to the other nodes if it is not decided within this time. Most commands
@@ -49,12 +57,12 @@ pub struct PendingCommand {
 }
 
 /// How this node learned of a command.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Origin {
     /// It was submitted here.
     Own,
-    /// Another node sent it.
-    Announced,
+    /// This member's node sent it.
+    Announced(MemberId),
 }
 
 /// The undecided commands. Clones share them.
@@ -67,17 +75,22 @@ pub(crate) struct Pool {
 #[derive(Default)]
 struct Held {
     commands: BTreeMap<Hex32, Pooled>,
-    of_member: BTreeMap<MemberId, usize>,
+    by_origin: BTreeMap<Origin, BTreeMap<Rank, Hex32>>,
+    arrivals: u64,
 }
 
 struct Pooled {
     command: Command,
     checked: Checked,
+    origin: Origin,
+    rank: Rank,
     /// How many entries were applied when it arrived.
     since_entry: u64,
     /// From when on it counts as waiting.
     since: Instant,
-    announce_at: Option<Instant>,
+    /// The same for an own command, with the patience for its batch. `None` while it has no place in the other pools.
+    placed: Option<Instant>,
+    announced: Option<Instant>,
     resubmit_at: Instant,
     /// The pause after the next attempt.
     delay_ms: u64,
@@ -87,16 +100,79 @@ struct Pooled {
     fetched: CopySpacing,
 }
 
+/// Whether a command stops or delays a decision.
+pub(crate) fn is_urgent(command: &list::Command) -> bool {
+    use list::Command::{ExtendHold, Hold, Object, Vote};
+    matches!(command, Object(_) | Hold(_) | ExtendHold(_) | Vote(list::Vote { choice: Choice::No, .. }))
+}
+
+/// The lowest gets a place first. No node attests a time after the deadline of a command that it keeps, so the command
+/// with the earliest deadline protects those that wait behind it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    can_wait: bool,
+    deadline: Timestamp,
+    arrival: u64,
+}
+
 impl Held {
-    fn remove(&mut self, leaf_hash: Hex32) {
-        let Some(pooled) = self.commands.remove(&leaf_hash) else { return };
-        let member = pooled.checked.command().member();
-        if let Some(count) = self.of_member.get_mut(&member) {
-            *count -= 1;
-            if *count == 0 {
-                self.of_member.remove(&member);
+    fn remove(&mut self, leaf_hash: Hex32) -> Option<Pooled> {
+        let pooled = self.commands.remove(&leaf_hash)?;
+        self.by_origin.entry(pooled.origin).or_default().remove(&pooled.rank);
+        Some(pooled)
+    }
+
+    /// INVARIANT: a command takes a place of the node that sent it, whoever its author is, and displaces no other node's.
+    fn insert(&mut self, pooled: Pooled) {
+        let places = if pooled.origin == Origin::Own { MAX_OWN } else { MAX_OF_MEMBER };
+        let of_origin = self.by_origin.entry(pooled.origin).or_default();
+        of_origin.insert(pooled.rank, pooled.checked.leaf_hash());
+        self.commands.insert(pooled.checked.leaf_hash(), pooled);
+        if of_origin.len() > places
+            && let Some((_, last)) = of_origin.pop_last()
+        {
+            self.commands.remove(&last);
+        }
+    }
+
+    /// Whether a command is kept. If its author sends it, too, the node that sent it first can no longer displace it.
+    fn has(&mut self, leaf_hash: Hex32, origin: Origin) -> bool {
+        let Some(pooled) = self.commands.get(&leaf_hash) else { return false };
+        let is_from_author = [Origin::Own, Origin::Announced(pooled.checked.command().member())].contains(&origin);
+        if is_from_author
+            && ![Origin::Own, origin].contains(&pooled.origin)
+            && let Some(pooled) = self.remove(leaf_hash)
+        {
+            self.insert(Pooled { origin, placed: None, ..pooled });
+        }
+        true
+    }
+
+    /// Gives this node's places in the other pools to the first of its own commands.
+    fn place_own(&mut self, now: Instant) {
+        let Some(own) = self.by_origin.get(&Origin::Own) else { return };
+        let patience = PATIENCE_PER_COMMAND * u32::try_from(own.len().saturating_sub(1)).unwrap_or(u32::MAX);
+        for (position, (rank, leaf_hash)) in own.iter().enumerate() {
+            let Some(pooled) = self.commands.get_mut(leaf_hash) else { continue };
+            let places = if rank.can_wait { MAX_NOT_URGENT } else { MAX_OF_MEMBER };
+            if position >= places {
+                pooled.placed = None;
+                pooled.announced = None;
+                pooled.since = now + pooled.command.time_to_carry() * CROSSINGS;
+            } else if !rank.can_wait {
+                pooled.placed = Some(pooled.since);
+            } else if pooled.announced.is_none() {
+                pooled.placed = Some(pooled.since + patience.min(PATIENCE_MAX));
             }
         }
+    }
+}
+
+impl Pooled {
+    /// Whether it has had a place for so long.
+    fn has_waited(&self, time: Duration, now: Instant) -> bool {
+        let since = if self.origin == Origin::Own { self.placed } else { Some(self.since) };
+        since.is_some_and(|since| since + time <= now)
     }
 }
 
@@ -109,55 +185,47 @@ impl Pool {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Whether this command is not in the pool.
-    pub(crate) fn lacks(&self, command: &Command) -> bool {
-        !self.held().commands.contains_key(&command.leaf_hash())
-    }
-
-    /// Keeps a checked command, unless it is decided already or the pool is full.
+    /// Keeps a checked command, unless it is decided already, or all places of its origin have more urgent ones.
     pub(crate) fn add(&self, command: Command, applied: &Applied, origin: Origin) {
         // Only valid commands are kept. The result of the check is remembered.
         let Ok(checked) = command.check(&applied.keys()).cloned() else { return };
         let leaf_hash = checked.leaf_hash();
-        let member = checked.command().member();
+        let id = checked.command().id();
+        let deadline = applied.read(|list| list.ballot(&checked.command().ballot()?)?.due()).unwrap_or(Timestamp::MAX);
         let since = Instant::now() + command.time_to_carry() * CROSSINGS;
         let since_entry = applied.position().borrow().applied;
-        let announce_at = (origin == Origin::Own).then(|| since + ANNOUNCE_AFTER);
-        let voters = applied.roster(|roster| roster.voters().len()) as u64;
-        let resubmit_at = since + Duration::from_millis(self.first_pause_ms(origin, voters));
-        {
-            let mut held = self.held();
-            let of_member = held.of_member.get(&member).copied().unwrap_or_default();
-            let full = held.commands.len() >= MAX_COMMANDS || of_member >= MAX_OF_MEMBER;
-            if full || held.commands.contains_key(&leaf_hash) {
-                return;
-            }
-            let id = checked.command().id();
-            let pooled = Pooled {
-                delay_ms: self.resubmit_ms.saturating_mul(2),
-                forwarded: CopySpacing::new(command.time_to_carry()),
-                fetched: CopySpacing::new(command.time_to_carry()),
-                command,
-                checked,
-                since_entry,
-                since,
-                announce_at,
-                resubmit_at,
-            };
-            held.commands.insert(leaf_hash, pooled);
-            held.of_member.insert(member, of_member + 1);
-            drop(held);
-            // INVARIANT: this comes after the insertion. If the command is applied in between, either this line or `decided` removes it.
-            if applied.read(|list| list.accepted_at(id)).is_some() {
-                self.held().remove(leaf_hash);
-            }
+        let voters = if origin == Origin::Own { 1 } else { applied.roster(|roster| roster.voters().len()) as u64 };
+        let mut held = self.held();
+        if held.has(leaf_hash, origin) {
+            return;
+        }
+        held.arrivals += 1;
+        let rank = Rank { can_wait: !is_urgent(checked.command()), deadline, arrival: held.arrivals };
+        held.insert(Pooled {
+            delay_ms: self.resubmit_ms.saturating_mul(2),
+            forwarded: CopySpacing::new(command.time_to_carry()),
+            fetched: CopySpacing::new(command.time_to_carry()),
+            command,
+            checked,
+            origin,
+            rank,
+            since_entry,
+            since,
+            placed: None,
+            announced: None,
+            resubmit_at: since + Duration::from_millis(self.first_pause_ms(voters)),
+        });
+        drop(held);
+        // INVARIANT: this comes after the insertion. If the command is applied in between, either this line or `decided` removes it.
+        if applied.read(|list| list.accepted_at(id)).is_some() {
+            self.held().remove(leaf_hash);
         }
     }
 
     /// The nodes of a large federation spread their attempts, so that a leader that is only slow does not get all of them at once.
-    fn first_pause_ms(&self, origin: Origin, voters: u64) -> u64 {
+    fn first_pause_ms(&self, voters: u64) -> u64 {
         let turns = voters / FIRST_RESUBMITTERS;
-        let turn = if origin == Origin::Announced && turns > 1 { random::number() % turns } else { 0 };
+        let turn = if turns > 1 { random::number() % turns } else { 0 };
         jitter(self.resubmit_ms).saturating_add(self.resubmit_ms.saturating_mul(turn))
     }
 
@@ -200,26 +268,38 @@ impl Pool {
             };
             held.commands.iter().filter(|(_, pooled)| is_gone(pooled)).map(|(hash, _)| *hash).collect()
         });
-        gone.into_iter().for_each(|hash| held.remove(hash));
+        for hash in gone {
+            held.remove(hash);
+        }
     }
 
+    /// The own commands that the other nodes are to be sent now, the most urgent first.
     pub(crate) fn announce_due(&self, now: Instant) -> Vec<Command> {
         let mut held = self.held();
-        let due = held
-            .commands
-            .values_mut()
-            .filter_map(|pooled| pooled.announce_at.take_if(|at| *at <= now).map(|_| pooled.command.clone()));
-        due.collect()
+        held.place_own(now);
+        let mut due = BTreeMap::new();
+        for pooled in held.commands.values_mut().filter(|pooled| pooled.origin == Origin::Own) {
+            let is_due = match pooled.announced {
+                None => pooled.has_waited(ANNOUNCE_AFTER, now),
+                Some(at) => pooled.rank.deadline != Timestamp::MAX && at + ANNOUNCE_AGAIN_AFTER <= now,
+            };
+            if is_due {
+                pooled.announced = Some(now);
+                due.insert(pooled.rank, pooled.command.clone());
+            }
+        }
+        due.into_values().collect()
     }
 
     /// Keeps the valid and new commands that another node sent.
     pub(crate) async fn take_announced(
         &self,
         commands: Vec<v1::RaftCommand>,
+        from: MemberId,
         applied: &Applied,
     ) -> Result<(), PeerRejection> {
         let mut commands = wire::announced(commands)?;
-        commands.retain(|command| self.lacks(command));
+        commands.retain(|command| !self.held().has(command.leaf_hash(), Origin::Announced(from)));
         let keys = applied.keys();
         verify::all(&keys, commands.iter()).await;
         for command in commands {
@@ -227,7 +307,7 @@ impl Pool {
             match command.check(&keys) {
                 // The rules in force do not know it yet. The node that sent it will submit it again.
                 Ok(_) if applied.ensure_rules_know(&command).is_err() => {}
-                Ok(_) => self.add(command, applied, Origin::Announced),
+                Ok(_) => self.add(command, applied, Origin::Announced(from)),
                 Err(refusal) => return Err(PeerRejection::Refused(refusal.clone())),
             }
         }
@@ -237,10 +317,12 @@ impl Pool {
     /// Commands that were known for a while, as many as fit into one message.
     pub(crate) fn overdue(&self, now: Instant) -> Vec<Command> {
         let mut held = self.held();
+        held.place_own(now);
         let mut bytes = 0;
-        let overdue = held.commands.values_mut().filter(|pooled| {
-            now.saturating_duration_since(pooled.since) >= OVERDUE_AFTER && pooled.fetched.is_due(now)
-        });
+        let overdue = held
+            .commands
+            .values_mut()
+            .filter(|pooled| pooled.has_waited(OVERDUE_AFTER, now) && pooled.fetched.is_due(now));
         let fitting = overdue.take(ANNOUNCE_MAX_COMMANDS).take_while(|pooled| {
             let is_first = bytes == 0;
             bytes += pooled.command.size_bytes();
@@ -256,7 +338,9 @@ impl Pool {
 
     pub(crate) fn resubmit_due(&self, now: Instant) -> Vec<Command> {
         let mut held = self.held();
-        let due = held.commands.values_mut().filter(|pooled| pooled.resubmit_at <= now && pooled.forwarded.is_due(now));
+        let due = held.commands.values_mut().filter(|pooled| {
+            pooled.has_waited(Duration::ZERO, now) && pooled.resubmit_at <= now && pooled.forwarded.is_due(now)
+        });
         due.take(RESUBMIT_MAX_COMMANDS)
             .map(|pooled| {
                 pooled.resubmit_at = now + Duration::from_millis(jitter(pooled.delay_ms));

@@ -29,33 +29,49 @@ impl<T: Clone + Send + Sync + 'static> Proposals<T> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The result of the proposal of this command that is under way, or else of `propose`. That continues if the caller stops waiting.
-    /// `None` if it takes too long.
-    pub(crate) async fn join(
+    /// Where the result of each command will be. `propose` gets the positions of those that are not under way, and
+    /// returns their results. It continues if the caller stops waiting.
+    pub(crate) fn join<F: Future<Output = Vec<T>> + Send + 'static>(
         &self,
-        leaf_hash: Hex32,
+        leaf_hashes: impl Iterator<Item = Hex32>,
         on_lines: Duration,
-        propose: impl Future<Output = T> + Send + 'static,
-    ) -> Option<T> {
-        let spawn = || self.spawn(leaf_hash, UNDERWAY_MAX + on_lines, propose);
-        let mut result = self.results().entry(leaf_hash).or_insert_with(spawn).clone();
-        result.wait_for(Option::is_some).await.ok().and_then(|result| Option::clone(&result))
+        propose: impl FnOnce(Vec<usize>) -> F,
+    ) -> Vec<Proposal<T>> {
+        let mut new = Vec::new();
+        let mut joined = Vec::new();
+        let mut results = self.results();
+        for (at, leaf_hash) in leaf_hashes.enumerate() {
+            let result = results.entry(leaf_hash).or_insert_with(|| {
+                let (sender, receiver) = watch::channel(None);
+                new.push((at, leaf_hash, sender));
+                receiver
+            });
+            joined.push(Proposal(result.clone()));
+        }
+        drop(results);
+        if !new.is_empty() {
+            let proposed = propose(new.iter().map(|(at, ..)| *at).collect());
+            let proposals = self.clone();
+            tokio::spawn(async move {
+                let results = tokio::time::timeout(UNDERWAY_MAX + on_lines, proposed).await;
+                let mut results = results.into_iter().flatten();
+                for (_, leaf_hash, sender) in new {
+                    proposals.results().remove(&leaf_hash);
+                    sender.send_replace(results.next());
+                }
+            });
+        }
+        joined
     }
+}
 
-    fn spawn(
-        &self,
-        leaf_hash: Hex32,
-        limit: Duration,
-        propose: impl Future<Output = T> + Send + 'static,
-    ) -> watch::Receiver<Option<T>> {
-        let (sender, receiver) = watch::channel(None);
-        let proposals = self.clone();
-        tokio::spawn(async move {
-            let result = tokio::time::timeout(limit, propose).await.ok();
-            proposals.results().remove(&leaf_hash);
-            sender.send_replace(result);
-        });
-        receiver
+/// One command that is under way.
+pub(crate) struct Proposal<T>(watch::Receiver<Option<T>>);
+
+impl<T: Clone> Proposal<T> {
+    /// `None` if it has taken too long.
+    pub(crate) async fn result(mut self) -> Option<T> {
+        self.0.wait_for(Option::is_some).await.ok().and_then(|result| Option::clone(&result))
     }
 }
 
@@ -69,15 +85,25 @@ mod tests {
     async fn a_command_is_proposed_once_while_it_is_under_way() {
         let proposals = Proposals::new();
         let propose = |command: u8, index: u64, seconds: u64| {
-            proposals.join(Hex32([command; 32]), Duration::ZERO, async move {
+            let write = move |_| async move {
                 sleep(Duration::from_secs(seconds)).await;
-                index
-            })
+                vec![index]
+            };
+            proposals.join([Hex32([command; 32])].into_iter(), Duration::ZERO, write).remove(0).result()
         };
         assert!(timeout(Duration::from_secs(3), propose(1, 10, 5)).await.is_err());
         assert_eq!(tokio::join!(propose(1, 11, 5), propose(2, 12, 5)), (Some(10), Some(12)));
         // A refused command can be submitted again, and so can one whose proposal was lost.
         assert_eq!(propose(1, 13, 0).await, Some(13));
         assert_eq!((propose(1, 14, 3_600).await, propose(1, 15, 0).await), (None, Some(15)));
+    }
+
+    #[tokio::test]
+    async fn a_batch_proposes_only_what_is_new_and_each_command_gets_its_own_result() {
+        let proposals = Proposals::new();
+        let hashes = |commands: &'static [u8]| commands.iter().map(|command| Hex32([*command; 32]));
+        proposals.join(hashes(&[2]), Duration::ZERO, |_| async { vec![99] });
+        let joined = proposals.join(hashes(&[1, 2, 3, 1]), Duration::ZERO, |new| async move { new });
+        assert_eq!(futures::future::join_all(joined.into_iter().map(Proposal::result)).await, [0, 99, 2, 0].map(Some));
     }
 }

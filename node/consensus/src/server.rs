@@ -10,86 +10,29 @@ use comity_proto::v1;
 use comity_proto::v1::consensus_service_server::{ConsensusService, ConsensusServiceServer};
 use openraft::EntryPayload;
 use openraft::async_runtime::WatchReceiver as _;
-use openraft::errors::{ClientWriteError, RaftError};
-use tokio::sync::{Mutex, MutexGuard, OwnedSemaphorePermit, RwLock, Semaphore};
+use tokio::sync::{Mutex, MutexGuard, RwLock, Semaphore};
 use tokio::time::Instant;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::applied::Applied;
-use crate::copy_spacing::CROSSINGS;
+use crate::forwarding::BatchLeader;
 use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
 use crate::pool::Pool;
-use crate::proposals::Proposals;
+use crate::proposer::{self, Proposer};
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
 use crate::rejection::PeerRejection;
 use crate::sender::KnownSender;
 use crate::snapshot::Snapshot;
 use crate::state_machine::Raft;
-use crate::types::{Command, Keys, Membership, NodeId, TypeConfig, Vote};
+use crate::types::{Keys, Membership, TypeConfig, Vote};
 use crate::verify;
 use crate::wire::{
     self, AppendRequest, AppendResponse, BATCH_MAX_BYTES, MESSAGE_MAX_BYTES, SnapshotAnswer, SnapshotOffer,
 };
-
-/// How many commands this node proposes at one time.
-pub(crate) const MAX_PROPOSALS: usize = 4_096;
-/// How long a proposal from another node may take.
-pub(crate) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(3);
-
-/// The result of a proposal.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Proposed {
-    /// It is committed at this index, or was accepted before it.
-    Committed(u64),
-    /// Another node leads, if the leader is known.
-    NotLeader(Option<NodeId>),
-}
-
-/// Adds commands to the log, if this node leads.
-#[derive(Clone)]
-pub(crate) struct Proposer {
-    raft: Raft,
-    permits: Arc<Semaphore>,
-    /// The error says why Raft has stopped.
-    underway: Proposals<Result<Proposed, String>>,
-}
-
-impl Proposer {
-    pub(crate) fn new(raft: Raft) -> Self {
-        Self { raft, permits: Arc::new(Semaphore::new(MAX_PROPOSALS)), underway: Proposals::new() }
-    }
-
-    fn permit(&self) -> Result<OwnedSemaphorePermit, PeerRejection> {
-        Arc::clone(&self.permits).try_acquire_owned().map_err(|_| PeerRejection::Busy { limit: MAX_PROPOSALS })
-    }
-
-    /// Proposes a checked command.
-    pub(crate) async fn propose(&self, command: Command, timeout: Duration) -> Result<Proposed, PeerRejection> {
-        let (permit, raft) = (self.permit()?, self.raft.clone());
-        // A follower on a slow line may be needed for the quorum.
-        let timeout = timeout + command.time_to_carry();
-        let written = self.underway.join(command.leaf_hash(), command.time_to_carry() * CROSSINGS, async move {
-            let _permit = permit;
-            match raft.client_write(command).await {
-                Ok(response) => Ok(Proposed::Committed(response.log_id().index)),
-                Err(RaftError::APIError(
-                    ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward),
-                )) => Ok(Proposed::NotLeader(forward.leader_id)),
-                // The other errors are about memberships and conditions, which are not used here.
-                Err(RaftError::APIError(other)) => Err(other.to_string()),
-                Err(RaftError::Fatal(fatal)) => Err(fatal.to_string()),
-            }
-        });
-        match tokio::time::timeout(timeout, written).await {
-            Ok(Some(proposed)) => proposed.map_err(PeerRejection::Stopped),
-            Ok(None) | Err(_) => Err(PeerRejection::TimedOut(timeout.as_millis())),
-        }
-    }
-}
 
 /// The service for the peer port. The sender is the [`Peer`] in the extensions of the request.
 #[derive(Clone)]
@@ -99,6 +42,7 @@ pub(crate) struct Inner {
     pub(crate) raft: Raft,
     pub(crate) guard: Guard,
     pub(crate) proposer: Proposer,
+    pub(crate) batch_leader: BatchLeader,
     pub(crate) applied: Applied,
     pub(crate) pool: Pool,
     pub(crate) puller: Puller,
@@ -155,6 +99,7 @@ impl ConsensusService for PeerConsensus {
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
         let quorum_age_ms = request.get_ref().quorum_age_ms;
         let follows = request.metadata().contains_key(wire::FOLLOWS);
+        let takes_batches = request.metadata().contains_key(wire::TAKES_BATCHES);
         let message = wire::append_request(request.into_inner()).map_err(PeerRejection::from)?;
         let committed = message.leader_commit.as_ref().map_or(0, |id| id.index + 1);
         pool.reuse_checks(&message);
@@ -174,6 +119,7 @@ impl ConsensusService for PeerConsensus {
             }
         }
         if matches!(answer, AppendResponse::Success | AppendResponse::Conflict) {
+            self.0.batch_leader.note(from.node, takes_batches);
             // If entries are missing here, the list is not known to be current.
             let age = quorum_age_ms.filter(|_| matches!(answer, AppendResponse::Success));
             leader_contact.leader(age, committed, self.0.applied.position().borrow().applied);
@@ -221,33 +167,21 @@ impl ConsensusService for PeerConsensus {
     }
 
     async fn submit(&self, request: Request<v1::SubmitRequest>) -> Result<Response<v1::SubmitResponse>, Status> {
-        use v1::submit_response::Result as Answer;
         let Inner { guard, proposer, .. } = &*self.0;
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
         let from = guard.sender(request.extensions().get::<Peer>(), sender)?;
-        let command = request.into_inner().command.ok_or(wire::InvalidMessage::Missing("command"));
-        let command = command.and_then(wire::command).map_err(PeerRejection::from)?;
-        // INVARIANT: nothing is proposed that followers would reject.
-        let keys = guard.applied.keys();
-        verify::all(&keys, std::iter::once(&command)).await;
-        let checked = command.check(&keys).map_err(|refusal| PeerRejection::Refused(refusal.clone()))?;
-        guard.applied.ensure_rules_know(&command).map_err(PeerRejection::Refused)?;
-        // Each node that is behind resubmits the others' commands, and another entry would put it further behind. The
-        // author's node may need one to recall an old id, and an entry with a text can supply a missing one.
-        let is_needless =
-            from.member != checked.command().member() && !command.has_text() && guard.applied.holds(checked);
-        let proposed = if is_needless {
-            Proposed::Committed(guard.applied.position().borrow().applied.saturating_sub(1))
-        } else {
-            proposer.propose(command, PROPOSE_TIMEOUT).await?
-        };
-        let answer = match proposed {
-            Proposed::Committed(log_index) => Answer::Committed(v1::SubmitCommitted { log_index }),
-            Proposed::NotLeader(leader) => {
-                Answer::NotLeader(v1::SubmitNotLeader { leader_node_id: leader.unwrap_or_default() })
-            }
-        };
-        Ok(Response::new(v1::SubmitResponse { result: Some(answer) }))
+        let began = Instant::now();
+        let v1::SubmitRequest { command, commands, .. } = request.into_inner();
+        let is_single = commands.is_empty();
+        let commands = wire::submitted(if is_single { Vec::from_iter(command) } else { commands });
+        let mut results = proposer.propose(from.member, commands.map_err(PeerRejection::from)?).await?;
+        if is_single {
+            let proposed = results.pop().ok_or(PeerRejection::from(wire::InvalidMessage::Missing("command")))??;
+            return Ok(Response::new(proposer::answer(Ok(proposed))));
+        }
+        let results = results.into_iter().map(proposer::answer).collect();
+        let wait_ms = u64::try_from(began.elapsed().as_millis()).unwrap_or(u64::MAX);
+        Ok(Response::new(v1::SubmitResponse { results, wait_ms, ..Default::default() }))
     }
 
     async fn install_snapshot(
@@ -295,11 +229,11 @@ impl ConsensusService for PeerConsensus {
 
     async fn announce(&self, request: Request<v1::AnnounceRequest>) -> Result<Response<v1::AnnounceResponse>, Status> {
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
-        self.0.guard.sender(request.extensions().get::<Peer>(), sender)?;
+        let from = self.0.guard.sender(request.extensions().get::<Peer>(), sender)?;
         let announced = request.into_inner().commands;
         // Only a leader reads the answer, and it asks with an empty message.
         let overdue = if announced.is_empty() { self.0.pool.overdue(Instant::now()) } else { Vec::new() };
-        self.0.pool.take_announced(announced, &self.0.applied).await?;
+        self.0.pool.take_announced(announced, from.member, &self.0.applied).await?;
         let commands = overdue.iter().map(wire::from_command).collect();
         Ok(Response::new(v1::AnnounceResponse { commands }))
     }

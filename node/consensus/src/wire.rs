@@ -36,6 +36,8 @@ pub(crate) const PAGE_TIMEOUT: Duration = time_to_carry(3 * PAGE_FULL_BYTES).sat
 pub(crate) const MESSAGE_MAX_BYTES: usize = 4 * 1024 * 1024;
 /// The most commands that are announced in one message.
 pub(crate) const ANNOUNCE_MAX_COMMANDS: usize = 64;
+/// The most commands that are submitted in one message.
+pub(crate) const SUBMIT_MAX_COMMANDS: usize = 512;
 /// No index or term is larger, so that they fit exactly into SQLite's signed integers.
 pub(crate) const MAX_NUMBER: u64 = 1 << 53;
 
@@ -44,6 +46,8 @@ pub(crate) const FOLLOWS: &str = "comity-follows";
 /// Metadata of the answer: this node processes such messages in the order of the log. Nodes that do not set it get no
 /// such messages.
 pub(crate) const IN_ORDER: &str = "comity-in-order";
+/// Metadata of a request to append entries: this leader takes many commands in one `Submit`.
+pub(crate) const TAKES_BATCHES: &str = "comity-takes-batches";
 
 /// A follower's answer to entries or to a heartbeat. Unlike openraft's, it repeats no position of the request, and
 /// has no hint about the follower's log that the leader would have to check.
@@ -452,6 +456,12 @@ pub(crate) fn page(wire: v1::ReadCommandsResponse) -> Result<Page, InvalidMessag
 /// Undecided commands from another node.
 pub(crate) fn announced(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
     bounded("commands", wire.len() as u64, ANNOUNCE_MAX_COMMANDS as u64)?;
+    wire.into_iter().map(command).collect()
+}
+
+/// New commands that are submitted together.
+pub(crate) fn submitted(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
+    bounded("commands", wire.len() as u64, SUBMIT_MAX_COMMANDS as u64)?;
     wire.into_iter().map(command).collect()
 }
 

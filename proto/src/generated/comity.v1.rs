@@ -545,7 +545,7 @@ pub mod approval_service_client {
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "GetApproval"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than two seconds
+        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than four seconds
         /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
         pub async fn decide_approval(
             &mut self,
@@ -640,7 +640,7 @@ pub mod approval_service_server {
             &self,
             request: tonic::Request<super::GetApprovalRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than two seconds
+        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than four seconds
         /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
         async fn decide_approval(
             &self,
@@ -8545,15 +8545,27 @@ pub struct TransferLogBehind {
     #[prost(message, optional, tag = "1")]
     pub last_log_id: ::core::option::Option<RaftLogId>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitRequest {
     #[prost(message, optional, tag = "1")]
     pub sender: ::core::option::Option<ConsensusSender>,
     #[prost(message, optional, tag = "2")]
     pub command: ::core::option::Option<RaftCommand>,
+    /// Instead of `command`: up to 512, for a leader whose AppendEntries has the metadata comity-takes-batches.
+    #[prost(message, repeated, tag = "3")]
+    pub commands: ::prost::alloc::vec::Vec<RaftCommand>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitResponse {
+    /// Instead of `result`: one for each of `commands`.
+    #[prost(message, repeated, tag = "3")]
+    pub results: ::prost::alloc::vec::Vec<SubmitResponse>,
+    /// In one of `results` that has no result: why.
+    #[prost(string, tag = "4")]
+    pub problem: ::prost::alloc::string::String,
+    /// With `results`: how long the leader took for them.
+    #[prost(uint64, tag = "5")]
+    pub wait_ms: u64,
     #[prost(oneof = "submit_response::Result", tags = "1, 2")]
     pub result: ::core::option::Option<submit_response::Result>,
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use comity_bench::command_line::BatchOptions;
 use comity_bench::measure::{Measurement, micros};
 use comity_bench::process::WatchedProcess;
-use comity_bench::report::{Row, note};
+use comity_bench::report::{Row, note, percentile};
 use comity_core::Role;
 use comity_demo::federation::{Federation, Host, Plan};
 use comity_demo::net::Net;
@@ -19,6 +19,7 @@ use comity_tests::drafts::draft_many;
 use comity_tests::federation::{FORTY, lay_out, plan};
 use comity_tests::reader::Reader;
 use comity_tests::staff::Staff;
+use ed25519_dalek::{Signer as _, SigningKey};
 use serde_json::Value;
 use tokio::runtime::Handle;
 use tokio::task::JoinSet;
@@ -28,11 +29,13 @@ use super::list_commit;
 /// The round trips if no case is named, in milliseconds.
 const CASES: [u64; 2] = [0, 300];
 const ROUND_TRIP_MAX_MS: u64 = 1_000;
+const VOTE_BYTES: usize = 300;
+const SIGNATURE_CHECKS: usize = 10_000;
 const TABLE: &[&str] = &["proposal", "table", "--all-drafts"];
 const VOTE: &[&str] = &["ballot", "vote", "--all-open", "yes"];
 
-/// Runs the cases, each on a federation of its own, and `list-commit` after each.
-pub(super) async fn run(batch: &BatchOptions) -> Result<Vec<Row>, Problem> {
+/// Runs the cases, each on a federation of its own, and `list-commit` with one client after each.
+pub(super) async fn run(batch: &BatchOptions) -> Result<(Vec<Row>, Vec<String>), Problem> {
     let cases = match &batch.options.case {
         Some(case) => {
             let ms = case.parse().ok().filter(|ms| *ms <= ROUND_TRIP_MAX_MS);
@@ -41,12 +44,38 @@ pub(super) async fn run(batch: &BatchOptions) -> Result<Vec<Row>, Problem> {
         None => CASES.to_vec(),
     };
     let mut rows = Vec::new();
+    let mut lines = Vec::new();
     for round_trip_ms in cases {
         let round_trip_ms = (round_trip_ms > 0).then_some(round_trip_ms);
-        rows.extend(measure(batch, round_trip_ms).await?);
-        rows.push(list_commit::as_reference(&batch.options, round_trip_ms).await?);
+        let steps = measure(batch, round_trip_ms).await?;
+        let check_us = signature_check_us()?;
+        let single = list_commit::one_client(&batch.options, round_trip_ms).await?;
+        lines.extend(steps.iter().map(|step| {
+            format!(
+                "{}: as long as {:.1} single commands; each item costs each node {:.1} signature checks of {check_us:.0} us",
+                step.case,
+                step.p50_us as f64 / single.p50_us as f64,
+                step.cpu_us_op / batch.members as f64 / check_us,
+            )
+        }));
+        rows.extend(steps.into_iter().chain([single]));
     }
-    Ok(rows)
+    Ok((rows, lines))
+}
+
+/// The median time to verify the signature of a vote.
+fn signature_check_us() -> Result<f64, Problem> {
+    let key = SigningKey::from_bytes(&[7; 32]);
+    let vote = [0; VOTE_BYTES];
+    let signature = key.sign(&vote);
+    let mut times = Vec::new();
+    for _ in 0..SIGNATURE_CHECKS {
+        let begin = Instant::now();
+        key.verify_strict(&vote, &signature)?;
+        times.push(micros(begin.elapsed()));
+    }
+    times.sort_unstable();
+    Ok(percentile(&times, 0.5) as f64)
 }
 
 async fn measure(batch: &BatchOptions, round_trip_ms: Option<u64>) -> Result<Vec<Row>, Problem> {

@@ -35,8 +35,6 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 pub(super) const CASES: [usize; 4] = [1, 16, 64, 256];
 /// One more case for long distances, where clients wait for round trips and not for the machine.
 const FAR_CASE: usize = 1024;
-/// The case that keeps one machine busy.
-const REFERENCE_CASE: usize = 64;
 /// How many connections the clients share.
 pub(super) const CONNECTIONS: usize = 4;
 /// Not measured, at the beginning of each case.
@@ -74,10 +72,10 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     Ok(rows)
 }
 
-/// One busy case, as the reference of another benchmark.
-pub(super) async fn as_reference(options: &Options, round_trip_ms: Option<u64>) -> Result<Row, Problem> {
+/// Single commands, as the reference of another benchmark.
+pub(super) async fn one_client(options: &Options, round_trip_ms: Option<u64>) -> Result<Row, Problem> {
     let commit = CommitOptions { options: options.clone(), people: false, round_trip_ms: Vec::new(), released: None };
-    measure(&commit, if round_trip_ms.is_some() { FAR_CASE } else { REFERENCE_CASE }, round_trip_ms).await
+    measure(&commit, 1, round_trip_ms).await
 }
 
 /// Measures one case with an earlier version's program and with today's, in turns.

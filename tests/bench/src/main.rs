@@ -67,8 +67,8 @@ fn measure(arguments: Vec<OsString>) -> ExitCode {
             (commit.options, rows.map(|rows| (rows, Vec::new())))
         }
         Bench::Batch(batch) => {
-            let rows = runtime.block_on(batch::run(&batch));
-            (batch.options, rows.map(|rows| (rows, Vec::new())))
+            let measured = runtime.block_on(batch::run(&batch));
+            (batch.options, measured)
         }
         Bench::ListGrow(grow) => {
             let rows = runtime.block_on(list_grow::run(&grow));

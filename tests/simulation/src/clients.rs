@@ -12,11 +12,15 @@ use std::time::Duration;
 use comity_consensus::{Consensus, PendingCommand, SubmitError};
 use comity_core::Timestamp;
 use comity_core::list::{ListState, Submission};
+use futures::future::join_all;
 
 use crate::world::{Shared, elapsed};
 
 /// The usual time between two attestations.
 const ATTEST_MS: u64 = 400;
+/// How often a client submits a batch, and its size.
+const BATCH_ONE_IN: u64 = 32;
+const BATCH_COMMANDS: usize = 12;
 
 /// Submits commands until the machine is crashed.
 pub(crate) async fn run(world: Shared, machine: usize, consensus: Consensus) {
@@ -35,9 +39,11 @@ async fn client(world: Shared, machine: usize, consensus: Consensus) {
     loop {
         tokio::time::sleep(pause(&world, machine, 20, 600)).await;
         let timeout_ms = world.borrow_mut().machines[machine].random.between(500, 16_000);
-        let Some(submission) = next_command::next(&world, machine, &consensus) else { continue };
+        let is_batch = timeout_ms.is_multiple_of(BATCH_ONE_IN);
+        let count = if is_batch { BATCH_COMMANDS } else { 1 };
+        let submissions = Vec::from_iter((0..count).filter_map(|_| next_command::next(&world, machine, &consensus)));
         // A client that times out does not learn whether its command was accepted.
-        let submitted = submit(&world, machine, &consensus, submission);
+        let submitted = join_all(submissions.into_iter().map(|it| submit(&world, machine, &consensus, it, is_batch)));
         let _ = tokio::time::timeout(Duration::from_millis(timeout_ms), submitted).await;
     }
 }
@@ -65,7 +71,7 @@ async fn attest(world: &Shared, machine: usize, consensus: &Consensus) {
         })
     };
     if let Some(submission) = submission
-        && submit(world, machine, consensus, submission).await
+        && submit(world, machine, consensus, submission, false).await
     {
         world.borrow_mut().machines[machine].decided_at = elapsed();
     }
@@ -83,7 +89,7 @@ fn in_time(list: &ListState, pending: &[PendingCommand], now: Timestamp) -> Time
 
 /// Submits one command at this machine's node and records the answer. Returns whether this call got it accepted or
 /// refused.
-async fn submit(world: &Shared, machine: usize, consensus: &Consensus, submission: Submission) -> bool {
+async fn submit(world: &Shared, machine: usize, consensus: &Consensus, submission: Submission, is_batch: bool) -> bool {
     let number = {
         let mut world = world.borrow_mut();
         let member = world.machines[machine].member;
@@ -91,7 +97,8 @@ async fn submit(world: &Shared, machine: usize, consensus: &Consensus, submissio
         world.line(elapsed(), &format!("{member} hands in {number}"));
         number
     };
-    let answer = consensus.submit(submission).await;
+    let answer =
+        if is_batch { consensus.submit_in_batch(submission).await } else { consensus.submit(submission).await };
     let decided =
         matches!(&answer, Ok(accepted) if !accepted.repeated) || matches!(answer, Err(SubmitError::Refused(_)));
     let mut world = world.borrow_mut();

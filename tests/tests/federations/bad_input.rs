@@ -99,6 +99,7 @@ async fn invalid_commands_are_refused_by_every_node() {
     let mut client = ConsensusServiceClient::new(channel);
     for (what, envelope) in cases {
         let request = v1::SubmitRequest {
+            commands: Vec::new(),
             sender: Some(v1::ConsensusSender { federation: federation.0.to_vec(), node_id: 2 }),
             command: Some(v1::RaftCommand { envelope, public_text: None }),
         };

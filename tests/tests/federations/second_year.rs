@@ -130,11 +130,11 @@ async fn hundreds_are_reviewed_and_delisted_with_one_approval_each_also_after_a_
     let requested = ok(&setup, &format!("list delist -f {file} {DELIST}")).await;
     let approve = ["approve", "yes", requested["id"].as_str().unwrap()];
     let france = Reader::at(&setup.federation, setup.federation.host("FR").unwrap()).unwrap();
-    let half = france.status().await.unwrap().commands + 100;
+    let some = france.status().await.unwrap().commands + 25;
     net.set_round_trips(Duration::from_millis(400));
     let mut approver = setup.process("FR", Approver, &approve);
     let mut approver = approver.stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-    wait_until("half of the set", async || france.known_status().await.is_ok_and(|it| it.commands >= half)).await;
+    wait_until("a part of the set", async || france.known_status().await.is_ok_and(|it| it.commands >= some)).await;
     let host = setup.host_of("FR");
     setup.federation.kill(host);
     approver.kill().unwrap();

@@ -89,13 +89,13 @@ async fn after_a_kill_in_the_middle_of_a_set_the_rest_is_done_once() {
     let requested = setup.ok("FR", Operator, &["proposal", "table", "--all-drafts"]).await;
     let approve = ["approve", "yes", id(&requested)];
 
-    // Over a slow connection the second half takes long enough to be interrupted.
+    // Over a slow connection the rest takes long enough to be interrupted.
     let france = Reader::at(&setup.federation, setup.federation.host("FR").unwrap()).unwrap();
-    let half = france.status().await.unwrap().commands + count as u64 / 2;
+    let some = france.status().await.unwrap().commands + count as u64 / 8;
     net.set_round_trips(Duration::from_millis(400));
     let mut approver =
         setup.process("FR", Approver, &approve).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
-    wait_until("half of the set", async || france.known_status().await.is_ok_and(|status| status.commands >= half))
+    wait_until("a part of the set", async || france.known_status().await.is_ok_and(|status| status.commands >= some))
         .await;
     let host = setup.host_of("FR");
     setup.federation.kill(host);

@@ -19,7 +19,7 @@ use crate::error::{AppError, InternalError};
 use crate::records::notes::Struck;
 
 /// After this time the caller is told that the set is running.
-const ANSWER_AFTER: Duration = Duration::from_secs(2);
+const ANSWER_AFTER: Duration = Duration::from_secs(4);
 
 impl Approvals {
     /// The caller has checked the approver and the etag.

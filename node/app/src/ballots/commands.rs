@@ -28,6 +28,13 @@ pub(crate) struct Prepared {
     pub(crate) signatures: Vec<EnvelopeSignature>,
 }
 
+/// Whether a command is submitted together with many others.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Company {
+    Alone,
+    Batch,
+}
+
 impl From<Command> for Prepared {
     fn from(command: Command) -> Self {
         Self { command, text: None, signatures: Vec::new() }
@@ -155,11 +162,32 @@ impl Ballots {
         if let Some(leaf) = self.accepted_before(&prepared.command).await? {
             return Ok(leaf);
         }
+        self.get_ready_for(&[&prepared.command]).await?;
+        self.sign_and_submit(&prepared, people, Company::Alone).await
+    }
+
+    /// Comes before [`Self::sign_and_submit`]. Nothing has left if it fails.
+    pub(super) async fn get_ready_for(&self, commands: &[&Command]) -> Result<(), AppError> {
+        if commands.is_empty() {
+            return Ok(());
+        }
         self.ensure_decision_key()?;
-        self.agreed_list.make_time_current(&prepared.command).await?;
+        self.agreed_list.make_time_current(commands).await
+    }
+
+    pub(super) async fn sign_and_submit(
+        &self,
+        prepared: &Prepared,
+        people: Vec<EnvelopeSignature>,
+        company: Company,
+    ) -> Result<u64, AppError> {
         let envelope = prepared.envelope(&self.members.keys().decision, people).to_bytes();
-        let submission = Submission { envelope, public_text: prepared.text };
-        match self.consensus.submit(submission).await.map_err(AppError::from) {
+        let submission = Submission { envelope, public_text: prepared.text.clone() };
+        let submitted = match company {
+            Company::Alone => self.consensus.submit(submission).await,
+            Company::Batch => self.consensus.submit_in_batch(submission).await,
+        };
+        match submitted.map_err(AppError::from) {
             Ok(Accepted { leaf, .. }) => Ok(leaf),
             // The same command was accepted first with other signatures.
             Err(error @ AppError::Refused(Refusal::CommandIdSpent(_))) => {

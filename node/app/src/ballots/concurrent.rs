@@ -1,19 +1,17 @@
-//! Submits many commands without waiting for each.
-
-use std::sync::{MutexGuard, PoisonError};
+//! Submits many commands at once. Consensus sends them in batches, as fast as the line and the leader allow.
 
 use comity_core::dsse::EnvelopeSignature;
-use futures::StreamExt as _;
-use futures::stream::FuturesUnordered;
+use comity_core::reason::Reason;
+use futures::future::join_all;
 
 use crate::ballots::Ballots;
-use crate::ballots::commands::Prepared;
-use crate::ballots::pace::Pace;
+use crate::ballots::commands::{Company, Prepared};
 use crate::error::AppError;
-use crate::overload::{self, Quorum};
 
 /// How often a command is submitted while the nodes are too busy for it. Each time can take 15 seconds.
 const BUSY_ATTEMPTS_MAX: usize = 40;
+/// How long a set waits while other sets fill this node's places for commands.
+const BUSY_PAUSE: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// The results of [`Ballots::submit_all`].
 pub(super) struct Submitted<K> {
@@ -26,49 +24,45 @@ pub(super) struct Submitted<K> {
 }
 
 impl Ballots {
-    /// Begins the commands in their order; those that are on their way together can overtake each other. After a failure that is not
-    /// about one command, it begins no more.
-    pub(super) async fn submit_all<K: Send>(
+    /// Begins the commands in their order, but they can overtake each other. Overload slows them down, and does not
+    /// stop them. The same command is accepted only once.
+    pub(super) async fn submit_all<K: Send + Sync>(
         &self,
-        commands: Vec<(K, Prepared, Vec<EnvelopeSignature>)>,
+        mut open: Vec<(K, Prepared, Vec<EnvelopeSignature>)>,
     ) -> Submitted<K> {
-        let (mut waiting, mut underway) = (commands.into_iter(), FuturesUnordered::new());
-        let (mut decided, mut stopped) = (Vec::new(), None);
-        loop {
-            while stopped.is_none() && underway.len() < self.pace().underway() {
-                let Some((key, prepared, people)) = waiting.next() else { break };
-                underway.push(async move { (key, self.submit_paced(prepared, people).await) });
+        let mut submitted = Submitted { decided: Vec::new(), stopped: None, unsent: Vec::new() };
+        let commands = Vec::from_iter(open.iter().map(|(_, prepared, _)| &prepared.command));
+        if let Err(error) = self.get_ready_for(&commands).await {
+            let unsent = open.into_iter().map(|(key, ..)| key).collect();
+            return Submitted { stopped: Some(error), unsent, ..submitted };
+        }
+        for _ in 0..BUSY_ATTEMPTS_MAX {
+            let applied_before = self.agreed_list.commands_applied();
+            let mut attempts = Vec::new();
+            for (_, prepared, people) in &open {
+                attempts.push(self.sign_and_submit(prepared, people.clone(), Company::Batch));
             }
-            match underway.next().await {
-                Some((_, Err(error))) if error.is_temporary() || matches!(error, AppError::Internal(_)) => {
-                    stopped.get_or_insert(error);
+            let results = join_all(attempts).await;
+            submitted.stopped = None;
+            for (command, result) in std::mem::take(&mut open).into_iter().zip(results) {
+                match result {
+                    Err(error) if error.is_temporary() || matches!(error, AppError::Internal(_)) => {
+                        submitted.stopped.get_or_insert(error);
+                        open.push(command);
+                    }
+                    result => submitted.decided.push((command.0, result)),
                 }
-                Some(result) => decided.push(result),
-                None => return Submitted { decided, stopped, unsent: waiting.map(|(key, ..)| key).collect() },
+            }
+            match &submitted.stopped {
+                Some(AppError::Exhausted { reason: Reason::TooBusy, .. }) => tokio::time::sleep(BUSY_PAUSE).await,
+                Some(AppError::NoQuorum(_)) if self.has_quorum(applied_before).await => {}
+                _ => break,
             }
         }
+        submitted
     }
 
-    /// Overload slows the set down, and does not stop it. The same command is accepted only once.
-    async fn submit_paced(&self, prepared: Prepared, people: Vec<EnvelopeSignature>) -> Result<u64, AppError> {
-        let attempt = || async {
-            let (slowdowns, busy_before) = (self.pace().slowdowns(), self.consensus.busy_answers());
-            let applied_before = self.agreed_list.commands_applied();
-            let began = tokio::time::Instant::now();
-            let result = self.submit(prepared.clone(), people.clone()).await;
-            let was_slow = matches!(result, Err(AppError::NoQuorum(_)))
-                && (self.agreed_list.commands_applied() != applied_before
-                    || self.agreed_list.read_barrier_for_set().await.is_ok());
-            let was_busy = was_slow || self.consensus.busy_answers() != busy_before;
-            let applied = self.agreed_list.commands_applied().saturating_sub(applied_before);
-            let has_queued = self.pace().has_queued(began.elapsed(), applied);
-            self.pace().note(slowdowns, was_busy || has_queued);
-            (result, if was_busy { Quorum::Working } else { Quorum::Lost })
-        };
-        overload::outlast(BUSY_ATTEMPTS_MAX, attempt).await
-    }
-
-    fn pace(&self) -> MutexGuard<'_, Pace> {
-        self.pace.lock().unwrap_or_else(PoisonError::into_inner)
+    async fn has_quorum(&self, applied_before: u64) -> bool {
+        self.agreed_list.commands_applied() != applied_before || self.agreed_list.read_barrier_for_set().await.is_ok()
     }
 }

@@ -12,12 +12,11 @@ use comity_core::{RecordId, VersionId, sha256};
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;
-use crate::ballots::pace::UNDERWAY_MAX;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
 
 /// How many items are checked, recorded, submitted and stored together.
-const ITEMS_PER_STEP: usize = 2 * UNDERWAY_MAX;
+const ITEMS_PER_STEP: usize = 500;
 
 impl Ballots {
     /// Carries out the items that are not struck and have no result yet. `people` has the personal signatures of each.

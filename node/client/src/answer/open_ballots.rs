@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use comity_proto::v1;
+use tonic::Request;
 
 use crate::answer::ballot::Ballot;
-use crate::connection::Node;
+use crate::connection::{Node, local_read};
 use crate::pages::collect;
 use crate::refusal::CallError;
 
@@ -29,6 +30,8 @@ impl OpenBallots {
         let page = |page_size, page_token| async move {
             let request =
                 v1::ListBallotsRequest { page_size, page_token, open_only: true, with_texts, ..Default::default() };
+            // The first page has waited for a quorum, and the node's list does not go back.
+            let request = if request.page_token.is_empty() { Request::new(request) } else { local_read(request) };
             let page = node.ballots().list_ballots(request).await?.into_inner();
             Ok((page.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?, page.next_page_token))
         };

@@ -17,6 +17,7 @@ use crate::applied::Applied;
 use crate::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
+use crate::forwarding::{BatchLeader, Forwarder, Nodes};
 use crate::guard::Guard;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
@@ -28,10 +29,11 @@ use crate::pages;
 use crate::peers::{Dial, Peers};
 use crate::pending;
 use crate::pool::Pool;
+use crate::proposer::Proposer;
 use crate::pull::Puller;
 use crate::replay::ReplayError;
 use crate::restart;
-use crate::server::{self, PeerConsensus, Proposer};
+use crate::server::{self, PeerConsensus};
 use crate::state_machine::{Raft, StateMachine};
 use crate::state_upkeep;
 use crate::stored_states::StoredStates;
@@ -189,7 +191,8 @@ impl Consensus {
         // Everything committed is applied only now. Before, the roster may still be that of the genesis.
         applied.roster(|roster| peers.follow(roster, &BTreeSet::new()));
         quorum_age.follow(&raft);
-        let proposer = Proposer::new(raft.clone());
+        let proposer = Proposer::new(raft.clone(), applied.clone());
+        let batch_leader = BatchLeader::default();
         let guard = Guard { own: peers.own(), own_member: member, log: log.clone(), applied: applied.clone() };
         let puller = Puller::new(applied.clone(), log.clone(), peers.clone(), states.ids().clone(), start_state);
         let leader_contact = LeaderContact::default();
@@ -197,6 +200,7 @@ impl Consensus {
             raft: raft.clone(),
             guard,
             proposer: proposer.clone(),
+            batch_leader: batch_leader.clone(),
             applied: applied.clone(),
             pool: pool.clone(),
             puller: puller.clone(),
@@ -214,9 +218,9 @@ impl Consensus {
             log,
             applied: applied.clone(),
             peers: peers.clone(),
-            proposer,
+            forwarder: Forwarder::start(Nodes { member, proposer, peers: peers.clone(), batch_leader }),
             submissions,
-            busy_answers: 0.into(),
+            batch_submissions: Semaphore::new(Inner::MAX_SUBMISSIONS),
             pool,
             leader_contact,
             quorum_age,

@@ -346,7 +346,7 @@ async fn an_erased_text_is_gone_everywhere_and_the_log_still_verifies() {
     let speaks = (0..2).find(|n| *n != leads).unwrap();
     let (to, from) = (nodes[leads].consensus.member(), nodes[speaks].consensus.member());
     let mut speaker = Speaker::new(&world, from, to);
-    let message = v1::SubmitRequest { sender: speaker.sender(), command: Some(wire(&tabling)) };
+    let message = v1::SubmitRequest { commands: Vec::new(), sender: speaker.sender(), command: Some(wire(&tabling)) };
     speaker.client.submit(message).await.unwrap();
     table(&nodes[0], &world, 100..150).await;
     purged(&nodes).await;

@@ -382,6 +382,7 @@ async fn a_lying_leader_cannot_forge_or_rewrite_entries() {
         let status = liar
             .client
             .submit(v1::SubmitRequest {
+                commands: Vec::new(),
                 sender: liar.sender(ca),
                 command: Some(v1::RaftCommand {
                     envelope: bad.envelope,
@@ -435,7 +436,7 @@ async fn the_largest_command_is_taken_and_one_byte_more_is_not() {
         let message = liar.entries(ca, term + 1, Some(500), vec![larger.clone()]);
         assert_eq!(liar.append(message).await, (Code::InvalidArgument, "MESSAGE_INVALID".to_owned()));
         let command = Some(crate::support::fake::wire(&larger));
-        let message = v1::SubmitRequest { sender: liar.sender(ca), command: command.clone() };
+        let message = v1::SubmitRequest { commands: Vec::new(), sender: liar.sender(ca), command: command.clone() };
         assert_eq!(liar.client.submit(message).await.unwrap_err().code(), Code::InvalidArgument);
         let message = v1::AnnounceRequest { sender: liar.sender(ca), commands: command.into_iter().collect() };
         assert_eq!(liar.client.announce(message).await.unwrap_err().code(), Code::InvalidArgument);

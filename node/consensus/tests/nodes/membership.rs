@@ -192,7 +192,11 @@ async fn a_suspended_member_decides_nothing_until_it_is_readmitted() {
         assert!(matches!(error, SubmitError::Refused(Refusal::Suspended(_))), "{error}");
     }
     let mut speaker = Speaker::new(&world, member("CA"), member("FR"));
-    let message = v1::SubmitRequest { sender: speaker.sender(), command: Some(crate::support::fake::wire(&vote)) };
+    let message = v1::SubmitRequest {
+        commands: Vec::new(),
+        sender: speaker.sender(),
+        command: Some(crate::support::fake::wire(&vote)),
+    };
     let status = speaker.client.submit(message).await.unwrap_err();
     assert_eq!(status.get_details_error_info().unwrap().reason, "NOT_A_VOTER");
     let commands = nodes[0].consensus.status().commands;
@@ -347,7 +351,11 @@ async fn commands_that_need_newer_rules_never_reach_the_log() {
     let mut speaker = Speaker::new(&world, from, nodes[leads].consensus.member());
     let Submission { envelope, .. } = replacement(&world, &MemberKeys::of(90));
     let command = Some(v1::RaftCommand { envelope, ..v1::RaftCommand::default() });
-    let status = speaker.client.submit(v1::SubmitRequest { sender: speaker.sender(), command }).await.unwrap_err();
+    let status = speaker
+        .client
+        .submit(v1::SubmitRequest { commands: Vec::new(), sender: speaker.sender(), command })
+        .await
+        .unwrap_err();
     assert!(status.message().contains("needs version 2 of the rules"), "{status}");
     assert_eq!(nodes.iter().map(entries).collect::<Vec<_>>(), before);
 }

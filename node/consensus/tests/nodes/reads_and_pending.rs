@@ -194,7 +194,7 @@ async fn an_accepted_vote_that_other_nodes_resubmit_gets_no_further_entries() {
     }
     let (mut speaker, before) = (Speaker::new(&world, behind, leader.member()), leader.status().log_entries);
     for _ in 0..20 {
-        let message = v1::SubmitRequest { sender: speaker.sender(), command: Some(wire(&vote)) };
+        let message = v1::SubmitRequest { commands: Vec::new(), sender: speaker.sender(), command: Some(wire(&vote)) };
         let answer = speaker.client.submit(message).await.unwrap().into_inner().result;
         assert!(matches!(answer, Some(v1::submit_response::Result::Committed(_))), "{answer:?}");
     }

@@ -669,7 +669,8 @@ impl Caller<'_> {
             }
             .encode_to_vec(),
             "ConsensusService/Submit" => {
-                v1::SubmitRequest { sender: self.sender(), command: Some(self.command()) }.encode_to_vec()
+                v1::SubmitRequest { commands: Vec::new(), sender: self.sender(), command: Some(self.command()) }
+                    .encode_to_vec()
             }
             "ConsensusService/InstallSnapshot" => {
                 let genesis = &self.fixture.setup.federation.genesis;

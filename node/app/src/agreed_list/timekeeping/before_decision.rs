@@ -15,7 +15,7 @@ use crate::error::AppError;
 
 /// How long a command waits for the attestations of a majority.
 const WAVE_TIMEOUT: Duration = Duration::from_secs(8);
-/// After the others did not answer in time, commands do not wait for this long. Otherwise each command of a set would.
+/// After the others did not answer in time, commands do not wait for this long. Otherwise each of them would.
 const WAIT_AGAIN_AFTER: Duration = Duration::from_secs(60);
 /// A command does not wait if its ballot's deadline is this near.
 const URGENT_S: i64 = 60;
@@ -25,14 +25,14 @@ impl AgreedList {
     /// wrong clocks must not prevent decisions.
     ///
     /// # Errors
-    /// The command opens a ballot and no quorum answers. It would be applied when the quorum is back, before any new attestation.
+    /// A command opens a ballot and no quorum answers. It would be applied when the quorum is back, before any new attestation.
     #[boxed]
-    pub(crate) async fn make_time_current(&self, command: &Command) -> Result<(), AppError> {
+    pub(crate) async fn make_time_current(&self, commands: &[&Command]) -> Result<(), AppError> {
         let now = current_second();
-        if !self.can_attest() || !self.consensus.read(|list| must_wait(list, command, now)) {
+        if !self.can_attest() || !self.consensus.read(|list| commands.iter().all(|it| must_wait(list, it, now))) {
             return Ok(());
         }
-        if matches!(command, Command::Table(_)) {
+        if commands.iter().any(|command| matches!(command, Command::Table(_))) {
             self.read_barrier().await?;
         }
         let unanswered = *self.wave_unanswered.lock().unwrap_or_else(PoisonError::into_inner);

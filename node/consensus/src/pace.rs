@@ -1,21 +1,14 @@
-//! How many commands of a set are on their way at once. The leader refuses calls beyond a member's share of its `peer.max_calls`, which
-//! no other node knows.
+//! How many commands are on their way at once to a leader before 0.6.0, which takes one in each call. It refuses calls
+//! beyond a member's share of its `peer.max_calls`, which no other node knows.
 
-use std::time::Duration;
-
-/// Consensus protects 64 commands of each member against a leader that withholds them, and a few places stay free for this member's
-/// other commands.
-pub(super) const UNDERWAY_MAX: usize = 60;
+const UNDERWAY_MAX: usize = 60;
 const UNDERWAY_AT_FIRST: usize = 8;
 const UNDERWAY_MIN: usize = 2;
 /// Once the leader was busy, one more command is tried after so many that went well.
 const CAREFUL_STEP: usize = 50;
-/// Consensus sends a command that takes longer to every other node, which adds to the load.
-const QUEUE_MAX: Duration = Duration::from_secs(1);
 
-/// It is kept from one set to the next.
 #[derive(Debug)]
-pub(super) struct Pace {
+pub(crate) struct Pace {
     underway: usize,
     went_well: usize,
     slowdowns: u64,
@@ -28,22 +21,16 @@ impl Default for Pace {
 }
 
 impl Pace {
-    pub(super) fn underway(&self) -> usize {
+    pub(crate) fn underway(&self) -> usize {
         self.underway
     }
 
-    pub(super) fn slowdowns(&self) -> u64 {
+    pub(crate) fn slowdowns(&self) -> u64 {
         self.slowdowns
     }
 
-    /// Whether a command took too long behind other members' commands, and not by distance alone. So many commands
-    /// were `applied` meanwhile.
-    pub(super) fn has_queued(&self, took: Duration, applied: u64) -> bool {
-        took > QUEUE_MAX && applied > 4 * self.underway as u64
-    }
-
     /// Notes a command that began after so many `slowdowns`. Those that began at a higher pace say nothing about the present one.
-    pub(super) fn note(&mut self, slowdowns: u64, was_busy: bool) {
+    pub(crate) fn note(&mut self, slowdowns: u64, was_busy: bool) {
         if slowdowns != self.slowdowns {
             return;
         }
@@ -59,12 +46,6 @@ impl Pace {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn neither_distance_nor_a_quick_busy_leader_counts_as_a_queue() {
-        let has_queued = |(ms, applied)| Pace::default().has_queued(Duration::from_millis(ms), applied);
-        assert_eq!([(1_500, 8), (200, 300), (1_500, 300)].map(has_queued), [false, false, true]);
-    }
 
     #[test]
     fn it_uses_more_than_half_of_any_share_and_is_rarely_refused() {
