@@ -1,6 +1,7 @@
 //! `comity member`: who belongs to the federation, founding one, joining one, and a member's own keys, people and address.
 
 mod contact;
+mod decision_key;
 mod federation_name;
 pub(crate) mod genesis;
 

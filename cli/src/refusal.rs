@@ -102,6 +102,8 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::KeyNotPinned => {
             "if you made this key with  comity pki request, give its fingerprint to your policy officer; else make one"
         }
+        Reason::KeyIsSealed => "as root on the node's machine:  comity-node seal --new-store-key",
+        Reason::KeyNotHere => "comity node status, and repeat this when your administrator has made the key available",
         Reason::ImportsOnly | Reason::ReadOnly | Reason::DraftsOnly => {
             "comity context list, then repeat this with --context NAME of a person"
         }

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from machine import Failed, Machines, check, host
 
-TESTS = ["installation", "upgrade"]
+TESTS = ["installation", "upgrade", "sealed_keys"]
 
 
 def main(base, work, *names):

@@ -7,6 +7,9 @@ use comity_cli::NODE_PROCESS;
 
 /// The whole program: runs a command or, as a child process of the demonstration, a node.
 pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
+    if arguments.get(1).is_some_and(|first| first == comity_node::TOKEN_PROCESS) {
+        return comity_node::main_with(arguments);
+    }
     let mut rest = arguments.iter().cloned();
     let program = rest.next();
     if rest.next().is_some_and(|first| first == NODE_PROCESS) {

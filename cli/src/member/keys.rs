@@ -6,15 +6,17 @@ use clap::{Args, ValueEnum};
 use comity_client::answer::Member;
 use comity_client::{Node, signing};
 use comity_core::Role;
-use comity_core::dsse::PublicKey;
+use comity_core::dsse::{EnvelopeSignature, PublicKey};
 use comity_core::list::{Command, EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
 use comity_core::reason::Reason;
 use comity_core::roster::PersonName;
 use comity_identity::SigningKeyFile;
+use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use serde::Serialize;
 
 use crate::approve;
 use crate::failure::Failure;
+use crate::member::decision_key;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -24,6 +26,10 @@ pub(crate) struct RotateOptions {
     /// Make a new decision key
     #[arg(long)]
     decision: bool,
+    /// Make it in the PKCS#11 token with this URI, or with `none` in a file:
+    /// pkcs11:token=LABEL?module-path=LIBRARY&pin-source=FILE
+    #[arg(long, requires = "decision", value_name = "URI")]
+    token: Option<KeyPlace>,
     /// Make a new node key
     #[arg(long)]
     node: bool,
@@ -88,8 +94,8 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     }
     let node = session.node().await?;
     let roots_pem = crate::pki::read_roots(&options.root)?;
-    let decision = options.decision.then(|| new_key_file(session, "decision", &options.dir)).transpose()?;
-    let node_key = options.node.then(|| new_key_file(session, "node", &options.dir)).transpose()?;
+    let decision = options.decision.then(|| new_decision_key(session, &options)).transpose()?;
+    let node_key = options.node.then(|| new_node_key(session, &options.dir)).transpose()?;
     let command = Command::RotateKeys(RotateKeys {
         federation: node.genesis().federation(),
         command_id: signing::command_id()?,
@@ -99,18 +105,21 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
         roots_pem: (!roots_pem.is_empty()).then_some(roots_pem),
         endpoint: options.endpoint,
     });
-    let new_keys: Vec<_> = decision.iter().chain(&node_key).map(|(key, _)| key).collect();
-    let changed = change(session, &node, &command, &new_keys).await;
+    let mut proofs =
+        Vec::from_iter(decision.as_ref().map(|(key, _)| key.sign(&command)).transpose().map_err(Failure::error)?);
+    proofs.extend(node_key.iter().map(|(key, _)| signing::sign(&command, key)));
+    let files = [("decision", decision.map(|(_, path)| path)), ("node", node_key.map(|(_, path)| path))];
+    let changed = change(session, &node, &command, &proofs).await;
     if changed.as_ref().is_err_and(|failure| failure.reason() == Some(Reason::NodeKeyNeeded)) {
-        for (_, path) in decision.iter().chain(&node_key) {
+        for path in files.iter().flat_map(|(_, path)| path) {
             if std::fs::remove_file(path).is_ok() {
                 session.output.note(&format!("{}: deleted, because it is not used", path.display()));
             }
         }
     }
     changed?;
-    for (name, file) in [("decision", decision), ("node", node_key)] {
-        if let Some((_, path)) = file {
+    for (name, file) in files {
+        if let Some(path) = file {
             session.output.note(&format!(
                 "put {} beside the node's {name} key, owned by the node's user: the node switches to it once it is approved",
                 path.display()
@@ -121,11 +130,26 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
 }
 
 /// Makes a key in a file that is named after its id, so that it never overwrites the key of an earlier request.
-fn new_key_file(session: &mut Session<'_>, name: &str, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
+fn new_node_key(session: &mut Session<'_>, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
     let key = SigningKeyFile::generate().map_err(Failure::error)?;
-    let path = dir.join(format!("signing-{name}-{}.key", signing::key_id(&key)));
+    let path = dir.join(format!("signing-node-{}.key", signing::key_id(&key)));
     key.save(&path, false).map_err(|e| Failure::error(e).next("comity member rotate-keys --dir DIR"))?;
-    session.output.note(&format!("{}: a new {name} key, {}", path.display(), key.verifying_key_hex()));
+    session.output.note(&format!("{}: a new node key, {}", path.display(), key.verifying_key_hex()));
+    Ok((key, path))
+}
+
+fn new_decision_key(session: &mut Session<'_>, options: &RotateOptions) -> Result<(DecisionKey, PathBuf), Failure> {
+    let place = options.token.clone().map_or_else(|| decision_key::usual_place(&options.dir, None), Ok)?;
+    let key = decision_key::generate(&place)?;
+    let path = options.dir.join(key.file_name());
+    key.save(&path).map_err(|e| Failure::error(e).next("comity member rotate-keys --dir DIR"))?;
+    session.output.note(&format!("{}: a new decision key, {}", path.display(), PublicKey(key.verifying_key())));
+    if matches!(place, KeyPlace::Token(_)) {
+        session.output.note(
+            "the key is in the token, and this file only names it. Keep the file in the keys folder. Once the node \
+             has switched, destroy the old key there and on the node",
+        );
+    }
     Ok((key, path))
 }
 
@@ -173,7 +197,7 @@ pub(super) async fn enroll(session: &mut Session<'_>, options: EnrollOptions) ->
         role: options.role,
         key: PublicKey(key.verifying_key()),
     });
-    change(session, &node, &command, &[&key]).await
+    change(session, &node, &command, &[signing::sign(&command, &key)]).await
 }
 
 pub(super) async fn revoke_person(session: &mut Session<'_>, key: PublicKey) -> Result<(), Failure> {
@@ -203,11 +227,11 @@ pub(super) async fn change(
     session: &mut Session<'_>,
     node: &Node,
     command: &Command,
-    new_keys: &[&SigningKeyFile],
+    proofs: &[EnvelopeSignature],
 ) -> Result<(), Failure> {
     let member = node.member();
     let asked = Asked::about(format!("keys of {member}"), format!("comity member show {member}"));
-    let approval = Member::change_keys(node, command, new_keys).await.map_err(|error| asked.refused(error))?;
+    let approval = Member::change_keys(node, command, proofs).await.map_err(|error| asked.refused(error))?;
     approve::deferred(session, node, approval, |waiting| waiting == command).await
 }
 

@@ -13,6 +13,7 @@ use comity_client::write_whole;
 use comity_core::dsse::PublicKey;
 use comity_core::roster::{MemberStatus, Standing};
 use comity_core::{KeyId, MemberId};
+use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};
 
 use self::left_over::LeftOver;
@@ -21,9 +22,9 @@ pub(crate) use self::options::ReplaceNodeOptions;
 use self::signed::Signed;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::join;
 use crate::member::keys_folder::{self, REPLACEMENT_FOLDER};
 use crate::member::submit::COMMAND_FILE;
+use crate::member::{decision_key, join};
 use crate::pki::{self, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 
@@ -83,7 +84,11 @@ fn sign(
         }
     };
     let decision_is_new = kept.decision.is_none();
-    let parts = NewNode::make(authority, kept.decision, standing, options.endpoint.clone())?;
+    let decision = kept.decision.map_or_else(|| new_decision_key(options, standing), Ok)?;
+    if let DecisionKey::Token(key) = &decision {
+        session.output.note(&format!("the new node needs the token, the library and the PIN of {}", key.uri()));
+    }
+    let parts = NewNode::make(authority, decision, standing, options.endpoint.clone())?;
     let command = parts.command(invitation, standing)?;
     invitation.list.state.ensure_rules_know(&command).map_err(|refusal| {
         Failure::new(Exit::Conflict, format!("{refusal}; nothing was written")).next(by_ballot(options.member))
@@ -91,12 +96,21 @@ fn sign(
     let mut envelope = command.sign(recovery.signing_key());
     envelope.add_signature(parts.node.signing_key());
     if decision_is_new {
-        envelope.add_signature(parts.decision.signing_key());
+        envelope.signatures.push(parts.decision.sign(&command).map_err(Failure::error)?);
     }
     parts.save(folder)?;
     let file = folder.join(COMMAND_FILE);
     write_whole(&file, &envelope.to_bytes())
         .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))
+}
+
+fn new_decision_key(options: &ReplaceNodeOptions, standing: &Standing) -> Result<DecisionKey, Failure> {
+    let folder = match &options.keys {
+        Some(keys) => keys_folder::of(keys, options.member),
+        None => comity_system::file::folder_of(&recovery_file(options)).to_owned(),
+    };
+    let usual = || decision_key::usual_place(&folder, Some(standing.row.decision_key));
+    decision_key::generate(&options.token.clone().map_or_else(usual, Ok)?)
 }
 
 fn recovery_file(options: &ReplaceNodeOptions) -> PathBuf {

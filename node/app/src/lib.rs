@@ -78,6 +78,7 @@ pub use exchange::receive::{HeldPosition, VerifiedPage};
 pub use exchange::release::{NextPage, Page, SentPage};
 pub use holdings::{Holding, Holdings};
 pub use inquiries::{Inquiries, InquiryState, InquiryView};
+pub use members::decision_key::{DecisionSigner, Token};
 pub use members::{Keys, MemberView, Members, MembersView};
 pub use node::{Node, NodeParts};
 pub use official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};

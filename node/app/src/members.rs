@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+pub(crate) mod decision_key;
 mod parties;
 
 use std::collections::BTreeMap;
@@ -19,15 +20,23 @@ use comity_core::{KnownSync, MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 use ed25519_dalek::{SigningKey, VerifyingKey};
 
 use crate::error::{AppError, InternalError};
+use crate::members::decision_key::DecisionSigner;
 use crate::room::room;
 
 /// The member's keys that are stored on this node. `Debug` shows only their public halves.
 #[derive(Debug, Clone)]
 pub struct Keys {
     /// Signs deciding commands.
-    pub decision: SigningKey,
+    pub decision: DecisionSigner,
     /// Signs pages, receipts, times and checkpoints.
     pub node: SigningKey,
+}
+
+impl Keys {
+    /// The node key and the decision key.
+    pub fn public(&self) -> [PublicKey; 2] {
+        [self.node.verifying_key(), self.decision.verifying_key()].map(PublicKey)
+    }
 }
 
 room! {
@@ -197,7 +206,13 @@ impl Members {
     /// Whether this node signs with the keys that a row names.
     pub fn signs_as(&self, row: &RosterMember) -> bool {
         let keys = self.keys();
-        [&keys.node, &keys.decision].map(|key| PublicKey(key.verifying_key())) == [row.node_key, row.decision_key]
+        keys.public() == [row.node_key, row.decision_key]
+    }
+
+    /// Whether this node could sign an objection now.
+    pub(crate) fn can_decide(&self) -> bool {
+        let key = &self.keys().decision;
+        key.is_ready() && key.verifying_key() == self.roster_row().decision_key.0
     }
 
     pub(crate) fn consensus(&self) -> &Consensus {

@@ -344,6 +344,9 @@ impl Node {
             RotationError::StillInLog => {
                 AppError::Precondition { reason: Reason::OldKeysRemain, problem: error.to_string() }
             }
+            RotationError::File(error @ comity_store::KeyFileError::Credential { .. }) => {
+                AppError::Precondition { reason: Reason::KeyIsSealed, problem: error.to_string() }
+            }
             error => InternalError::Rotation(error).into(),
         })
     }

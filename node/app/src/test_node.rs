@@ -91,7 +91,7 @@ impl TestNode {
             archive_age: Duration::from_secs(24 * 3_600),
             policy_dir: path.join("policies"),
             pins_file: path.join("pins"),
-            keys: Keys { decision: keys.decision.clone(), node: keys.node.clone() },
+            keys: Keys { decision: keys.decision.clone().into(), node: keys.node.clone() },
         });
         Self { node, store, folder }
     }

@@ -31,6 +31,7 @@ pub use records::{Exchange, Store};
 pub use renewal::Renewal;
 
 use crate::notify::Notify;
+use crate::sealed_keys::SealedKeys;
 
 /// The content of the configuration file. Paths are relative to the file's folder.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -94,6 +95,9 @@ pub struct Config {
     pub notify: Option<Notify>,
     #[serde(default = "default_shutdown_ms")]
     pub shutdown_deadline_ms: u64,
+    /// No setting: they lie beside the configuration.
+    #[serde(skip)]
+    pub(crate) sealed: SealedKeys,
 }
 
 /// The member's Ed25519 keys, PKCS#8 PEM, mode 0600.
@@ -102,7 +106,7 @@ pub struct Config {
 pub struct Keys {
     /// Signs deliveries, times, pages, receipts and checkpoints.
     pub node: PathBuf,
-    /// Signs deciding commands.
+    /// Signs deciding commands. Instead of a key, the file can name one in a PKCS#11 token.
     pub decision: PathBuf,
     /// Where the keys folder is mounted from time to time. Only the doctor reads it.
     pub folder: Option<PathBuf>,
@@ -123,7 +127,13 @@ impl Config {
         sections.into_iter().find_map(|(section, problem)| Some((section, problem?)))
     }
 
+    /// Where the store's key can be read.
+    pub(crate) fn store_key(&self) -> PathBuf {
+        self.sealed.readable(&self.store.key_file)
+    }
+
     fn under(mut self, folder: &Path) -> Self {
+        self.sealed = SealedKeys::in_folder(folder);
         for path in [
             &mut self.data_dir,
             &mut self.genesis,

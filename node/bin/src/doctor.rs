@@ -10,6 +10,7 @@ mod federation;
 mod finding;
 mod installation;
 mod jobs;
+mod key_places;
 mod partners;
 mod permissions;
 mod revocations;
@@ -116,6 +117,7 @@ fn examine(
     findings.extend(materials.as_ref().and_then(|materials| revocations::overdue(installation, materials)));
     findings.extend(console::check(installation, materials.as_ref()));
     findings.extend(permissions::stray_keys(installation));
+    findings.extend(key_places::check(installation.config));
     findings.extend(disk::check(installation));
     let status = runtime.block_on(ask(installation.config));
     let is_down = matches!(status, Err(AskError::NotRunning { .. }));

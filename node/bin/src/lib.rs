@@ -35,12 +35,15 @@ mod renewal;
 mod restore;
 mod retention;
 mod run;
+mod seal;
+mod sealed_keys;
 mod service_manager;
 mod setup;
 mod shutdown;
 mod signing_key_files;
 mod signing_keys;
 mod start_error;
+mod token_probe;
 mod warnings;
 mod whole_databases;
 
@@ -58,6 +61,7 @@ use config::Config;
 use config_file::ConfigFile;
 use tokio_util::sync::CancellationToken;
 
+pub use comity_identity::token::TOKEN_PROCESS;
 pub use console_files::ConsoleFileError;
 pub use local_status::ask::AskError;
 pub use materials::{DnsMaterials, Materials};
@@ -121,9 +125,13 @@ enum Command {
         #[command(flatten)]
         config: ConfigFile,
     },
+    /// Seal the store's key and the signing keys as systemd credentials, and delete their files
+    ///
+    /// Root runs this on an installed node, which it restarts. systemd seals with the machine's TPM, if it has one.
+    Seal(seal::Args),
     /// Fetch a new certificate now, with the command in [renewal]
     ///
-    /// The node does this by itself when half of its certificate's lifetime has passed. Run it as the node's user to test the command.
+    /// The node does this by itself when half of its certificate's lifetime has passed. Started by root, it runs as the node's user.
     #[command(after_long_help = "Example:\n  runuser -u comity -- comity-node renew")]
     Renew(renewal::command::RenewOptions),
     /// Check the node on this machine, running or not, and say what fixes each problem
@@ -177,7 +185,11 @@ pub fn command_line() -> clap::Command {
 
 /// Runs the program with a command line, on a runtime of its own.
 pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
-    let line = match CommandLine::try_parse_from(arguments) {
+    let arguments = Vec::from_iter(arguments);
+    if arguments.get(1).is_some_and(|first| first == TOKEN_PROCESS) {
+        return comity_identity::token::serve();
+    }
+    let line = match CommandLine::try_parse_from(&arguments) {
         Ok(line) => line,
         Err(error) => {
             let code = if error.use_stderr() { 2 } else { 0 };
@@ -186,7 +198,15 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
             return ExitCode::from(code);
         }
     };
+    if !matches!(line.command, Command::Seal(_) | Command::Run { .. }) {
+        match seal::run_with_credentials(&named_configuration(&arguments)) {
+            Ok(Some(code)) => return code,
+            Ok(None) => {}
+            Err(error) => print_line(&mut std::io::stderr(), &format!("warning: the sealed keys do not open: {error}")),
+        }
+    }
     match line.command {
+        Command::Seal(args) => exit_code(seal::run(&args)),
         Command::Config(ConfigCommand::Check { config }) => exit_code(check_as_node(&config.path)),
         Command::Run { config, until_stdin_closes, as_service: false } => {
             exit_code(start(&config.path, until_stdin_closes))
@@ -203,6 +223,14 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Setup(args) => exit_code(setup::run(*args)),
         Command::Packaging(command) => exit_code(packaging::run(command, command_line())),
     }
+}
+
+/// The value of `--config`, in whichever subcommand it is.
+fn named_configuration(arguments: &[OsString]) -> std::path::PathBuf {
+    let matches = command_line().try_get_matches_from(arguments).unwrap_or_default();
+    let levels = std::iter::successors(Some(&matches), |level| level.subcommand().map(|(_, below)| below));
+    let named = levels.filter_map(|level| level.try_get_one::<std::path::PathBuf>("config").ok()?).last();
+    named.cloned().unwrap_or_else(|| config_file::DEFAULT_PATH.into())
 }
 
 /// Prints the error, if there is one.

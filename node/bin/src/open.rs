@@ -163,7 +163,7 @@ async fn open_store(
         }
         let opened = NationalStore::open(
             &location,
-            KeyFile::at(&config.store.key_file),
+            KeyFile::at(config.store_key()),
             config.data_dir.join("erasures"),
             materials.own.member,
             materials.genesis.federation(),

@@ -132,6 +132,7 @@ pub(crate) async fn run(
     let health_port = health_port.map(|port| listeners.serve_health(port, Routes::new(health_service)));
     let mut tasks = JoinSet::new();
     // These run before the access log is confirmed, because restoring a log requires writing to it.
+    tasks.spawn(crate::token_probe::run(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
     if let Some(port) = metrics_port {
         tasks.spawn(port.serve(Arc::clone(&node), shutdown.clone()));

@@ -12,7 +12,7 @@ mod install;
 mod layout;
 mod options;
 mod report;
-mod service;
+pub(crate) mod service;
 mod settings;
 mod steps;
 
@@ -79,6 +79,9 @@ pub(crate) fn run(args: Args) -> Result<(), SetupError> {
         return setup.start();
     }
     let purpose = named.or(found.then_some(Purpose::Found)).map_or_else(ask_purpose, Ok)?;
+    if !matches!(purpose, Purpose::Replace(_)) {
+        setup.ensure_file_key_is_wanted()?;
+    }
     if !setup.is_installed() && matches!(purpose, Purpose::Genesis(_) | Purpose::Join(_)) {
         setup.ask_for_console()?;
     }

@@ -18,10 +18,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
-use crate::signing_key_files::{self, awaited};
+use crate::signing_key_files::{self, ROW_FILE, awaited, last_row};
 
-/// The member's last known row of the roster, in the data folder. `config check` reads it, because a running node locks the log.
-const ROW_FILE: &str = "roster-row.json";
 /// If the data folder is lost or from a backup, the known roster may be older than the keys.
 const NEWER_LIST: &str = ". If the members have agreed on this key and this node cannot know that, name their list in the configuration, before the \
     first [section]: bootstrap = \"list.json\", which any other member's people write with `comity list export --commands -O list.json`";
@@ -89,11 +87,11 @@ impl Known<'_> {
     fn ensure_fit(&self, config: &Config, keys: &Keys) -> Result<(), UnfitKey> {
         type Of = fn(&RosterMember) -> PublicKey;
         let (node, decision): (Of, Of) = (|row| row.node_key, |row| row.decision_key);
-        for (setting, path, key, of, with, of_other) in [
-            ("keys.node", &config.keys.node, &keys.node, node, "keys.decision", decision),
-            ("keys.decision", &config.keys.decision, &keys.decision, decision, "keys.node", node),
+        let [held_node, held_decision] = keys.public();
+        for (setting, path, found, of, with, of_other) in [
+            ("keys.node", &config.keys.node, held_node, node, "keys.decision", decision),
+            ("keys.decision", &config.keys.decision, held_decision, decision, "keys.node", node),
         ] {
-            let found = PublicKey(key.verifying_key());
             let is = |of: Of| self.rows.iter().any(|row| of(row) == found);
             let Some(row) = self.rows.first().filter(|_| !is(of)) else { continue };
             // A key's purpose never changes, so exchanged keys are wrong even by an old row.
@@ -136,8 +134,7 @@ pub(crate) fn ensure_fit_at_first(
 /// Names the file.
 pub(crate) fn ensure_fit_last(config: &Config, keys: &Keys) -> Result<(), UnfitKey> {
     let file = config.data_dir.join(ROW_FILE);
-    let row = std::fs::read(&file).ok().and_then(|bytes| canonical::from_slice::<RosterMember>(&bytes).ok());
-    let Some(row) = row.filter(|row| row.member == config.member) else { return Ok(()) };
+    let Some(row) = last_row(config) else { return Ok(()) };
     let knows: &dyn Fn(PublicKey) -> bool = &|_| false;
     let for_row = signing_key_files::load(config, &row, knows).ok();
     let rows = [row].into_iter().chain(awaited(config)).collect();
@@ -241,7 +238,7 @@ fn switch_keys(node: &Node, config: &Config, row: &RosterMember) -> Result<(), S
     let (held, keyring) = (node.members.keys(), node.members.roster(|roster| Arc::clone(roster.keyring())));
     let mut keys = Keys::clone(&held);
     let updated = signing_key_files::update(config, row, &|key| keyring.knows(key), &mut keys);
-    let ids = |keys: &Keys| [&keys.node, &keys.decision].map(|key| KeyId::of(&key.verifying_key()));
+    let ids = |keys: &Keys| keys.public().map(|key| KeyId::of(&key.0));
     if ids(&keys) != ids(&held) {
         let [node_key, decision_key] = ids(&keys);
         node.replace_signing_keys(keys);

@@ -9,7 +9,7 @@ fn key() -> SigningKeyFile {
 }
 
 fn keys(node: &SigningKeyFile, decision: &SigningKeyFile) -> Keys {
-    Keys { node: node.signing_key().clone(), decision: decision.signing_key().clone() }
+    Keys { node: node.signing_key().clone(), decision: decision.signing_key().clone().into() }
 }
 
 fn row(node: &SigningKeyFile, decision: &SigningKeyFile, recovery: &SigningKeyFile) -> RosterMember {
@@ -58,7 +58,7 @@ fn each_wrong_key_is_named_with_its_file() {
 }
 
 fn public(keys: &Keys) -> [PublicKey; 2] {
-    [&keys.node, &keys.decision].map(|key| PublicKey(key.verifying_key()))
+    keys.public()
 }
 
 /// A configuration whose files have these keys.

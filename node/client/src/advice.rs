@@ -60,6 +60,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }
         | Warning::FileRefused { .. }
+        | Warning::TokenUnavailable { .. }
         | Warning::PartnerClockWrong { .. }
         | Warning::PartnerRelayed { .. }
         | Warning::PartnerTooFar { .. }

@@ -90,6 +90,10 @@ texts! { struct Words {
     lists_stale: "The import of these official lists is overdue, so removals and corrections may be missed: {}.",
         "L’importation de ces listes officielles est en retard ; des radiations peuvent passer inaperçues : {}.";
     policy_undecided: "The following joined the group {} after its policy was applied, or were suspended at the time. Any earlier policy stays in force until two people decide: {}.", "Les partenaires suivants ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
+    token_unavailable: "The token with your ministry’s decision key does not answer. Until it is back, your \
+        ministry can neither vote nor object.",
+        "Le jeton qui contient la clé de décision de votre ministère ne répond pas. D’ici à son retour, votre \
+        ministère ne peut ni voter ni faire objection.";
 } }
 
 pub(crate) fn sentence(language: Language, warning: &NodeWarning) -> String {
@@ -154,6 +158,7 @@ fn in_words(language: Language, warning: &Warning) -> String {
             (words.old_roster, vec![members.iter().map(name).collect::<Vec<_>>().join(", ")])
         }
         Warning::KeysReplaced { .. } => (words.keys_replaced, vec![]),
+        Warning::TokenUnavailable { .. } => (words.token_unavailable, vec![]),
         Warning::NodeReplaced { .. } => (words.node_replaced, vec![]),
         Warning::NotNotified { .. } => (words.not_notified, vec![]),
         Warning::PolicyUndecided { group, parties } => {

@@ -66,7 +66,16 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::RulesTooOld => ["This needs a newer version of the coalition’s rules, which the states adopt by ballot.", "Cette action exige une version plus récente des règles de la coalition, que les États adoptent par scrutin."],
         Reason::RulesTooNew => ["Your ministry’s node does not support the coalition’s new rules. Ask your administrator to upgrade it.", "Le nœud de votre ministère ne prend pas en charge les nouvelles règles de la coalition. Demandez à votre administrateur de le mettre à jour."],
         Reason::KeyRevoked => ["Your ministry’s key has been revoked, so it cannot take part in decisions. Tell your administrator.", "La clé de votre ministère a été révoquée : il ne peut pas prendre part aux décisions. Prévenez votre administrateur."],
-        Reason::KeyNotHere => ["Your ministry’s decision key is not on its node. Tell your administrator.", "La clé de décision de votre ministère ne se trouve pas sur son nœud. Prévenez votre administrateur."],
+        Reason::KeyIsSealed => [
+            "The key is sealed. Only root on the node’s machine can replace it.",
+            "La clé est scellée. Seul root peut la remplacer, sur le serveur du nœud.",
+        ],
+        Reason::KeyNotHere => [
+            "The node cannot use your ministry’s decision key: its file or its token is missing. A request stays \
+             open. Tell your administrator, and try again when the key is back.",
+            "Le nœud ne peut pas utiliser la clé de décision de votre ministère, faute de son fichier ou de son \
+             jeton. Toute demande reste ouverte. Prévenez votre administrateur et réessayez au retour de la clé.",
+        ],
         Reason::VersionChanged => ["Somebody has changed this since you opened it.", "Ce document a été modifié depuis que vous l’avez ouvert."],
         Reason::RecordState => ["This is not possible, because the record has been tabled or withdrawn.", "Cette action est impossible, car le document a été déposé ou retiré."],
         Reason::RecordRecalled => ["This record was recalled. Write a new one.", "Ce document a été rappelé. Rédigez-en un nouveau."],

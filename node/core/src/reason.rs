@@ -42,6 +42,7 @@ crate::words! {
         Incarnation = "INCARNATION",
         Internal = "INTERNAL",
         KeyInUse = "KEY_IN_USE",
+        KeyIsSealed = "KEY_IS_SEALED",
         KeyNotHere = "KEY_NOT_HERE",
         KeyNotPinned = "KEY_NOT_PINNED",
         KeyRevoked = "KEY_REVOKED",

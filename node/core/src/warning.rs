@@ -83,6 +83,8 @@ crate::code::codes! {
         /// The members did not answer, and this node knows them only from its own files.
         RosterMayBeOld = "ROSTER_MAY_BE_OLD" { members: Vec<MemberId> },
         KeysReplaced = "KEYS_REPLACED" { node_key: KeyId, decision_key: KeyId },
+        /// The PKCS#11 token with the decision key has not signed when it was last asked.
+        TokenUnavailable = "TOKEN_UNAVAILABLE" { cause: String },
         NodeReplaced = "NODE_REPLACED" { member: MemberId, incarnation: u32, replaced_by: u32 },
         /// `person` is a role and a name, such as `approver/desk-2`.
         NotNotified = "NOT_TOLD" { person: String, others: usize, cause: String },

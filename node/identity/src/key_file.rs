@@ -8,6 +8,7 @@ use std::fs::{self, File, Metadata};
 use std::io::{self, Read as _};
 use std::path::Path;
 
+use comity_system::credential::is_exposed;
 use comity_system::file::{NewFile, folder_of, sync_folder_of, with_ending};
 use zeroize::Zeroizing;
 
@@ -42,7 +43,7 @@ fn read_into(path: &Path, is_private: bool, bytes: &mut Vec<u8>) -> Result<(), K
     if !metadata.is_file() {
         return Err(KeyFileError::NotAFile { path: path.to_owned() });
     }
-    if is_private && let Some(mode) = unix::exposing_mode(&metadata) {
+    if is_private && let Some(mode) = unix::exposing_mode(&metadata).filter(|mode| is_exposed(path, *mode)) {
         return Err(KeyFileError::Exposed { path: path.to_owned(), mode });
     }
     // Reserves the memory at once. A vector that grows would leave copies of the key in memory.

@@ -19,6 +19,7 @@ mod chain;
 mod connect_error;
 pub mod connector;
 pub mod credentials;
+pub mod decision_key;
 pub mod dns;
 mod explain;
 mod first_failure;
@@ -36,6 +37,7 @@ pub mod revocation;
 pub mod shared;
 pub mod signing_key;
 pub mod tls;
+pub mod token;
 pub mod verifier;
 
 #[cfg(test)]

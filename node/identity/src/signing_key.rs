@@ -18,6 +18,8 @@ pub enum SigningKeyError {
     File(#[from] KeyFileError),
     #[error("{}: not an Ed25519 private key; expected PKCS#8 PEM, `BEGIN PRIVATE KEY`, not encrypted", path.display())]
     NotAKey { path: PathBuf },
+    #[error("{}: names a key in a token, but {problem}", path.display())]
+    TokenKey { path: PathBuf, problem: String },
     #[error("the system gave no random bytes: {0}; check the kernel's random source")]
     Random(#[from] getrandom::Error),
     #[error("the signing key could not be encoded; this is a bug, please report it")]

@@ -6,7 +6,7 @@ use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::identity;
 use crate::open_error::RotationError;
-use crate::seal::{KEY_ID_BYTES, KeyFile, KeyFileError, Sealer, StoreKey};
+use crate::seal::{KEY_ID_BYTES, KeyFile, KeyFileError, Sealer};
 use crate::sql::{Builder, query};
 
 /// Keys per transaction. Others can write between two transactions.
@@ -55,19 +55,18 @@ struct Table {
 
 /// Makes a new key and encrypts all keys of records with it. Returns how many.
 pub(crate) async fn rotate(database: &Database, sealer: &Sealer, file: &KeyFile) -> Result<u64, RotationError> {
-    let old = file.read()?.ok_or_else(|| KeyFileError::Missing { path: file.path().to_owned() })?;
-    if old.len() < 2 {
-        let keys: Vec<StoreKey> = std::iter::once(StoreKey::fresh()?).chain(old).collect();
-        file.write(&keys.iter().collect::<Vec<_>>())?;
-        sealer.replace(keys);
+    if file.is_credential() {
+        return Err(KeyFileError::Credential { path: file.path().to_owned() }.into());
     }
+    file.begin_change()?;
+    sealer.replace(file.require()?);
     let wrapped = finish(database, sealer, file).await?;
     if database.forget_deleted_patiently().await? { Ok(wrapped) } else { Err(RotationError::StillInLog) }
 }
 
 /// Completes a change of the key, if one was begun.
 pub(crate) async fn finish(database: &Database, sealer: &Sealer, file: &KeyFile) -> Result<u64, RotationError> {
-    let mut keys = file.read()?.ok_or_else(|| KeyFileError::Missing { path: file.path().to_owned() })?;
+    let mut keys = file.require()?;
     if keys.len() < 2 {
         return Ok(0);
     }
@@ -89,7 +88,10 @@ pub(crate) async fn finish(database: &Database, sealer: &Sealer, file: &KeyFile)
     database.write(move |c| Box::pin(async move { identity::rewrap(c, &again).await })).await?;
     // INVARIANT: the old key is deleted only when everything that it encrypted is on disk under the new key.
     keys.truncate(1);
-    file.write(&keys.iter().collect::<Vec<_>>())?;
+    // Whoever has sealed both keys into a credential removes the old one.
+    if !file.is_credential() {
+        file.end_change()?;
+    }
     sealer.replace(keys);
     Ok(wrapped)
 }

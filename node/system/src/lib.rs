@@ -1,5 +1,6 @@
 //! What the core must not touch, and most other crates need: the clock, files and threads. It uses only the core. All functions block.
 
+pub mod credential;
 pub mod file;
 pub mod gzip;
 pub mod parallel;

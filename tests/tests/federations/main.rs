@@ -90,6 +90,7 @@ mod snapshots;
 mod suggested_commands;
 #[path = "../support/mod.rs"]
 mod support;
+mod token;
 mod two_holders;
 mod two_people;
 mod unfit_keys;

@@ -1,24 +1,22 @@
 //! The surviving authority and keys of a lost node that are still valid in the roster.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use comity_client::signing;
-use comity_core::KeyId;
-use comity_core::dsse::PublicKey;
 use comity_core::roster::Standing;
-use comity_identity::{SigningKeyFile, key_file, pki as authority};
+use comity_identity::decision_key::DecisionKey;
+use comity_identity::{key_file, pki as authority};
 
 use super::options::ReplaceNodeOptions;
 use crate::failure::Failure;
-use crate::member::keys_folder;
-use crate::pki::{self, DECISION_KEY_FILE};
+use crate::member::{decision_key, keys_folder};
+use crate::pki;
 use crate::session::Session;
 
 #[derive(Default)]
 pub(super) struct LeftOver {
     /// The folder with the authority's files.
     pub(super) authority: Option<PathBuf>,
-    pub(super) decision: Option<SigningKeyFile>,
+    pub(super) decision: Option<DecisionKey>,
 }
 
 impl LeftOver {
@@ -46,25 +44,8 @@ impl LeftOver {
                 !options.new_keys && certificate.exists() && folder.join(authority::AUTHORITY_KEY_FILE).exists();
             is_usable && is_in_roster(pki::open_authority(session, &folder, &options.passphrase)?.certificate_pem())
         };
-        let decision = if options.new_keys { None } else { decision_key(&folder, standing)? };
+        let needs_new_key = options.new_keys || options.token.is_some() || standing.decision_revoked;
+        let decision = if needs_new_key { None } else { decision_key::find(&folder, standing.row.decision_key)? };
         Ok(Self { authority: keeps_authority.then_some(folder), decision })
     }
-}
-
-/// Looks for the decision key under the file names that `comity pki init` and `comity member rotate-keys` use.
-fn decision_key(folder: &Path, standing: &Standing) -> Result<Option<SigningKeyFile>, Failure> {
-    if standing.decision_revoked {
-        return Ok(None);
-    }
-    let expected = standing.row.decision_key;
-    for name in [DECISION_KEY_FILE.to_owned(), format!("signing-decision-{}.key", KeyId::of(&expected.0))] {
-        let path = folder.join(name);
-        if path.exists() {
-            let key = signing::load(&path)?;
-            if PublicKey(key.verifying_key()) == expected {
-                return Ok(Some(key));
-            }
-        }
-    }
-    Ok(None)
 }

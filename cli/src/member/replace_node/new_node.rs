@@ -8,6 +8,7 @@ use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::list::{Command, ReplaceNode};
 use comity_core::roster::Standing;
+use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, pki as authority};
 
 use crate::failure::Failure;
@@ -22,22 +23,20 @@ pub(super) enum NodeAuthority {
 
 pub(super) struct NewNode {
     authority: NodeAuthority,
-    pub(super) decision: SigningKeyFile,
+    pub(super) decision: DecisionKey,
     pub(super) node: SigningKeyFile,
     /// The member's roster row after the replacement.
     row: RosterMember,
 }
 
 impl NewNode {
-    /// Makes a decision key unless one is given.
     pub(super) fn make(
         authority: NodeAuthority,
-        decision: Option<SigningKeyFile>,
+        decision: DecisionKey,
         standing: &Standing,
         endpoint: Option<String>,
     ) -> Result<Self, Failure> {
         let mut row = standing.row.clone();
-        let decision = decision.map_or_else(SigningKeyFile::generate, Ok).map_err(Failure::error)?;
         let node = SigningKeyFile::generate().map_err(Failure::error)?;
         if let NodeAuthority::New(authority) = &authority {
             row.roots_pem = vec![authority.certificate_pem().to_owned()];
@@ -80,7 +79,7 @@ impl NewNode {
                 }
             }
         }
-        self.decision.save(&folder.join(DECISION_KEY_FILE), false).map_err(Failure::error)?;
+        self.decision.save(&folder.join(DECISION_KEY_FILE)).map_err(Failure::error)?;
         self.node.save(&folder.join(NODE_KEY_FILE), false).map_err(Failure::error)?;
         let mut json = serde_json::to_vec_pretty(&self.row)
             .map_err(|e| Failure::error(format!("{MEMBER_FILE} cannot be written as JSON: {e}")))?;

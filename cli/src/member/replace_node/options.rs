@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use comity_core::MemberId;
+use comity_identity::decision_key::KeyPlace;
 
 use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
@@ -32,6 +33,10 @@ pub(crate) struct ReplaceNodeOptions {
     /// Make a new authority and decision key although --keys has them, because somebody else may have the old machine
     #[arg(long)]
     pub(super) new_keys: bool,
+    /// Make a new decision key in the PKCS#11 token with this URI, or with `none` in a file [default: a new key is made
+    /// where the old one was]
+    #[arg(long, value_name = "URI")]
+    pub(super) token: Option<KeyPlace>,
     /// Encrypt a new authority's key with a passphrase that you are asked for [default: if the recovery key is encrypted]
     #[arg(long)]
     pub(super) encrypt: bool,

@@ -6,6 +6,7 @@ use comity_client::invitation::Invitation;
 use comity_client::{read_bounded, read_row, signing};
 use comity_core::list::{Command, check_accepted};
 use comity_core::roster::Standing;
+use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use serde::Serialize;
 
 use super::options::ReplaceNodeOptions;
@@ -14,6 +15,7 @@ use crate::failure::Failure;
 use crate::member::keys_folder;
 use crate::member::submit::{COMMAND_FILE, FILE_MAX_BYTES};
 use crate::page::Page;
+use crate::pki::DECISION_KEY_FILE;
 use crate::pki::MEMBER_FILE;
 use crate::session::Session;
 
@@ -62,8 +64,12 @@ impl Signed {
     pub(super) fn ensure_as_asked(&self, options: &ReplaceNodeOptions, standing: &Standing) -> Result<(), Failure> {
         let why = if !self.submitted && self.incarnation <= standing.incarnation {
             format!("the members have accepted another node {} since", standing.incarnation)
-        } else if options.new_keys && self.decision_key != NEW {
+        } else if (options.new_keys || options.token.is_some()) && self.decision_key != NEW {
             "it keeps the decision key".to_owned()
+        } else if matches!(options.token, Some(KeyPlace::Token(_)))
+            && matches!(DecisionKey::load(&Path::new(&self.folder).join(DECISION_KEY_FILE)), Ok(DecisionKey::File(_)))
+        {
+            "its decision key is a file".to_owned()
         } else if options.endpoint.as_ref().is_some_and(|endpoint| *endpoint != self.endpoint) {
             format!("it has the endpoint {}", self.endpoint)
         } else {

@@ -7,7 +7,7 @@ mod attesting;
 mod before_decision;
 mod schedule;
 
-use comity_core::list::{AttestTime, Checked, Command, ListState, Refusal, Submission};
+use comity_core::list::{AttestTime, Checked, Command, ListState, Procedure, Refusal, Submission};
 use comity_core::{MemberId, Timestamp};
 
 use self::schedule::seconds_between;
@@ -55,12 +55,26 @@ impl AgreedList {
         }
     }
 
-    /// Whether the rules accept attestations of this member.
+    /// Whether the rules accept attestations of this member, and they would not be taken for its consent.
     fn can_attest(&self) -> bool {
         let member = self.members.member();
+        // INVARIANT: a state that cannot object does not consent by silence. Without attestations it is unreachable.
+        if !self.members.can_decide() && self.consensus.read(|list| silence_runs_against(list, member)) {
+            return false;
+        }
         !self.consensus.observes()
             && self.members.roster(|roster| roster.voters().get(&member).is_some_and(|own| own.node_key.is_some()))
     }
+}
+
+/// Whether an open ballot would take a member's silence for consent.
+fn silence_runs_against(list: &ListState, member: MemberId) -> bool {
+    let mut unanswered = list.open_ballots().filter(|it| it.proposer != member && !it.votes.contains_key(&member));
+    unanswered.any(|ballot| match &ballot.procedure {
+        Procedure::Consents(_) => false,
+        Procedure::Silence(silence) => silence.acknowledged.contains_key(&member),
+        Procedure::ReverseSilence(_) => ballot.electorate.contains(&member),
+    })
 }
 
 /// INVARIANT: an attested time is in the past, because it is rounded down to whole seconds.

@@ -75,3 +75,24 @@ fn a_clock_that_was_far_ahead_is_put_right_unless_list_time_is_ahead_too() {
     attested(&mut list, 0, at("2026-11-25T10:00:00Z"), 4);
     assert!(!is_due(&list, voters[0], at("2026-11-23T10:05:00Z")));
 }
+
+#[test]
+fn a_silence_runs_against_whoever_has_acknowledged_and_neither_tabled_nor_voted() {
+    use comity_core::list::{Acknowledge, Choice};
+    use comity_core::testing::{Federation, command_id, member};
+    let federation = Federation::ruled(3, "no_objection(period=10,notice=5)");
+    let mut list = ListState::new(federation.genesis.clone());
+    let (tabling, ballot) = federation.table(member("FR"), 1);
+    list.apply(&tabling).unwrap();
+    let runs = |list: &ListState| ["FR", "DE", "CA"].map(|code| silence_runs_against(list, member(code)));
+    let acknowledge = Acknowledge {
+        federation: federation.genesis.federation(),
+        command_id: command_id(2),
+        member: member("DE"),
+        ballot,
+    };
+    list.apply(&federation.sign(&Command::Acknowledge(acknowledge), None)).unwrap();
+    assert_eq!(runs(&list), [false, true, false]);
+    list.apply(&federation.vote(member("DE"), ballot, Choice::Yes, 3)).unwrap();
+    assert_eq!(runs(&list), [false; 3]);
+}

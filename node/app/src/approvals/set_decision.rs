@@ -47,7 +47,7 @@ impl Approvals {
             );
         }
         // Without the key or a quorum, nothing is struck or sent.
-        self.ballots.ensure_decision_key()?;
+        self.ballots.ensure_decision_key().await?;
         self.agreed_list.read_barrier_for_set().await?;
         let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
         self.store.approvals().claim_set(id, approver, decision.struck, comity_system::now()).await?;

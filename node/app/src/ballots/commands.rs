@@ -3,7 +3,7 @@
 use comity_core::action::{CommandAction, KeySignature};
 use comity_core::canonical::Hex32;
 use comity_core::document::DocumentVersion;
-use comity_core::dsse::{Envelope, EnvelopeSignature};
+use comity_core::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
 use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
     PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
@@ -42,9 +42,8 @@ impl From<Command> for Prepared {
 }
 
 impl Prepared {
-    /// The envelope with the signatures of the decision key, the new keys and the people, in this order.
-    fn envelope(&self, key: &ed25519_dalek::SigningKey, people: Vec<EnvelopeSignature>) -> Envelope {
-        let mut envelope = self.command.sign(key);
+    /// Adds the signatures of the new keys and of the people after that of the decision key.
+    fn complete(&self, mut envelope: Envelope, people: Vec<EnvelopeSignature>) -> Envelope {
         for signature in self.signatures.iter().cloned().chain(people) {
             if envelope.signatures.iter().all(|other| other.keyid != signature.keyid) {
                 envelope.signatures.push(signature);
@@ -143,7 +142,9 @@ impl Ballots {
     /// Refuses a command that is malformed or unknown to the rules version in force, before a second person is asked.
     pub(crate) fn ensure_form(&self, prepared: &Prepared) -> Result<(), AppError> {
         self.consensus.read(|list| list.ensure_rules_know(&prepared.command))?;
-        let envelope = prepared.envelope(&self.members.keys().decision, Vec::new()).to_bytes();
+        // INVARIANT: the decision key signs nothing that is not approved. Any key gives an envelope of the same form.
+        let throwaway = ed25519_dalek::SigningKey::from_bytes(&[0; 32]);
+        let envelope = prepared.complete(prepared.command.sign(&throwaway), Vec::new()).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         match check_submission(self.members.genesis.federation(), &submission) {
             Ok(_) => Ok(()),
@@ -171,7 +172,7 @@ impl Ballots {
         if commands.is_empty() {
             return Ok(());
         }
-        self.ensure_decision_key()?;
+        self.ensure_decision_key().await?;
         self.agreed_list.make_time_current(commands).await
     }
 
@@ -181,7 +182,7 @@ impl Ballots {
         people: Vec<EnvelopeSignature>,
         company: Company,
     ) -> Result<u64, AppError> {
-        let envelope = prepared.envelope(&self.members.keys().decision, people).to_bytes();
+        let envelope = prepared.complete(self.signed(&prepared.command).await?, people).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         let submitted = match company {
             Company::Alone => self.consensus.submit(submission).await,
@@ -208,8 +209,8 @@ impl Ballots {
         Ok(same.then_some(leaf))
     }
 
-    /// After a rotation the node needs the new key before it can decide anything.
-    pub(crate) fn ensure_decision_key(&self) -> Result<(), AppError> {
+    /// After a rotation the node needs the new key before it can decide anything. A token must answer.
+    pub(crate) async fn ensure_decision_key(&self) -> Result<(), AppError> {
         let held = KeyId::of(&self.members.keys().decision.verifying_key());
         let expected = self
             .members
@@ -222,9 +223,24 @@ impl Ballots {
                      that of keys.decision, and the node loads it"
                 ),
             }),
-            _ => Ok(()),
+            _ => self.members.keys().decision.probe().await.map_err(|why| token_is_gone(&why)),
         }
     }
+
+    async fn signed(&self, command: &Command) -> Result<Envelope, AppError> {
+        let key = self.members.keys().decision.clone();
+        let payload_type = command.payload_type().to_owned();
+        let payload = command.to_payload();
+        let sig =
+            key.sign(pre_authentication_encoding(&payload_type, &payload)).await.map_err(|why| token_is_gone(&why))?;
+        let signatures = vec![EnvelopeSignature { keyid: KeyId::of(&key.verifying_key()), sig }];
+        Ok(Envelope { payload_type, payload, signatures })
+    }
+}
+
+fn token_is_gone(why: &str) -> AppError {
+    let problem = format!("the decision key cannot sign, and a request that needs it stays open; {why}");
+    AppError::Precondition { reason: Reason::KeyNotHere, problem }
 }
 
 /// Parses a command that was prepared outside the node. It must serialize to exactly the bytes that were signed.

@@ -12,10 +12,12 @@ use comity_store::Snapshot;
 
 use super::error::BackupError;
 use super::manifest::{
-    ARCHIVES, CONFIG, DATABASE, EQUIVALENCES, ERASURES, GENESIS, MEMBER, POLICIES, REVOCATIONS, is_plain_name,
+    ARCHIVES, CONFIG, DATABASE, EQUIVALENCES, ERASURES, GENESIS, MEMBER, POLICIES, REVOCATIONS, TOKEN_KEY,
+    is_plain_name,
 };
 use super::writer::Writer;
 use crate::config::Config;
+use crate::signing_key_files::token_key;
 
 /// A file beside the database.
 pub(super) struct Source {
@@ -34,6 +36,7 @@ pub(super) fn sources(config_path: &Path, config: &Config) -> Result<Vec<Source>
     ];
     files.extend(config.member_file.clone().map(|path| (MEMBER.to_owned(), path)));
     files.extend(config.equivalences.clone().map(|path| (EQUIVALENCES.to_owned(), path)));
+    files.extend(token_key(config).map(|(path, _)| (TOKEN_KEY.to_owned(), path)));
     let archives = config.access_log.archive_folder(&config.data_dir);
     files.extend(in_folder(ARCHIVES, &archives, |name| name.ends_with(".bundle") || name.ends_with(".bundle.gz"))?);
     files.extend(in_folder(POLICIES, &config.policy_dir, |name| name.ends_with(".cedar"))?);

@@ -143,7 +143,7 @@ fn write(
     let genesis = signers::read_genesis(&config.genesis)?;
     let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
     let federation = genesis.federation();
-    let (database, key_file) = (config.data_dir.join("national.db"), &config.store.key_file);
+    let (database, key_file) = (config.data_dir.join("national.db"), &config.store_key());
     let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
     let mut snapshot = config.store.url.is_none().then(take).transpose()?;
     // Before the key and the archives are read, which must be at least as new.

@@ -30,6 +30,8 @@ pub(crate) const REVOCATIONS: &str = "revocations";
 pub(crate) const CONFIG: &str = "config/node.toml";
 pub(crate) const GENESIS: &str = "config/genesis.json";
 pub(crate) const MEMBER: &str = "config/member.json";
+/// The file that names the decision key in a token. It has no secret.
+pub(crate) const TOKEN_KEY: &str = "config/token-key";
 pub(crate) const EQUIVALENCES: &str = "config/equivalences.json";
 
 /// What a backup lacks if the store is in PostgreSQL.

@@ -88,6 +88,10 @@ fn refused(installation: &Installation<'_>, error: &StartError) -> Finding {
         | StartError::WrongAuthority { .. }
         | StartError::Chain { .. } => Finding::failed("certificate", message, installation.reissue()),
         StartError::CertificateEnded { .. } => Finding::failed("certificate", message, installation.renew()),
+        StartError::SigningKey(_) | StartError::UnfitKey(_) if !config.sealed.names().is_empty() => {
+            let message = format!("{message}. The keys are sealed: only root can open them while the node is down");
+            Finding::failed("keys", message, "less /usr/share/doc/comity/docs/sealed-keys.md")
+        }
         StartError::SigningKey(_) | StartError::UnfitKey(_) => {
             let (member, user) = (config.member.to_lowercase(), &installation.user);
             // After a rotation, the keys folder may have an older key than the node.

@@ -24,7 +24,7 @@ pub(super) fn check(installation: &Installation<'_>, is_down: bool, runtime: &Ru
 /// `opens` says whether the store's key opens the national store.
 fn damage(installation: &Installation<'_>, opens: bool, runtime: &Runtime) -> Vec<Finding> {
     let store = &installation.config.store;
-    let key = (opens && store.url.is_none()).then(|| KeyFile::at(&store.key_file));
+    let key = (opens && store.url.is_none()).then(|| KeyFile::at(installation.config.store_key()));
     let data_dir = &installation.config.data_dir;
     if let Err(error) = whole_databases::ensure(data_dir) {
         return vec![Finding::failed(CHECK, error.to_string(), fix_for(&error.path))];
@@ -69,7 +69,7 @@ fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (
     };
     let is_server = matches!(location, StoreLocation::Server(_));
     let kind = if is_server { "PostgreSQL" } else { "SQLite" };
-    let key_file = KeyFile::at(&config.store.key_file);
+    let key_file = KeyFile::at(config.store_key());
     // These exist only if a node has had a store.
     let had_store =
         ["last-write", "checkpoints.db", RESTORED_FILE].iter().any(|name| config.data_dir.join(name).exists());

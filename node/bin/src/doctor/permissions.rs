@@ -133,7 +133,7 @@ fn first_unusable(path: &Path, depth: usize) -> Option<PathBuf> {
 }
 
 fn mode_for_others(path: &Path) -> Option<u32> {
-    Some(path.metadata().ok()?.mode() & 0o777).filter(|mode| mode & 0o077 != 0)
+    Some(path.metadata().ok()?.mode() & 0o777).filter(|mode| comity_system::credential::is_exposed(path, *mode))
 }
 
 /// Looks beside the configuration and the node's keys.

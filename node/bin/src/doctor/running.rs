@@ -54,6 +54,7 @@ pub(super) fn check(installation: &Installation<'_>, status: &Result<LocalStatus
             "RENEWAL_FAILED" => installation.renew(),
             "TIMING_UNFIT" | "TIMING_DIFFERS" => installation.edit(),
             "NOT_TOLD" => installation.command("notify test --to PERSON"),
+            "TOKEN_UNAVAILABLE" => format!("{}   # after you have connected the token", installation.command("status")),
             "FILE_REFUSED" => installation.command("config check"),
             _ => "comity node status".to_owned(),
         };

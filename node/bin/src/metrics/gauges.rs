@@ -16,7 +16,7 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that say nothing of any one record, approval, person or queue.
-const WARNINGS: [&str; 25] = [
+const WARNINGS: [&str; 26] = [
     "ADDRESS_MISSING",
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
@@ -42,6 +42,7 @@ const WARNINGS: [&str; 25] = [
     "STORE_DAMAGED",
     "TIMING_DIFFERS",
     "TIMING_UNFIT",
+    "TOKEN_UNAVAILABLE",
 ];
 
 #[derive(Debug, Clone, Copy)]

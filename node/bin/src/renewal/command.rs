@@ -1,13 +1,13 @@
 //! `comity-node renew`: runs the renewal command now, whether or not the certificate is due.
 
 use std::io::Write as _;
-use std::os::unix::fs::MetadataExt as _;
 use std::path::PathBuf;
 
 use super::fetch::{Fetcher, RenewalError};
 use crate::config::{Config, ConfigError};
 use crate::config_file::ConfigFile;
 use crate::materials::Materials;
+use crate::node_user::NodeUser;
 use crate::start_error::StartError;
 
 #[derive(Debug, clap::Args)]
@@ -27,7 +27,7 @@ pub(crate) enum RenewError {
         .0.display()
     )]
     NoCommand(PathBuf),
-    #[error("{}: belongs to another user: run this as the node's user, with `runuser -u comity -- comity-node renew`", .0.display())]
+    #[error("{}: belongs to another user: run this as root, or with `runuser -u comity -- comity-node renew`", .0.display())]
     OtherUser(PathBuf),
     #[error(transparent)]
     Renewal(#[from] RenewalError),
@@ -37,10 +37,15 @@ pub(crate) fn run(options: RenewOptions) -> Result<(), RenewError> {
     let config = Config::load(&options.config.path, std::env::vars())?;
     let settings = config.renewal.clone().ok_or(RenewError::NoCommand(options.config.path))?;
     // Root would leave a key that the node cannot read.
-    if std::fs::metadata(&config.tls.key).is_ok_and(|key| key.uid() != rustix::process::geteuid().as_raw()) {
+    let user = NodeUser::nearest_owner(&config.tls.key);
+    if ![0, user.uid].contains(&rustix::process::geteuid().as_raw()) {
         return Err(RenewError::OtherUser(config.tls.key));
     }
-    let materials = Materials::load(&config)?;
+    user.run(|| renew(&config, settings)).map_err(StartError::Runtime)?
+}
+
+fn renew(config: &Config, settings: crate::config::Renewal) -> Result<(), RenewError> {
+    let materials = Materials::load(config)?;
     let mut fetcher = Fetcher::new(settings, config.tls.clone(), config.member, materials.trust.clone());
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(StartError::Runtime)?;
     let renewed = runtime.block_on(fetcher.renew(&materials.credentials.load()))?;

@@ -24,7 +24,7 @@ pub(crate) struct Args {
     #[arg(long, conflicts_with_all = ["stolen", "recovery_key"])]
     pub(super) by_ballot: bool,
     /// The node is installed here and stopped: restore only its national store
-    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "root", "console", "days"])]
+    #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "token", "root", "console", "days"])]
     pub(super) store_only: bool,
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the
     /// backup; may be repeated

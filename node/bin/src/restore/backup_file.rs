@@ -3,11 +3,12 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
+use comity_identity::decision_key::DecisionKey;
 use comity_identity::revocation::{RevocationList, folder};
 
 use super::error::{RestoreError, at};
 use crate::backup::key::PrivateKeys;
-use crate::backup::manifest::{CONFIG, DUMP, Manifest, REVOCATIONS};
+use crate::backup::manifest::{CONFIG, DUMP, Manifest, REVOCATIONS, TOKEN_KEY};
 use crate::backup::reader;
 
 /// A backup that is complete and matches its signature. [`Manifest::ensure_of`] must still say whose it is.
@@ -30,6 +31,11 @@ impl BackupFile {
     pub(super) fn revocation_lists(&self) -> Result<Vec<RevocationList>, RestoreError> {
         let files = self.small_files(&format!("{REVOCATIONS}/{}-", self.manifest.member.to_lowercase()))?;
         Ok(files.iter().filter_map(|(name, bytes)| folder::parse(Path::new(name), bytes).ok()).collect())
+    }
+
+    /// The node's decision key, if that was in a token.
+    pub(super) fn token_key(&self) -> Result<Option<DecisionKey>, RestoreError> {
+        Ok(self.small_files(TOKEN_KEY)?.pop().and_then(|(_, bytes)| DecisionKey::in_token(&bytes).ok()))
     }
 
     /// The `node.toml` in it.

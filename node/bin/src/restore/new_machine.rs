@@ -43,6 +43,7 @@ pub(super) fn restore(
     args.setup.console = args.setup.console.take().or_else(|| own_console(&config));
     let mut setup = Setup::new(args.setup.clone())?;
     setup.revocation_lists = backup.revocation_lists()?;
+    setup.token_key = backup.token_key()?;
     let (layout, made) = (&setup.layout, backup.manifest.created_at.to_string());
     if setup.is_installed() {
         if as_node(&setup, || unpacked::text(&layout.data().join(RESTORED_FROM)))? != Some(made) {
@@ -53,6 +54,9 @@ pub(super) fn restore(
         return Ok(setup.start()?);
     }
     report::verified(&backup.manifest);
+    if args.by_ballot {
+        setup.ensure_file_key_is_wanted()?;
+    }
     let prepared = if args.by_ballot { Some(setup.join(invitation)?) } else { setup.replace(invitation)? };
     let Some(mut prepared) = prepared else { return Ok(()) };
     database::ensure_in_place(&args, &backup.manifest)?;

@@ -16,8 +16,8 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
     let config = Config::load(&args.config.path, std::env::vars())?;
     ensure_stopped(&config)?;
     // The data folder may be lost, too.
-    let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.keys.node));
-    let user = user.map_err(at(&config.keys.node))?;
+    let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.tls.key));
+    let user = user.map_err(at(&config.tls.key))?;
     user.run(|| ensure_fits(args, &config, backup)).map_err(RestoreError::User)??;
     if let Some(path) = &args.dump_to {
         return backup.extract_dump(path).map(|()| report::dump_written(path));
@@ -25,7 +25,7 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Re
     database::ensure_in_place(args, &backup.manifest)?;
     let work = || -> Result<_, RestoreError> {
         let files = Unpacked::new(backup, &config.data_dir)?;
-        let store_key = &config.store.key_file;
+        let store_key = &config.store_key();
         let found = database::examine(args, &backup.manifest, &files, store_key, || store_location(&config))?;
         let archive_dir = config.access_log.archive_folder(&config.data_dir);
         Ok((found, files.put_in_place(store_key, &archive_dir, newer)?))

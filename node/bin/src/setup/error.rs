@@ -23,6 +23,13 @@ pub(crate) enum SetupError {
         "only root can install the node: repeat this with sudo, or with --root DIR to install it in a folder of your own"
     )]
     NotRoot,
+    #[error(
+        "this would set the node up with a decision key in a file, and only a replacement makes one in a token: \
+         repeat this with --token none, and then run `comity member rotate-keys --decision --token URI`"
+    )]
+    NoToken,
+    #[error(transparent)]
+    TokenKey(#[from] comity_identity::SigningKeyError),
     #[error("{0}: install the package, which makes it, or repeat this with --root DIR")]
     NoUser(#[source] io::Error),
     #[error("systemd does not run here: repeat this with --root / and start the node yourself")]

@@ -82,6 +82,10 @@ pub(crate) struct Options {
     /// For a replacement: somebody else may have the old machine or its disk, so also replace the decision key and the authority
     #[arg(long)]
     pub(crate) stolen: bool,
+    /// For a replacement: make a new decision key in the PKCS#11 token with this URI, or with `none` in a file
+    /// [default: keep the key]
+    #[arg(long, value_name = "URI")]
+    pub(crate) token: Option<String>,
     /// Install below this folder, for the current user and without systemd, for example in a container
     #[arg(long, value_name = "DIR")]
     pub(crate) root: Option<PathBuf>,

@@ -28,6 +28,11 @@ pub(super) fn start(config: &Config) -> Result<Option<LocalStatus>, SetupError> 
     if config.backup.is_some() {
         systemctl(&["enable", "--quiet", "--now", "comity-backup.timer"])?;
     }
+    wait(config)
+}
+
+/// Waits for a node that was started. Returns `None` if it has not answered yet.
+pub(crate) fn wait(config: &Config) -> Result<Option<LocalStatus>, SetupError> {
     let (started, mut opened) = (Instant::now(), None);
     loop {
         std::thread::sleep(POLL);
@@ -48,6 +53,17 @@ pub(super) fn start(config: &Config) -> Result<Option<LocalStatus>, SetupError> 
             return Ok(found);
         }
     }
+}
+
+/// With the present drop-ins.
+pub(crate) fn restart() -> Result<(), SetupError> {
+    systemctl(&["daemon-reload"])?;
+    systemctl(&["restart", NODE]).map_err(|_| SetupError::Stopped)
+}
+
+pub(crate) fn restart_if_running() -> Result<(), SetupError> {
+    systemctl(&["daemon-reload"])?;
+    systemctl(&["try-restart", NODE])
 }
 
 pub(super) fn stop() -> Result<(), SetupError> {

@@ -8,6 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::{MemberId, SpiffeId};
+use comity_identity::decision_key::DecisionKey;
 use comity_identity::revocation::{RevocationList, folder};
 use serde::Deserialize;
 
@@ -21,6 +22,7 @@ use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
 use crate::local_status::Standing;
+use crate::signing_key_files::token_key;
 
 #[derive(Debug)]
 pub(crate) struct Setup {
@@ -29,6 +31,8 @@ pub(crate) struct Setup {
     pub(crate) keys: PathBuf,
     /// Those of a backup. The keys folder may be older.
     pub(crate) revocation_lists: Vec<RevocationList>,
+    /// The decision key of the node that is replaced, if that was in a token. The keys folder may not know.
+    pub(crate) token_key: Option<DecisionKey>,
     member: MemberId,
     options: Options,
     /// The configuration that was here before.
@@ -57,7 +61,8 @@ impl Setup {
                 resolved(&ask::value::<PathBuf>("The folder for the keys, on a removable disk", "--keys DIR", None)?)?
             }
         };
-        Ok(Self { layout, keys, revocation_lists: Vec::new(), member, options, installed })
+        let token_key = installed.as_ref().and_then(token_key).map(|(_, key)| key);
+        Ok(Self { layout, keys, revocation_lists: Vec::new(), token_key, member, options, installed })
     }
 
     pub(super) fn ask_for_console(&mut self) -> Result<(), SetupError> {

@@ -12,7 +12,7 @@ use super::approval::Approval;
 use super::ballot::BallotKind;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::signing::{self, SigningKeyFile};
+use crate::signing;
 use crate::wire::{instant, parse, parse_all, states};
 
 /// All members and recipients, and the rules of the federation.
@@ -114,11 +114,11 @@ impl Member {
     pub async fn change_keys(
         node: &Node,
         command: &Command,
-        new_keys: &[&SigningKeyFile],
+        of_new_keys: &[comity_core::dsse::EnvelopeSignature],
     ) -> Result<Approval, CallError> {
         let request = v1::ChangeKeysRequest {
             command: Some(signing::to_proto(command)),
-            signatures: new_keys.iter().map(|key| signing::signature_to_proto(&signing::sign(command, key))).collect(),
+            signatures: of_new_keys.iter().map(signing::signature_to_proto).collect(),
             request_id: node.request_id(),
         };
         Approval::try_from(node.members().change_keys(request).await?.into_inner())

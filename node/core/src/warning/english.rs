@@ -150,6 +150,10 @@ impl fmt::Display for Warning {
             Self::RosterMayBeOld { members } => {
                 old_roster(members, "this node knows them as they were when its files were last written")
             }
+            Self::TokenUnavailable { cause } => format!(
+                "the decision key cannot sign, so this member can neither vote nor object. While a silence runs \
+                 against it, the node attests no time; {cause}"
+            ),
             Self::KeysReplaced { node_key, decision_key } => format!(
                 "the members have agreed on other keys for this node ({node_key} under keys.node, {decision_key} under keys.decision), and \
                  refuse what it signs: put the file of each new key beside the old one, as signing-node-ID.key or signing-decision-ID.key; \

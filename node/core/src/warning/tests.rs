@@ -61,6 +61,7 @@ fn examples() -> Vec<Warning> {
         Warning::RosterOfGenesis { members: vec![partner] },
         Warning::RosterMayBeOld { members: vec![partner] },
         Warning::KeysReplaced { node_key: key, decision_key: key },
+        Warning::TokenUnavailable { cause: text() },
         Warning::NodeReplaced { member: partner, incarnation: 1, replaced_by: 2 },
         Warning::NotNotified { person: text(), others: 1, cause: text() },
         Warning::SegmentsMissing { missing: 1, segments: 2 },

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_core::sha256;
-use comity_system::file;
+use comity_system::{credential, file};
 use zeroize::{Zeroize as _, Zeroizing};
 
 pub(crate) const KEY_BYTES: usize = 32;
@@ -65,6 +65,11 @@ pub enum KeyFileError {
         "store key {path} and the backup have more than two keys together: move this file away, and keep it until the node serves"
     )]
     TooMany { path: PathBuf },
+    #[error(
+        "store key {path} is a systemd credential, which is read-only. To replace it, root runs `comity-node seal \
+         --new-store-key`. To restore a backup with an earlier key, root first runs `comity-node seal --undo`"
+    )]
+    Credential { path: PathBuf },
     #[error("the system gave no random bytes")]
     Random,
 }
@@ -86,7 +91,7 @@ impl KeyFile {
     pub fn add_keys_of(&self, backup: &Self) -> Result<(), KeyFileError> {
         let mut keys = self.read()?.unwrap_or_default();
         let before = keys.len();
-        for key in backup.read()?.ok_or_else(|| KeyFileError::Missing { path: backup.path.clone() })? {
+        for key in backup.require()? {
             if keys.iter().all(|known| known.id != key.id) {
                 keys.push(key);
             }
@@ -96,6 +101,34 @@ impl KeyFile {
             ..=2 => self.write(&keys.iter().collect::<Vec<_>>()),
             _ => Err(KeyFileError::TooMany { path: self.path.clone() }),
         }
+    }
+
+    /// Puts a new key before the present one, unless a change was begun already. A store that is opened with both
+    /// encrypts everything with the new one.
+    ///
+    /// # Errors
+    /// The file is missing or invalid, or cannot be written.
+    pub fn begin_change(&self) -> Result<(), KeyFileError> {
+        match self.require()?.as_slice() {
+            [present] => self.write(&[&StoreKey::fresh()?, present]),
+            _ => Ok(()),
+        }
+    }
+
+    /// Deletes the previous key. Call this only when nothing is encrypted with it any more.
+    ///
+    /// # Errors
+    /// As [`Self::begin_change`].
+    pub fn end_change(&self) -> Result<(), KeyFileError> {
+        self.write(&Vec::from_iter(self.require()?.first()))
+    }
+
+    pub(crate) fn is_credential(&self) -> bool {
+        credential::is_credential(&self.path)
+    }
+
+    pub(crate) fn require(&self) -> Result<Vec<StoreKey>, KeyFileError> {
+        self.read()?.ok_or_else(|| KeyFileError::Missing { path: self.path.clone() })
     }
 
     /// The keys in the file, the present one first. `None` if there is no file.
@@ -108,7 +141,7 @@ impl KeyFile {
             Err(error) => return Err(failed(error)),
         };
         let mode = metadata.permissions().mode() & 0o777;
-        if mode & 0o077 != 0 {
+        if credential::is_exposed(&self.path, mode) {
             return Err(KeyFileError::Readable { path: path(), mode });
         }
         if metadata.len() > FILE_MAX_BYTES {
@@ -134,6 +167,9 @@ impl KeyFile {
 
     /// Replaces the file's content with these keys. After a crash, the file has either the old or the new content.
     pub(crate) fn write(&self, keys: &[&StoreKey]) -> Result<(), KeyFileError> {
+        if self.is_credential() {
+            return Err(KeyFileError::Credential { path: self.path.clone() });
+        }
         let failed = |source| KeyFileError::File { path: self.path.clone(), source };
         let mut text = Zeroizing::new(format!("{FORMAT}\n"));
         for key in keys {

@@ -49,11 +49,15 @@ impl Setup {
             let is_stolen = options.stolen
                 || (may_ask && ask::is_yes("May somebody else have the old machine or its disk?", "--stolen")?);
             DirBuilder::new().recursive(true).mode(0o700).create(&folder).map_err(at(&folder))?;
+            if let Some(key) = self.token_key.as_ref().filter(|key| !folder.join(key.file_name()).exists()) {
+                key.save(&folder.join(key.file_name()))?;
+            }
             let replace =
                 self.comity("member", "replace-node").flag("--new-keys", is_stolen).flag("--encrypt", options.encrypt);
             let replace =
                 replace.option("--recovery-key", &options.recovery_key).option("--endpoint", &options.endpoint);
             let replace = replace.option("--compared", options.compared.iter().map(ToString::to_string));
+            let replace = replace.option("--token", &options.token);
             let replacement: Replacement =
                 replace.option("--federation", &options.federation).file(invitation).run()?;
             if !replacement.submitted {
@@ -64,6 +68,14 @@ impl Setup {
             fs::File::create(&accepted).and_then(|file| file.sync_all()).map_err(at(&accepted))?;
         }
         self.prepare(invitation, false).map(Some)
+    }
+
+    /// INVARIANT: a member with a token never gets a decision key in a file without asking for it.
+    pub(crate) fn ensure_file_key_is_wanted(&self) -> Result<(), SetupError> {
+        match (self.options.token.as_deref(), &self.token_key) {
+            (Some("none"), _) | (None, None) => Ok(()),
+            _ => Err(SetupError::NoToken),
+        }
     }
 
     pub(super) fn member_folder(&self) -> PathBuf {
