@@ -21,6 +21,20 @@ const HEADLESS_SHELL: &str = "chromium-headless-shell";
 /// Only this one has the settings that choose a client certificate.
 const WHOLE_BROWSER: &str = "chromium";
 
+/// Chromium's certificates, in the profile.
+const STORE: &str = "sql:.pki/nssdb";
+const SOFTHSM: &str = "/usr/lib/softhsm/libsofthsm2.so";
+const SOFTHSM_SETTINGS: &str = "softhsm2.conf";
+
+fn in_profile(profile: &tempfile::TempDir, command: &mut Command) -> Result<(), Problem> {
+    command.current_dir(profile).env("SOFTHSM2_CONF", profile.path().join(SOFTHSM_SETTINGS));
+    let output = command.stdin(Stdio::null()).output()?;
+    if output.status.success() {
+        return Ok(());
+    }
+    Err(format!("{command:?}: {}", String::from_utf8_lossy(&output.stderr)).into())
+}
+
 /// A browser with one page. Its profile is deleted in the end.
 #[derive(Debug)]
 pub struct Browser {
@@ -55,28 +69,58 @@ impl Browser {
     /// # Errors
     /// As [`Self::start`]. Or `certutil` or `pk12util` fails.
     pub fn start_with_certificate(authority: &Path, p12: &Path, password: &str) -> Result<Self, Problem> {
-        let profile = tempfile::tempdir()?;
-        let (store, settings) = (profile.path().join(".pki/nssdb"), profile.path().join("Default"));
-        std::fs::create_dir_all(&store)?;
-        std::fs::create_dir_all(&settings)?;
-        let run = |command: &mut Command| -> Result<(), Problem> {
-            let output = command.arg("-d").arg(format!("sql:{}", store.display())).stdin(Stdio::null()).output()?;
-            output
-                .status
-                .success()
-                .then_some(())
-                .ok_or_else(|| format!("{command:?}: {}", String::from_utf8_lossy(&output.stderr)).into())
+        let profile = Self::profile_trusting(authority)?;
+        in_profile(&profile, Command::new("pk12util").args(["-d", STORE, "-W", password, "-i"]).arg(p12))?;
+        Self::start_in(WHOLE_BROWSER, profile)
+    }
+
+    /// The same with a SoftHSM token, which has the `.pem` and the `.key` of this path. A browser without a window
+    /// cannot ask for a PIN, so the token signs without one.
+    ///
+    /// # Errors
+    /// As [`Self::start`]. Or the token cannot be made.
+    pub fn start_with_card(authority: &Path, card: &Path) -> Result<Self, Problem> {
+        let profile = Self::profile_trusting(authority)?;
+        let tokens = profile.path().join("tokens");
+        std::fs::create_dir(&tokens)?;
+        std::fs::write(
+            profile.path().join(SOFTHSM_SETTINGS),
+            format!("directories.tokendir = {}\n", tokens.display()),
+        )?;
+        let command = |program, arguments: &str| {
+            let mut command = Command::new(need(Need::Program(program)));
+            command.args(arguments.split(' '));
+            command
         };
-        run(Command::new("certutil").args(["-N", "--empty-password"]))?;
-        run(Command::new("certutil").args(["-A", "-n", "authority", "-t", "C,,", "-i"]).arg(authority))?;
-        run(Command::new("pk12util").args(["-W", password, "-i"]).arg(p12))?;
+        in_profile(
+            &profile,
+            &mut command("softhsm2-util", "--init-token --free --label card --pin 1234 --so-pin 1234"),
+        )?;
+        let write = format!("--provider {SOFTHSM} --login --set-pin 1234 --write --no-mark-private --label a --id 01");
+        for (object, ending) in [("privkey", "key"), ("pubkey", "pem"), ("certificate", "pem")] {
+            let mut write = command("p11tool", &format!("{write} --load-{object}"));
+            in_profile(&profile, write.arg(card.with_extension(ending)).arg("pkcs11:token=card"))?;
+        }
+        let add = format!("-force -dbdir {STORE} -add card -libfile {SOFTHSM} -mechanisms FRIENDLY");
+        in_profile(&profile, &mut command("modutil", &add))?;
+        Self::start_in(WHOLE_BROWSER, profile)
+    }
+
+    fn profile_trusting(authority: &Path) -> Result<tempfile::TempDir, Problem> {
+        let profile = tempfile::tempdir()?;
+        let settings = profile.path().join("Default");
+        std::fs::create_dir_all(profile.path().join(".pki/nssdb"))?;
+        std::fs::create_dir_all(&settings)?;
+        in_profile(&profile, Command::new("certutil").args(["-d", STORE, "-N", "--empty-password"]))?;
+        let trust = ["-d", STORE, "-A", "-n", "authority", "-t", "C,,", "-i"];
+        in_profile(&profile, Command::new("certutil").args(trust).arg(authority))?;
         let choice =
             json!({ "auto_select_certificate": { "https://localhost:*,*": { "setting": { "filters": [{}] } } } });
         std::fs::write(
             settings.join("Preferences"),
             json!({ "profile": { "content_settings": { "exceptions": choice } } }).to_string(),
         )?;
-        Self::start_in(WHOLE_BROWSER, profile)
+        Ok(profile)
     }
 
     fn start_in(program: &str, profile: tempfile::TempDir) -> Result<Self, Problem> {
@@ -84,6 +128,7 @@ impl Browser {
         let mut child = Command::new("sh")
             // Chromium keeps certificates in the home folder, not in its profile.
             .env("HOME", profile.path())
+            .env("SOFTHSM2_CONF", profile.path().join(SOFTHSM_SETTINGS))
             .env_remove("XDG_DATA_HOME")
             .args(["-c", START, program, "--remote-debugging-pipe", "--headless", "--disable-gpu", "--no-sandbox"])
             .args(["--no-first-run", "--disable-quic", "--disable-background-networking", "--disable-component-update"])

@@ -155,7 +155,10 @@ fn unnamed() -> Kind {
 fn record(listener: Listener, (source, reason, presented): &Kind, count: u64) -> AccessRecord {
     let now = comity_system::now();
     // INVARIANT: it is not in `who`. Certificates are no secret, and this one was refused before its key had signed.
-    let named = |it: &Presented| [vec![Touched::resource(it.id.to_string())], it.certificate.touched()].concat();
+    let named = |it: &Presented| {
+        let name = it.id.as_ref().map(|id| Touched::resource(id.to_string()));
+        name.into_iter().chain(it.certificate.touched())
+    };
     AccessRecord {
         touched: presented.as_deref().into_iter().flat_map(named).map(|it| it.by(PRESENTED)).collect(),
         outcome: Outcome::Denied,

@@ -4,19 +4,24 @@ use comity_console::{Emblem, read_emblem};
 use comity_core::MemberId;
 use comity_core::warning::Warning;
 use comity_identity::SharedTrust;
-use comity_identity::browser::{PortCertificate, PortCertificateError};
+use comity_identity::browser::{CardFileError, CardFiles, CardTrust, PortCertificate, PortCertificateError};
 use comity_identity::shared::Shared;
 use comity_system::now;
 
 use crate::config::{Config, Console};
 
-/// Clones share the certificate, which can be reloaded.
+/// Clones share the certificate and the cards, which can be reloaded.
 #[derive(Debug, Clone)]
 pub(crate) struct ConsoleFiles {
     pub(crate) settings: Console,
     pub(crate) certificate: Shared<PortCertificate>,
     pub(crate) emblem: Emblem,
+    /// `None` if people have no smart cards.
+    pub(crate) cards: Option<SharedCards>,
 }
+
+/// A wrong file disables the cards, and nothing else.
+pub(crate) type SharedCards = Shared<Result<CardTrust, CardFileError>>;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ConsoleFileError {
@@ -33,6 +38,7 @@ impl ConsoleFiles {
         Ok(Some(Self {
             certificate: Shared::new(certificate(&settings)?),
             emblem: read_emblem(settings.emblem.as_deref()).map_err(ConsoleFileError::Emblem)?,
+            cards: (!settings.card_roots.is_empty()).then(|| Shared::new(cards(&settings, config.member))),
             settings,
         }))
     }
@@ -41,6 +47,21 @@ impl ConsoleFiles {
     pub(crate) fn warning(&self, trust: &SharedTrust, member: MemberId) -> Option<Warning> {
         let fault = self.certificate.load().fault(trust, member, now())?;
         Some(Warning::ConsoleCertificateRefused { cause: fault.to_string() })
+    }
+
+    /// The warning if no card signs in, or a revoked one may.
+    pub(crate) fn card_warning(&self) -> Option<Warning> {
+        match &*self.cards.as_ref()?.load() {
+            Ok(cards) => cards.overdue_since(now()).map(|due| Warning::CardListOverdue { due }),
+            Err(error) => Some(Warning::CardsDisabled { cause: error.to_string() }),
+        }
+    }
+
+    /// Returns what was read. [`Self::card_warning`] reports a wrong file.
+    pub(crate) fn reload_cards(&self, member: MemberId) -> Option<String> {
+        let in_force = self.cards.as_ref()?;
+        in_force.replace(cards(&self.settings, member));
+        Some("the files of the smart cards".to_owned())
     }
 
     /// Returns what has changed.
@@ -68,4 +89,13 @@ impl ConsoleFiles {
 
 fn certificate(settings: &Console) -> Result<PortCertificate, PortCertificateError> {
     PortCertificate::load(&settings.certificate, &settings.key, &settings.dns_names())
+}
+
+fn cards(settings: &Console, member: MemberId) -> Result<CardTrust, CardFileError> {
+    let files = CardFiles {
+        roots: &settings.card_roots,
+        intermediates: &settings.card_intermediates,
+        revocation_lists: &settings.card_revocation_lists,
+    };
+    files.load(member)
 }

@@ -19,7 +19,7 @@ use tokio::task::JoinHandle;
 use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
-use self::admission::{Admitter, IdentifiedPages};
+use self::admission::{Admitter, Identified, IdentifiedPages};
 use crate::console_files::ConsoleFiles;
 use crate::start_error::StartError;
 
@@ -62,8 +62,13 @@ pub(crate) fn serve(
         max_connections_per_peer: CONNECTIONS_PER_PERSON_MAX,
         ..limits.acceptor
     };
-    let admitter =
-        Admitter { node: Arc::clone(&parts.node), trust: parts.trust.clone(), in_process, reporter: reporter.clone() };
+    let admitter = Admitter {
+        node: Arc::clone(&parts.node),
+        trust: parts.trust.clone(),
+        in_process,
+        reporter: reporter.clone(),
+        cards: files.cards.clone(),
+    };
     let port = Arc::new(Port {
         admitter: Arc::new(admitter),
         pages,
@@ -79,15 +84,19 @@ pub(crate) fn serve(
 impl Port {
     async fn connected(self: Arc<Self>, BrowserConnection { stream, chain, remote }: BrowserConnection) {
         let identified = self.admitter.identify(&chain);
-        let pages = IdentifiedPages::new(Arc::clone(&self.admitter), self.pages.clone(), chain, remote);
+        let pages = IdentifiedPages::new(Arc::clone(&self.admitter), self.pages.clone(), chain.clone(), remote);
         // INVARIANT: only people of this member keep a connection open. Anybody else gets one answer, and can be cut off before it.
-        let Ok(browser) = identified else {
+        let Ok(Identified { roles, has_card }) = identified else {
             let _ = tokio::time::timeout(REFUSAL_TIMEOUT, Box::pin(self.answer(stream, pages, false))).await;
             return;
         };
+        let Some(browser) = roles.first() else { return };
         match self.permits.acquire(&browser.peer.id) {
             Ok(permit) => drop(tokio::spawn(async move {
-                Box::pin(self.answer(stream, pages, true)).await;
+                tokio::select! {
+                    () = Box::pin(self.answer(stream, pages, true)) => {}
+                    () = self.admitter.until_refused(&chain), if has_card => {}
+                }
                 drop(permit);
             })),
             Err(limit) => self.admitter.reporter.report(remote, limit),

@@ -2,6 +2,7 @@
 
 mod backup;
 mod bootstrap;
+mod cards;
 mod console;
 mod credentials;
 mod database;

@@ -313,7 +313,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     if let Some(console) = console {
         print_line(&mut out, &format!("  {:<14} {}", "console", console.summary()));
         // No error, because the service runs this check before each start.
-        if let Some(warning) = console.warning(&materials.trust, config.member) {
+        for warning in console.warning(&materials.trust, config.member).into_iter().chain(console.card_warning()) {
             print_line(&mut std::io::stderr(), &format!("warning: {warning}"));
         }
     }

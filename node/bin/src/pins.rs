@@ -52,6 +52,7 @@ pub(crate) fn unpin(config: &ConfigFile) -> Result<(), UnpinError> {
         file.write(&PinsVersion::after(Some(&last), off, None, comity_system::now()))?;
         Ok("pinning is switched off within seconds, or when the node starts. The access log records it, and everybody \
             is warned until an auditor confirms it\n\
+            Smart cards work only while pinning is on: until then, their holders need a certificate of comity\n\
             next:  two people correct the keys and switch it on again:  comity policy pins --document")
     };
     let done = NodeUser::owner_of(&data_dir).and_then(|user| user.run(switch_off));

@@ -21,7 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::bootstrap::Bootstrap;
 use crate::certificate_files;
-use crate::config::Config;
+use crate::config::{Config, Console};
 use crate::console_files::ConsoleFiles;
 use crate::start_error::StartError;
 
@@ -36,20 +36,22 @@ enum Part {
     Certificate,
     DnsCertificate,
     ConsoleCertificate,
+    Cards,
     /// Of a recipient, which knows the members from a file.
     Roster,
     Policies,
 }
 
 impl Part {
-    const ALL: [Self; 5] =
-        [Self::Certificate, Self::DnsCertificate, Self::ConsoleCertificate, Self::Roster, Self::Policies];
+    const ALL: [Self; 6] =
+        [Self::Certificate, Self::DnsCertificate, Self::ConsoleCertificate, Self::Cards, Self::Roster, Self::Policies];
 
     fn setting(self) -> &'static str {
         match self {
             Self::Certificate => "tls",
             Self::DnsCertificate => "operator.dns",
             Self::ConsoleCertificate => "console.certificate",
+            Self::Cards => "console.card_roots",
             Self::Roster => "bootstrap",
             Self::Policies => "policy_dir",
         }
@@ -139,6 +141,8 @@ impl InForce {
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
             Part::ConsoleCertificate if self.console.is_none() => return None,
             Part::ConsoleCertificate => self.reading(Self::console_certificate).await,
+            Part::Cards if self.console.as_ref().is_none_or(|console| console.cards.is_none()) => return None,
+            Part::Cards => self.reading(|in_force| Ok(in_force.cards())).await,
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
@@ -219,11 +223,16 @@ impl InForce {
         Ok(console.reload_certificate(&self.trust, self.config.member)?)
     }
 
+    fn cards(&self) -> Option<String> {
+        self.console.as_ref()?.reload_cards(self.config.member)
+    }
+
     /// The certificate in force can be revoked, or become valid, while its file stays as it is.
     fn note_console(&self) {
         let Some(console) = &self.console else { return };
         self.node.upkeep.note_end(Ends::ConsoleCertificate, console.certificate.load().not_after());
         self.node.upkeep.note_setting("console", console.warning(&self.trust, self.config.member));
+        self.node.upkeep.note_setting("cards", console.card_warning());
     }
 
     fn roster(&self) -> Result<Option<String>, NotReloaded> {
@@ -272,6 +281,7 @@ fn state_of(part: Part, config: &Config) -> State {
         Part::ConsoleCertificate => {
             config.console.iter().flat_map(|console| [console.certificate.clone(), console.key.clone()]).collect()
         }
+        Part::Cards => config.console.iter().flat_map(Console::card_files).collect(),
         Part::Roster => config.bootstrap.iter().cloned().collect(),
         Part::Policies => policy_files(&config.policy_dir),
     };

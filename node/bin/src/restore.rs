@@ -5,6 +5,7 @@
 
 mod args;
 mod backup_file;
+mod cards;
 mod database;
 mod error;
 mod invitation;

@@ -53,7 +53,9 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         Warning::AddressMissing { .. } => "on the node's machine:  ip address",
         Warning::StoreDamaged => "on the node's machine:  comity-node restore --help",
         Warning::ConsoleCertificateExpires { .. } => "comity pki renew, or ask the authority that issued it",
-        Warning::ConsoleCertificateRefused { .. } => "on the node's machine:  comity-node doctor",
+        Warning::ConsoleCertificateRefused { .. } | Warning::CardsDisabled { .. } | Warning::CardListOverdue { .. } => {
+            "on the node's machine:  comity-node doctor"
+        }
         Warning::RevocationListOverdue { .. } => "comity pki submit-crl FILE",
         Warning::ListsStale { .. } => "as an operator:  comity import lists",
         Warning::StoreRestored { .. } => "as a policy officer:  comity policy list",

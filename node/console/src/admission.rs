@@ -3,8 +3,12 @@
 use std::fmt;
 use std::sync::Arc;
 
+use axum::http::HeaderMap;
 use comity_client::{Context, Node};
+use comity_core::Role;
+use comity_core::canonical::Hex32;
 
+use crate::guard::{ROLE, cookie};
 use crate::person::Person;
 
 /// The node adds one to the extensions of each request. Nothing that a browser sends can make one.
@@ -12,7 +16,7 @@ use crate::person::Person;
 pub struct Admission(pub(crate) Result<Admitted, NotAdmitted>);
 
 /// Why a browser's certificate is refused.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names say everything")]
 pub enum NotAdmitted {
     NoCertificate,
@@ -22,6 +26,17 @@ pub enum NotAdmitted {
     Expired,
     NotYetValid,
     Revoked,
+    /// Like `NoCertificate` or `Untrusted`, where people have smart cards.
+    NoCard,
+    UntrustedCard,
+    CardsDisabled,
+    CardNotPinned {
+        subject: String,
+        key: Hex32,
+        is_pinning_on: bool,
+    },
+    /// The card's key is pinned for all of these.
+    RoleNotChosen(Vec<Role>),
 }
 
 #[derive(Clone)]
@@ -30,16 +45,23 @@ pub(crate) struct Admitted {
     pub(crate) node: Arc<Node>,
     /// The same for all requests of one person with one certificate. It is no secret, and admits nobody.
     pub(crate) session_id: String,
+    /// The person can switch to these, because their card has them, too.
+    pub(crate) other_roles: Vec<Role>,
 }
 
 impl Admission {
     /// The caller of `node`, who has shown the certificate with this digest.
-    pub fn granted(node: Node, certificate_sha256: [u8; 32]) -> Self {
+    pub fn granted(node: Node, certificate_sha256: [u8; 32], other_roles: Vec<Role>) -> Self {
         let caller = node.caller();
         let (id, role, name) = (caller.to_string(), caller.role(), caller.name().to_owned());
         let session_id = format!("{} {id}", hex::encode(certificate_sha256));
         let person = Person { id, member: node.member(), role, name, context: Context::default(), state_folder: None };
-        Self(Ok(Admitted { person, node: Arc::new(node), session_id }))
+        Self(Ok(Admitted { person, node: Arc::new(node), session_id, other_roles }))
+    }
+
+    /// The role that the holder of a card has chosen. It is a wish, which the node compares with the pinned keys.
+    pub fn chosen_role(headers: &HeaderMap) -> Option<Role> {
+        cookie(headers, ROLE)?.parse().ok()
     }
 
     /// The browser gets a page with the reason.

@@ -90,7 +90,7 @@ impl Console {
 /// There are no random bytes.
 pub fn pages_for_node(hosts: Vec<String>, zone: jiff::tz::TimeZone, emblem: Emblem) -> io::Result<Router> {
     crate::time_zone::configure(zone);
-    Ok(guard::around(routes::all(), &Arc::new(Shared::new(Mode::Node { hosts }, Vec::new(), emblem)?)))
+    Ok(guard::around(routes::on_node(), &Arc::new(Shared::new(Mode::Node { hosts }, Vec::new(), emblem)?)))
 }
 
 async fn listen(port: u16) -> io::Result<(TcpListener, u16)> {

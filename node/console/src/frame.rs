@@ -5,6 +5,7 @@ use std::sync::{Arc, PoisonError};
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
+use comity_core::Role;
 
 use crate::fields::{Fields, address};
 use crate::guard::CheckedRequest;
@@ -35,6 +36,7 @@ texts! { pub(crate) struct Words {
     skip: "Skip to main content", "Aller au contenu";
     you_are: "Signed in as", "Session ouverte au nom de";
     change: "Switch person", "Changer de personne";
+    switch_role: "Switch role:", "Changer de rôle :";
     sign_out: "Sign out", "Se déconnecter";
     pages: "Pages", "Pages";
     languages: "Languages", "Langues";
@@ -82,6 +84,7 @@ pub(crate) struct Frame {
     /// The path with the values after `?`.
     address: String,
     session: Option<String>,
+    other_roles: Vec<Role>,
 }
 
 #[derive(Template)]
@@ -136,6 +139,7 @@ struct Page<'a> {
     person: Option<Who>,
     is_demonstration: bool,
     has_tour: bool,
+    other_roles: Vec<(Role, &'static str)>,
     navigation: Vec<Link>,
     languages: Vec<(Language, Link)>,
     done: Option<String>,
@@ -163,6 +167,7 @@ impl Frame {
             path: asked.path.clone(),
             address: address(&asked.path, asked.query.iter()),
             session: asked.session.as_ref().map(|session| session.id.clone()),
+            other_roles: asked.admitted.as_ref().map(|it| it.other_roles.clone()).unwrap_or_default(),
         }
     }
 
@@ -335,6 +340,7 @@ impl Frame {
             breadcrumbs: self.breadcrumbs(&shown.heading),
             person,
             is_demonstration: self.shared.is_demonstration(),
+            other_roles: self.other_roles.iter().map(|role| (*role, language.role(*role))).collect(),
             has_tour: self.shared.tour.get().is_some(),
             navigation: navigation.collect(),
             languages: languages.collect(),

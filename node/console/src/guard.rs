@@ -26,11 +26,13 @@ const FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
 const FORM_TIMEOUT: Duration = Duration::from_secs(120);
 /// The name of the cookie for the language.
 pub(crate) const LANGUAGE: &str = "comity-language";
+/// The name of the cookie for the role that the holder of a card has chosen.
+pub(crate) const ROLE: &str = "__Host-comity-role";
 
 /// The addresses that work without signing in.
-const OPEN: [&str; 5] = ["/enter", "/sign-in", "/language", "/console.css", "/emblem"];
+const OPEN: [&str; 6] = ["/enter", "/sign-in", "/language", "/role", "/console.css", "/emblem"];
 /// The addresses that a node serves without a certificate, because its refusal needs them.
-const OPEN_ON_NODE: [&str; 2] = ["/console.css", "/emblem"];
+const OPEN_ON_NODE: [&str; 3] = ["/role", "/console.css", "/emblem"];
 
 const HEADERS: [(HeaderName, &str); 8] = [
     (
@@ -117,7 +119,10 @@ async fn admit(shared: &Shared, request: Request) -> Result<Request, Response> {
                 (Some(session), Some(admitted))
             }
             Err(_) if !is_form && OPEN_ON_NODE.contains(&path.as_str()) => (None, None),
-            Err(reason) => return Err(Notice::NotAdmitted { reason, is_form }.answer(language)),
+            Err(reason) => {
+                let from = parts.uri.path_and_query().map(ToString::to_string).unwrap_or_default();
+                return Err(Notice::NotAdmitted { reason, is_form, from }.answer(language));
+            }
         }
     } else {
         (cookie(&shared.cookie_name()).and_then(|id| shared.sign_in.session(id, Moment::now())), None)
@@ -140,7 +145,7 @@ async fn read_form(body: Body, language: Language) -> Result<Fields, Response> {
 }
 
 /// The value of a cookie.
-fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let lines = headers.get_all(header::COOKIE).iter().filter_map(|line| line.to_str().ok());
     let mut cookies = lines.flat_map(|line| line.split(';')).filter_map(|cookie| cookie.trim().split_once('='));
     cookies.find(|(known, _)| *known == name).map(|(_, value)| value)

@@ -64,9 +64,10 @@ texts! { struct Words {
     copies_unconfirmed: "Your node was restored from a backup. The records of these partners are hidden until their nodes have confirmed them: {}.", "Votre nœud a été restauré à partir d’une sauvegarde. Les documents de ces partenaires sont masqués tant que leurs nœuds ne les ont pas confirmés : {}.";
     partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
     pins_off: "Key pinning was switched off on the node’s machine ({}), without two people. Your administrator can now \
-        act in anybody’s name. An auditor must find out why, and confirm it.",
+        act in anybody’s name, and smart cards do not work. An auditor must find out why, and confirm it.",
         "L’épinglage des clés a été désactivé sur le serveur du nœud ({}), sans l’accord de deux personnes. Votre \
-        administrateur peut désormais agir au nom de quiconque. Un auditeur doit en établir la raison et le confirmer.";
+        administrateur peut désormais agir au nom de quiconque, et les cartes à puce ne fonctionnent plus. \
+        Un auditeur doit en établir la raison et le confirmer.";
     pins_replaced: "The pinned keys were restored or replaced on the node’s machine ({}), without two people. An \
         auditor must check them, and confirm it.",
         "Les clés épinglées ont été restaurées ou remplacées sur le serveur du nœud ({}), sans l’accord de deux \
@@ -85,6 +86,10 @@ texts! { struct Words {
         "Le certificat de la console {}.";
     console_refused: "Browsers refuse the certificate of the console.",
         "Les navigateurs refusent le certificat de la console.";
+    cards_disabled: "Nobody can sign in with a smart card, because a file on the node is missing or wrong.",
+        "La connexion par carte à puce est impossible, car un fichier du nœud est absent ou incorrect.";
+    card_list_overdue: "A list of revoked smart cards has been overdue since {}.",
+        "Une liste des cartes à puce révoquées est périmée depuis le {}.";
     list_overdue: "Your ministry’s list of revoked certificates has been overdue since {}.",
         "La liste des certificats révoqués de votre ministère est périmée depuis le {}.";
     lists_stale: "The import of these official lists is overdue, so removals and corrections may be missed: {}.",
@@ -179,6 +184,8 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::StoreDamaged => (words.store_damaged, vec![]),
         Warning::ConsoleCertificateExpires { at, left_s } => (words.console_certificate, vec![expiry(at, *left_s)]),
         Warning::ConsoleCertificateRefused { .. } => (words.console_refused, vec![]),
+        Warning::CardsDisabled { .. } => (words.cards_disabled, vec![]),
+        Warning::CardListOverdue { due } => (words.card_list_overdue, vec![time(due)]),
         Warning::RevocationListOverdue { due } => (words.list_overdue, vec![time(due)]),
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),

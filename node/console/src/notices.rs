@@ -3,9 +3,10 @@
 use askama::Template;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
+use comity_core::canonical::Hex32;
 
 use crate::admission::NotAdmitted;
-use crate::fields::Fields;
+use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::texts::texts;
 
@@ -46,6 +47,34 @@ texts! { pub(crate) struct Words {
     new_certificate_next: "Ask your administrator for a new certificate. Once it is installed, close the browser, open it again and choose the new one.", "Demandez un nouveau certificat à votre administrateur. Une fois celui-ci installé, fermez le navigateur, rouvrez-le et choisissez-le.";
     not_yet_valid: "Your certificate is not valid yet", "Votre certificat n’est pas encore valide";
     not_yet_valid_next: "Try again on its start date. If that has passed, ask your administrator to check the server’s clock.", "Réessayez à sa date de début de validité. Si elle est passée, demandez à votre administrateur de vérifier l’horloge du serveur.";
+    no_card_next: "Insert your smart card, or install the certificate that your administrator gave you. Then close the \
+        browser, open it again and choose the certificate. If your card is not offered or fails, tell your \
+        administrator: some older cards lack RSA-PSS, which this service needs.",
+        "Insérez votre carte à puce, ou installez le certificat remis par votre administrateur. Fermez ensuite le \
+        navigateur, rouvrez-le et choisissez le certificat. Si votre carte n’est pas proposée ou échoue, prévenez \
+        votre administrateur. Certaines cartes anciennes ne gèrent pas RSA-PSS, que ce service exige.";
+    untrusted_card_next: "A smart card often has several certificates. Close the browser, open it again and choose the \
+        one for authentication. If you did, ask your administrator to add the intermediate authority that issued it.",
+        "Une carte à puce porte souvent plusieurs certificats. Fermez le navigateur, rouvrez-le et choisissez celui \
+        d’authentification. Si c’est déjà le cas, demandez à votre administrateur d’ajouter l’autorité intermédiaire \
+        qui l’a délivré.";
+    cards_disabled: "Smart cards cannot be used at the moment", "Les cartes à puce sont inutilisables pour le moment";
+    cards_disabled_next: "A file that the service needs to check them is missing or wrong. Tell your administrator.",
+        "Un fichier nécessaire à leur vérification est absent ou incorrect. Prévenez votre administrateur.";
+    pinning_off_next: "Cards work only while key pinning is on. Tell your policy officer. If your card is new here, \
+        give them its fingerprint in person.",
+        "Les cartes ne fonctionnent que si l’épinglage des clés est activé. Prévenez votre responsable des politiques. \
+        Si votre carte est nouvelle ici, remettez-lui son empreinte en personne.";
+    card_not_pinned: "This card is not enrolled", "Cette carte n’est pas inscrite";
+    card_not_pinned_next: "Give its fingerprint to your policy officer, in person. Once a second person has approved \
+        it, reload this page.",
+        "Remettez son empreinte à votre responsable des politiques, en personne. Après l’approbation d’une seconde \
+        personne, rechargez cette page.";
+    card_subject: "Name on the card", "Nom figurant sur la carte";
+    card_key: "Fingerprint", "Empreinte";
+    choose_role: "Choose your role", "Choisissez votre rôle";
+    choose_role_next: "You can switch at the top of every page. In no role can you approve your own requests.",
+        "Vous pouvez en changer en haut de chaque page. Aucun rôle ne vous permet d’approuver vos propres demandes.";
 } }
 
 /// A message on a page of its own.
@@ -55,8 +84,8 @@ pub(crate) enum Notice {
     Foreign,
     /// A link on another site leads to this address of a node's console.
     FromElsewhere { to: String },
-    /// The node refuses the browser's certificate.
-    NotAdmitted { reason: NotAdmitted, is_form: bool },
+    /// The node refuses the browser's certificate at the address `from`.
+    NotAdmitted { reason: NotAdmitted, is_form: bool, from: String },
     /// The form is invalid, or arrives too slowly.
     Incomplete,
     /// The form is too large.
@@ -80,6 +109,10 @@ struct Page<'a> {
     next: &'a str,
     kept: Option<(&'a str, &'a Fields)>,
     continue_to: Option<&'a str>,
+    /// The subject and the key of a card that is not pinned.
+    card: Option<(&'a str, Hex32)>,
+    /// The name of each role to choose from, and its link.
+    roles: Vec<(&'static str, String)>,
     can_sign_in: bool,
     goes_on: bool,
     is_form_lost: bool,
@@ -92,7 +125,7 @@ impl Notice {
             Self::Foreign => (StatusCode::FORBIDDEN, words.foreign, words.foreign_next),
             Self::FromElsewhere { .. } => (StatusCode::FORBIDDEN, words.from_elsewhere, words.from_elsewhere_next),
             Self::NotAdmitted { reason, .. } => {
-                let (title, next) = not_admitted(words, *reason);
+                let (title, next) = not_admitted(words, reason);
                 (StatusCode::FORBIDDEN, title, next)
             }
             Self::Incomplete => (StatusCode::BAD_REQUEST, words.incomplete, words.incomplete_next),
@@ -115,7 +148,10 @@ impl Notice {
         let goes_on = matches!(self, Self::Entered);
         let continue_to = if let Self::FromElsewhere { to } = self { Some(to.as_str()) } else { None };
         let is_form_lost = matches!(self, Self::NotAdmitted { is_form: true, .. });
-        let page = Page { words, language, title, next, kept, continue_to, can_sign_in, goes_on, is_form_lost };
+        let card = self.card();
+        let roles = self.roles(language);
+        let page =
+            Page { words, language, title, next, kept, continue_to, card, roles, can_sign_in, goes_on, is_form_lost };
         let Ok(page) = page.render() else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
         let mut response = (status, Html(page)).into_response();
         if matches!(self, Self::NotAdmitted { .. }) {
@@ -124,9 +160,22 @@ impl Notice {
         }
         response
     }
+
+    fn card(&self) -> Option<(&str, Hex32)> {
+        match self {
+            Self::NotAdmitted { reason: NotAdmitted::CardNotPinned { subject, key, .. }, .. } => Some((subject, *key)),
+            _ => None,
+        }
+    }
+
+    fn roles(&self, language: Language) -> Vec<(&'static str, String)> {
+        let Self::NotAdmitted { reason: NotAdmitted::RoleNotChosen(roles), from, .. } = self else { return Vec::new() };
+        let link = |role: &str| address("/role", [("role", role), ("from", from.as_str())]);
+        roles.iter().map(|role| (language.role(*role), link(role.as_str()))).collect()
+    }
 }
 
-fn not_admitted(words: &Words, reason: NotAdmitted) -> (&'static str, &'static str) {
+fn not_admitted(words: &Words, reason: &NotAdmitted) -> (&'static str, &'static str) {
     match reason {
         NotAdmitted::NoCertificate => (words.no_certificate, words.no_certificate_next),
         NotAdmitted::Untrusted => (words.untrusted, words.untrusted_next),
@@ -135,5 +184,11 @@ fn not_admitted(words: &Words, reason: NotAdmitted) -> (&'static str, &'static s
         NotAdmitted::Expired => (words.expired, words.new_certificate_next),
         NotAdmitted::NotYetValid => (words.not_yet_valid, words.not_yet_valid_next),
         NotAdmitted::Revoked => (words.revoked, words.new_certificate_next),
+        NotAdmitted::NoCard => (words.no_certificate, words.no_card_next),
+        NotAdmitted::UntrustedCard => (words.untrusted, words.untrusted_card_next),
+        NotAdmitted::CardsDisabled => (words.cards_disabled, words.cards_disabled_next),
+        NotAdmitted::CardNotPinned { is_pinning_on: false, .. } => (words.cards_disabled, words.pinning_off_next),
+        NotAdmitted::CardNotPinned { .. } => (words.card_not_pinned, words.card_not_pinned_next),
+        NotAdmitted::RoleNotChosen(_) => (words.choose_role, words.choose_role_next),
     }
 }

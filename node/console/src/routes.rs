@@ -8,11 +8,12 @@ use axum::http::header::{self, HeaderValue};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{any, get, post};
 use axum::{Router, http::StatusCode};
+use comity_core::Role;
 
 use crate::answer::{answer, missing};
 use crate::fields::is_own;
 use crate::frame::{Frame, SIGN_OUT};
-use crate::guard::{CheckedRequest, LANGUAGE};
+use crate::guard::{CheckedRequest, LANGUAGE, ROLE};
 use crate::language::Language;
 use crate::notices::Notice;
 use crate::problem::Problem;
@@ -32,6 +33,11 @@ pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
         .route(SIGN_OUT, post(leave))
         .route("/people", get(people::show).post(people::choose))
         .route("/tour", get(tour::show))
+}
+
+/// For a node, where a certificate or a card signs people in.
+pub(crate) fn on_node() -> Router<Arc<Shared>> {
+    all().route("/role", get(choose_role))
 }
 
 pub(crate) fn all() -> Router<Arc<Shared>> {
@@ -113,11 +119,21 @@ async fn leave(State(shared): State<Arc<Shared>>, Extension(asked): Extension<Ch
     with_cookie(answer, &format!("{}=; Max-Age=0; {COOKIE}", shared.cookie_name()))
 }
 
+/// `/role?role=approver&from=/approvals`. The choice lasts until the browser is closed.
+async fn choose_role(Extension(asked): Extension<CheckedRequest>) -> Response {
+    let role = asked.query.get("role").parse().map_or("", Role::as_str);
+    with_cookie(back(&asked), &format!("{ROLE}={role}; {COOKIE}; Secure"))
+}
+
+/// Leads to the page on which something was chosen.
+fn back(asked: &CheckedRequest) -> Response {
+    Redirect::to(Some(asked.query.get("from")).filter(|from| is_own(from)).unwrap_or("/")).into_response()
+}
+
 /// `/language?code=fr&from=/approvals`
 async fn choose_language(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let language = Language::of_code(asked.query.get("code")).unwrap_or(asked.language);
-    let back = Some(asked.query.get("from")).filter(|from| is_own(from)).unwrap_or("/");
     let secure = if shared.is_served_by_node() { "; Secure" } else { "" };
     let cookie = format!("{LANGUAGE}={}; Max-Age={LANGUAGE_S}; {COOKIE}{secure}", language.code());
-    with_cookie(Redirect::to(back).into_response(), &cookie)
+    with_cookie(back(&asked), &cookie)
 }

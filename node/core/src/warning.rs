@@ -117,6 +117,10 @@ crate::code::codes! {
         ConsoleCertificateExpires = "CONSOLE_CERTIFICATE_ENDS" { at: Timestamp, left_s: i64 },
         /// Browsers refuse the certificate that the console's port shows.
         ConsoleCertificateRefused = "CONSOLE_CERTIFICATE_REFUSED" { cause: String },
+        /// A file about the ministry's smart cards is missing or wrong.
+        CardsDisabled = "CARDS_DISABLED" { cause: String },
+        /// An authority of those cards has promised its next revocation list for `due`.
+        CardListOverdue = "CARD_LIST_OVERDUE" { due: Timestamp },
         /// An authority of this member has promised its next revocation list for `due`.
         RevocationListOverdue = "REVOCATION_LIST_OVERDUE" { due: Timestamp },
         /// These parties joined a group after a policy was applied to it.

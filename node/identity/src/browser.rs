@@ -1,6 +1,7 @@
 //! Says who is behind a browser's certificate, on the console's port only.
 
 mod address;
+mod cards;
 mod fault;
 mod tls;
 
@@ -12,6 +13,7 @@ use rustls_pki_types::CertificateDer;
 use webpki::KeyUsage;
 
 pub use self::address::{ConsoleAddress, InvalidConsoleAddress};
+pub use self::cards::{Card, CardAuthority, CardFileError, CardFiles, CardTrust};
 pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};
 use crate::anchors::SharedTrust;
@@ -46,11 +48,23 @@ pub enum RefusedBrowser {
     Expired,
     NotYetValid,
     Revoked(Box<Presented>),
+    CardExpired(Box<Presented>),
+    /// Its key is not pinned, or pinning is off.
+    CardNotPinned {
+        card: Box<Card>,
+        is_pinning_on: bool,
+    },
+    /// It may be a card, but a file about the cards cannot be used.
+    CardsDisabled,
 }
 
 impl PresentedChain {
     pub(crate) fn of(session: &CommonState) -> Self {
         Self(session.peer_certificates().unwrap_or_default().iter().take(Credentials::MAX_CHAIN).cloned().collect())
+    }
+
+    pub fn certificates(&self) -> &[CertificateDer<'static>] {
+        &self.0
     }
 
     /// Verifies the chain. Call it for each request, so that expiry and revocation count immediately.
@@ -93,9 +107,20 @@ impl RefusedBrowser {
             Self::Untrusted => "certificate_wrong_issuer",
             Self::OtherMember => "certificate_wrong_member",
             Self::NotAPerson => "certificate_wrong_role",
-            Self::Expired => "certificate_expired",
+            Self::Expired | Self::CardExpired(_) => "certificate_expired",
             Self::NotYetValid => "certificate_not_yet_valid",
             Self::Revoked(_) => "certificate_revoked",
+            Self::CardNotPinned { .. } => "card_not_pinned",
+            Self::CardsDisabled => "cards_disabled",
+        }
+    }
+
+    /// What the access log names, if a trusted authority has issued it.
+    pub fn presented(&self) -> Option<Box<Presented>> {
+        match self {
+            Self::Revoked(presented) | Self::CardExpired(presented) => Some(presented.clone()),
+            Self::CardNotPinned { card, .. } => Some(card.presented()),
+            _ => None,
         }
     }
 }

@@ -71,14 +71,18 @@ impl Leaf {
     fn new(certificate: &X509Certificate<'_>, uri: &str, der: &[u8]) -> Result<Self, RefusedCertificate> {
         let id = uri.parse().map_err(RefusedCertificate::MalformedSpiffe)?;
         let (not_before, not_after) = validity(certificate)?;
-        let (key, serial) = (Hex32(sha256(certificate.public_key().raw)), Serial::new(certificate.raw_serial()));
-        let logged = LoggedCertificate { key, serial: serial.to_string(), issued: not_before };
-        Ok(Self { id, not_before, not_after, sha256: sha256(der), logged })
+        Ok(Self { id, not_before, not_after, sha256: sha256(der), logged: logged(certificate, not_before) })
     }
 }
 
+/// How the access log names a certificate.
+pub(crate) fn logged(certificate: &X509Certificate<'_>, issued: Timestamp) -> LoggedCertificate {
+    let key = Hex32(sha256(certificate.public_key().raw));
+    LoggedCertificate { key, serial: Serial::new(certificate.raw_serial()).to_string(), issued }
+}
+
 /// Parses a certificate that is not an authority's and whose key may sign a handshake.
-fn fit_as_leaf(der: &[u8]) -> Result<X509Certificate<'_>, RefusedCertificate> {
+pub(crate) fn fit_as_leaf(der: &[u8]) -> Result<X509Certificate<'_>, RefusedCertificate> {
     let certificate = parse(der)?;
     if certificate.basic_constraints().map_err(|_| RefusedCertificate::Malformed)?.is_some_and(|b| b.value.ca) {
         return Err(RefusedCertificate::IsCa);

@@ -65,13 +65,14 @@ pub enum RefusedCertificate {
 /// A certificate that a trusted authority has issued. Whoever showed it may not hold its key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Presented {
-    pub id: SpiffeId,
+    /// `None` for a smart card.
+    pub id: Option<SpiffeId>,
     pub certificate: LoggedCertificate,
 }
 
 impl RefusedCertificate {
     pub(crate) fn revoked(id: &SpiffeId, certificate: &LoggedCertificate) -> Self {
-        Self::Revoked(Box::new(Presented { id: id.clone(), certificate: certificate.clone() }))
+        Self::Revoked(Box::new(Presented { id: Some(id.clone()), certificate: certificate.clone() }))
     }
 
     /// A short name of the reason that never changes, for access records and metrics.

@@ -12,11 +12,11 @@ use comity_store::Snapshot;
 
 use super::error::BackupError;
 use super::manifest::{
-    ARCHIVES, CONFIG, DATABASE, EQUIVALENCES, ERASURES, GENESIS, MEMBER, POLICIES, REVOCATIONS, TOKEN_KEY,
+    ARCHIVES, CONFIG, DATABASE, EQUIVALENCES, ERASURES, GENESIS, MEMBER, POLICIES, REVOCATIONS, TOKEN_KEY, card_file,
     is_plain_name,
 };
 use super::writer::Writer;
-use crate::config::Config;
+use crate::config::{Config, Console};
 use crate::signing_key_files::token_key;
 
 /// A file beside the database.
@@ -37,6 +37,11 @@ pub(super) fn sources(config_path: &Path, config: &Config) -> Result<Vec<Source>
     files.extend(config.member_file.clone().map(|path| (MEMBER.to_owned(), path)));
     files.extend(config.equivalences.clone().map(|path| (EQUIVALENCES.to_owned(), path)));
     files.extend(token_key(config).map(|(path, _)| (TOKEN_KEY.to_owned(), path)));
+    for (setting, paths) in config.console.iter().flat_map(Console::card_settings) {
+        // One that cannot be read disables the cards, with a warning. It must not stop the backups, too.
+        let readable = paths.iter().enumerate().filter(|(_, path)| File::open(path).is_ok());
+        files.extend(readable.map(|(index, path)| (card_file(setting, index), path.clone())));
+    }
     let archives = config.access_log.archive_folder(&config.data_dir);
     files.extend(in_folder(ARCHIVES, &archives, |name| name.ends_with(".bundle") || name.ends_with(".bundle.gz"))?);
     files.extend(in_folder(POLICIES, &config.policy_dir, |name| name.ends_with(".cedar"))?);

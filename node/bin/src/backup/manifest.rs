@@ -34,6 +34,11 @@ pub(crate) const MEMBER: &str = "config/member.json";
 pub(crate) const TOKEN_KEY: &str = "config/token-key";
 pub(crate) const EQUIVALENCES: &str = "config/equivalences.json";
 
+/// The name of one of the files that a setting about smart cards lists.
+pub(crate) fn card_file(setting: &str, index: usize) -> String {
+    format!("config/{setting}-{index}")
+}
+
 /// What a backup lacks if the store is in PostgreSQL.
 pub(crate) const POSTGRES_NOTE: &str = "the PostgreSQL database is not in it: add --pg-dump, or back that up \
     with the server's tools just before each backup, as docs/postgresql.md says";
@@ -114,7 +119,7 @@ impl Manifest {
 }
 
 /// Whether this can be the name of a file or folder in a backup.
-pub(super) fn is_plain_name(name: &str) -> bool {
+pub(crate) fn is_plain_name(name: &str) -> bool {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     (1..=100).contains(&name.len()) && !name.starts_with('.') && name.bytes().all(is_plain)
 }

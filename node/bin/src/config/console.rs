@@ -27,6 +27,15 @@ pub struct Console {
     /// PNG or SVG.
     #[serde(default)]
     pub emblem: Option<PathBuf>,
+    /// The roots of the ministry's smart cards. Left out, no card signs in.
+    #[serde(default)]
+    pub card_roots: Vec<PathBuf>,
+    /// The authorities between those roots and the cards.
+    #[serde(default)]
+    pub card_intermediates: Vec<PathBuf>,
+    /// The lists of all these authorities, one in each file.
+    #[serde(default)]
+    pub card_revocation_lists: Vec<PathBuf>,
 }
 
 impl Console {
@@ -49,8 +58,23 @@ impl Console {
         }
     }
 
+    /// The settings about smart cards, with the files that they name.
+    pub(crate) fn card_settings(&self) -> [(&'static str, &[PathBuf]); 3] {
+        [
+            ("card_roots", &self.card_roots),
+            ("card_intermediates", &self.card_intermediates),
+            ("card_revocation_lists", &self.card_revocation_lists),
+        ]
+    }
+
+    pub(crate) fn card_files(&self) -> Vec<PathBuf> {
+        self.card_settings().map(|(_, paths)| paths).concat()
+    }
+
     pub(super) fn under(&mut self, folder: &Path) {
-        for path in [&mut self.certificate, &mut self.key].into_iter().chain(&mut self.emblem) {
+        let cards =
+            self.card_roots.iter_mut().chain(&mut self.card_intermediates).chain(&mut self.card_revocation_lists);
+        for path in [&mut self.certificate, &mut self.key].into_iter().chain(&mut self.emblem).chain(cards) {
             *path = folder.join(&*path);
         }
     }
@@ -63,6 +87,10 @@ impl Console {
             let problem =
                 "expected the DNS names that people type, without https:// or a port, such as [\"comity.fr.example\"]";
             return Err(("console.hosts", problem.into()));
+        }
+        if self.card_roots.is_empty() && !self.card_files().is_empty() {
+            let problem = "expected the roots of the smart cards, such as [\"card-root.pem\"]";
+            return Err(("console.card_roots", problem.into()));
         }
         if let (None, Some(name)) = (self.zone(), &self.time_zone) {
             let problem =

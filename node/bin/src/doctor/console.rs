@@ -4,6 +4,7 @@ use comity_identity::pki::CertificateInfo;
 use comity_identity::with_causes;
 use comity_system::now;
 
+use super::cards;
 use super::credentials::warned_days;
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
@@ -29,12 +30,13 @@ pub(super) fn check(installation: &Installation<'_>, materials: Option<&Material
     let renew = if is_own { installation.renew_with_authority() } else { replace.clone() };
     let until = files.certificate.load().not_after();
     let refused = materials.and_then(|materials| files.warning(&materials.trust, installation.config.member));
-    vec![match warned_days(until) {
+    let certificate = match warned_days(until) {
         _ if until < now() => {
             Finding::failed(CHECK, format!("its certificate expired at {until}, so browsers refuse it"), renew)
         }
         _ if let Some(refused) = refused => Finding::failed(CHECK, refused.to_string(), replace),
         Some(days) => Finding::warning(CHECK, format!("its certificate expires in {days}, at {until}"), renew),
         None => Finding::ok(CHECK, files.summary()),
-    }]
+    };
+    std::iter::once(certificate).chain(cards::check(installation, &files)).collect()
 }

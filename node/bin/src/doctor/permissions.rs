@@ -103,6 +103,7 @@ fn files(installation: &Installation<'_>) -> (Vec<PathBuf>, Vec<PathBuf>) {
     if let Some(console) = &config.console {
         public.push(console.certificate.clone());
         public.extend(console.emblem.clone());
+        public.extend(console.card_files());
         private.push(console.key.clone());
     }
     if let Some(tls) = config.metrics.as_ref().and_then(|metrics| metrics.tls.as_ref()) {

@@ -10,7 +10,7 @@ use crate::local_status::{LocalStatus, Standing};
 const CHECK: &str = "node";
 const SHOW_ADDRESSES: &str = "ip address   # and bring the interface up, or correct the setting";
 /// Warnings of the node that other checks find by themselves.
-const FOUND_ELSEWHERE: [&str; 13] = [
+const FOUND_ELSEWHERE: [&str; 15] = [
     "CERTIFICATE_ENDS",
     "AUTHORITY_ENDS",
     "CERTIFICATE_REVOKED",
@@ -18,6 +18,8 @@ const FOUND_ELSEWHERE: [&str; 13] = [
     "REVOCATION_LIST_OVERDUE",
     "CONSOLE_CERTIFICATE_ENDS",
     "CONSOLE_CERTIFICATE_REFUSED",
+    "CARDS_DISABLED",
+    "CARD_LIST_OVERDUE",
     "CLOCK_WRONG",
     "PARTNER_CLOCK_WRONG",
     "NOT_AGREED",

@@ -16,10 +16,12 @@ use crate::health;
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The warnings that say nothing of any one record, approval, person or queue.
-const WARNINGS: [&str; 26] = [
+const WARNINGS: [&str; 28] = [
     "ADDRESS_MISSING",
     "BACKUPS_NOT_DELETED",
     "BACKUP_DAMAGED",
+    "CARDS_DISABLED",
+    "CARD_LIST_OVERDUE",
     "CERTIFICATE_REVOKED",
     "CHANGES_NOT_FETCHED",
     "CONSOLE_CERTIFICATE_REFUSED",

@@ -12,7 +12,7 @@ use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
 use super::unpacked::{self, Unpacked};
-use super::{database, invitation, report};
+use super::{cards, database, invitation, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::materials::server_location;
 use crate::setup::{OWN_CONSOLE_CERTIFICATE, Setup};
@@ -62,7 +62,7 @@ pub(super) fn restore(
     database::ensure_in_place(&args, &backup.manifest)?;
 
     let files = as_node(&setup, || Unpacked::new(backup, &layout.data()))?;
-    let settings = old_settings(&setup, &files, config);
+    let settings = old_settings(&setup, &files, &config);
     // Also after an error, so that it is not root who deletes the folder.
     let restored = as_node(&setup, || {
         let (files, settings) = (files, settings?);
@@ -92,11 +92,11 @@ pub(super) fn restore(
     Ok(finished?)
 }
 
-/// The lost node's settings, as an earlier run left them or from the backup. Installs the table of equivalences that they name.
-fn old_settings(setup: &Setup, files: &Unpacked, config: String) -> Result<Table, RestoreError> {
+/// The lost node's settings, as an earlier run left them or from the backup. Installs the files that they name.
+fn old_settings(setup: &Setup, files: &Unpacked, config: &str) -> Result<Table, RestoreError> {
     let equivalences = as_node(setup, || files.text(EQUIVALENCES))?;
     let path = setup.layout.etc().join(OLD_SETTINGS);
-    let text = unpacked::text(&path)?.unwrap_or(config);
+    let text = unpacked::text(&path)?.unwrap_or_else(|| config.to_owned());
     unpacked::write(&path, text.as_bytes())?;
     let mut settings: Table = text.parse().map_err(|error| RestoreError::Settings { path, source: Box::new(error) })?;
     if let Some(table) = equivalences {
@@ -105,6 +105,7 @@ fn old_settings(setup: &Setup, files: &Unpacked, config: String) -> Result<Table
         setup.layout.share(&path).map_err(at(&path))?;
         settings.insert("equivalences".to_owned(), EQUIVALENCES_FILE.into());
     }
+    cards::install(setup, files, config, &mut settings)?;
     Ok(settings)
 }
 

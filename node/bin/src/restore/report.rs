@@ -49,7 +49,23 @@ pub(super) fn later_revocations() {
 }
 
 pub(super) fn console_files() {
-    say("No backup has the files that [console] names: install a certificate with a new key, and any emblem");
+    say("No backup has the certificate that [console] names: install one with a new key, and any emblem");
+}
+
+pub(super) fn card_file(old: &Path, new: &Path) {
+    say(&format!("smart cards: {} is restored as {}", old.display(), new.display()));
+}
+
+pub(super) fn card_file_missing(old: &Path, new: &Path) {
+    say(&format!(
+        "The backup lacks {}. No smart card signs in until you install it as {}",
+        old.display(),
+        new.display()
+    ));
+}
+
+pub(super) fn card_lists() {
+    say("The cards' revocation lists are as old as the backup: replace them, and set up the job that fetches them");
 }
 
 pub(super) fn unchanged(newer: &NewerFiles) {

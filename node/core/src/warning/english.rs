@@ -240,8 +240,9 @@ impl fmt::Display for Warning {
                 )
             }
             Self::PinsUnconfirmed { at, is_off } => format!(
-                "{} on the node's machine at {at}, without two people: an auditor must find out why, and confirm it",
-                if *is_off { "key pinning was switched off" } else { "the pinned keys were restored or replaced" }
+                "{} on the node's machine at {at}, without two people: an auditor must find out why, and confirm it{}",
+                if *is_off { "key pinning was switched off" } else { "the pinned keys were restored or replaced" },
+                if *is_off { ". Smart cards work only while pinning is on" } else { "" }
             ),
             Self::StoreDamaged => "the national store is damaged, and lists leave out what cannot be read: restore \
                 the last good backup".to_owned(),
@@ -251,6 +252,11 @@ impl fmt::Display for Warning {
             Self::ConsoleCertificateRefused { cause } => {
                 format!("browsers refuse the console's certificate, because {cause}")
             }
+            Self::CardsDisabled { cause } => format!("nobody can sign in with a smart card: {cause}"),
+            Self::CardListOverdue { due } => format!(
+                "a revocation list of the smart cards has been overdue since {due}, so a card that was revoked later \
+                 still signs in: replace the list's file"
+            ),
             Self::RevocationListOverdue { due } => format!(
                 "a revocation list of this member is overdue since {due}. Certificates that were revoked after the \
                  last one are still accepted: submit the newest list"

@@ -27,6 +27,8 @@ fn examples() -> Vec<Warning> {
         Warning::RosterUnconfirmed { since: at, or_earlier: true },
         Warning::ConsoleCertificateExpires { at, left_s },
         Warning::ConsoleCertificateRefused { cause: text() },
+        Warning::CardsDisabled { cause: text() },
+        Warning::CardListOverdue { due: at },
         Warning::RevocationListOverdue { due: at },
         Warning::FileRefused { setting: text(), cause: text() },
         Warning::ClockWrong { evidence: ClockEvidence::MostPartners { ahead_s: -90 } },

@@ -37,6 +37,12 @@ impl CrlFile {
         if bytes.len() > Self::MAX_BYTES {
             return Err(too_large(bytes.len()));
         }
+        let file = Self::of_any_size(bytes)?;
+        if file.der.len() > DER_MAX_BYTES { Err(too_large(file.der.len())) } else { Ok(file) }
+    }
+
+    /// For a list that is not sent to partners.
+    pub(crate) fn of_any_size(bytes: &[u8]) -> Result<Self, InvalidCrl> {
         let mut file = Self { der: bytes.to_vec(), certificates: Vec::new() };
         if bytes.first() != Some(&SEQUENCE) {
             let mut text = bytes.to_vec();
@@ -47,7 +53,7 @@ impl CrlFile {
             file.der = list.to_vec();
             file.add_certificates(bytes)?;
         }
-        if file.der.len() > DER_MAX_BYTES { Err(too_large(file.der.len())) } else { Ok(file) }
+        Ok(file)
     }
 
     /// Adds one certificate in DER, or several in PEM. Returns how many it found.

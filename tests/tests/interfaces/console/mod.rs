@@ -5,6 +5,8 @@ mod approvers;
 mod attribution;
 mod briefs;
 pub mod browser;
+mod card_authority;
+mod cards;
 mod cases;
 mod consequences;
 mod conversation;

@@ -16,10 +16,10 @@ use serde_json::json;
 use crate::console::visitor::Visitor;
 use crate::support::{PATIENCE, Setup, is_console_at_nodes, program};
 
-const PEOPLE: [(Role, &str); 5] =
+pub const PEOPLE: [(Role, &str); 5] =
     [(Operator, "desk-1"), (Approver, "desk-2"), (Policy, "legal-1"), (Auditor, "audit-1"), (Admin, "ops-1")];
 
-async fn key_of(setup: &Setup, role: Role, name: &str) -> String {
+pub async fn key_of(setup: &Setup, role: Role, name: &str) -> String {
     let file = certificate(&setup.federation, "FR", role, name).with_extension("pem");
     let shown = setup.ok("FR", Admin, &["pki", "show", file.to_str().unwrap()]).await;
     shown["certificates"][0]["key"].as_str().unwrap().to_owned()

@@ -43,7 +43,7 @@ fn desk_of(host: &Host, name: &str, valid: Duration) -> ConsoleClient {
 }
 
 /// Asks for the start page on a connection that stays open, as a browser's does.
-async fn start_page(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), host: &str) -> String {
+pub async fn start_page(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), host: &str) -> String {
     stream.write_all(format!("GET / HTTP/1.1\r\nHost: {host}\r\n\r\n").as_bytes()).await.unwrap();
     stream.flush().await.unwrap();
     let mut answer = Vec::new();
@@ -53,7 +53,7 @@ async fn start_page(stream: &mut (impl AsyncRead + AsyncWrite + Unpin), host: &s
     String::from_utf8(answer).unwrap()
 }
 
-async fn assert_refused(host: &Host, certificate: Option<&Path>, words: &str) {
+pub async fn assert_refused(host: &Host, certificate: Option<&Path>, words: &str) {
     let client = ConsoleClient::new(host, certificate).unwrap();
     let (status, text) = client.get("/proposals").await.unwrap();
     assert!(status == 403 && text.contains(words), "{words}: {status} {text}");
