@@ -186,7 +186,7 @@ async fn the_documented_mirror_follows_an_edit_a_restart_and_a_recall() {
     setup.federation.stop(france, PATIENCE).await;
     setup.federation.spawn(france).unwrap();
     setup.federation.wait_serving(france, PATIENCE).await.unwrap();
-    setup.approved("DE", Operator, &["recall", "start", &theirs, "--reason", "a source is at risk"]).await;
+    setup.approved("DE", Operator, &["recall", "start", &theirs, "--reason", "a source is at risk", "--yes"]).await;
     until(&printed, &format!("gone {theirs}")).await;
     assert!(!file_of(&theirs).exists());
     assert_eq!(fs::read_to_string(&printed).unwrap().matches(&own).count(), 2, "nothing comes again after a restart");

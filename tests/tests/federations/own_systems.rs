@@ -11,8 +11,9 @@ use crate::support::schemas::objection;
 /// The change, id and reason of each line.
 async fn changes(setup: &Setup, member: &str) -> Vec<String> {
     let cursor = setup.file_at(&format!("{member}.cursor"));
-    let printed = setup.read(member, Operator, &["changes", "--cursor", cursor.to_str().unwrap()]).await;
-    let lines = printed.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
+    let printed = setup.run(member, Operator, &["changes", "--cursor", cursor.to_str().unwrap()]).await;
+    assert_eq!(printed.exit, Exit::Ok, "{}", printed.err);
+    let lines = printed.out.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     lines
         .map(|line| Vec::from_iter(["change", "id", "reason"].iter().filter_map(|it| line[it].as_str())).join(" "))
         .collect()
@@ -39,10 +40,15 @@ async fn the_command_prints_each_change_once_and_starts_again_after_a_crash() {
         setup.file("DE.cursor", stale);
         assert_eq!(changes(&setup, "DE").await, ["start_again".to_owned(), format!("created {id}")]);
     }
-    setup.approved("FR", Operator, &["recall", "start", &id, "--reason", "a source is at risk"]).await;
+    let text = std::fs::read_to_string(setup.file_at("draft.json")).unwrap();
+    let edited = setup.file("edited.json", &text.replace("quiet", "second"));
+    setup.ok("FR", Operator, &["proposal", "edit", &id, "-f", &edited]).await;
+    wait_until("the retraction", async || changes(&setup, "DE").await == [format!("gone {id}")]).await;
+    setup.approved("FR", Operator, &["recall", "start", &id, "--reason", "a source is at risk", "--yes"]).await;
     wait_until("the recall", async || setup.ok("DE", Operator, &["recall", "list"]).await.to_string().contains(&id))
         .await;
     assert!(changes(&setup, "DE").await.contains(&format!("gone {id} recalled")));
+    assert!(changes(&setup, "DE").await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -67,9 +73,9 @@ async fn a_system_drafts_but_neither_shares_nor_takes_back() {
 /// As an editor reads it.
 async fn example(setup: &Setup, kind: &str) -> Value {
     let verb = if kind == "proposal" { "draft" } else { "add" };
-    let schema: Value = serde_json::from_str(&setup.read("FR", Operator, &[kind, verb, "--schema"]).await).unwrap();
+    let schema: Value = serde_json::from_str(&setup.run("FR", Operator, &[kind, verb, "--schema"]).await.out).unwrap();
     assert_eq!(schema["title"].as_str().unwrap().to_lowercase(), kind);
-    let text = setup.read("FR", Operator, &[kind, verb, "--example"]).await;
+    let text = setup.run("FR", Operator, &[kind, verb, "--example"]).await.out;
     assert!(text.starts_with(&format!("# yaml-language-server: $schema={kind}.schema.json\n")));
     serde_saphyr::from_str(&text).unwrap()
 }

@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::mirror::{Digests, Mirror};
+use crate::records::mirror::{Changes, Mirror, Told};
 use crate::records::shown::ShownRecord;
 use crate::records::view::{RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE, Records};
@@ -105,7 +105,7 @@ impl RecordFeed {
     #[boxed]
     pub async fn batch(&mut self) -> Result<FeedBatch, AppError> {
         let mut changes = Vec::new();
-        let mut digests = Digests::new();
+        let mut told = Changes::new();
         let mut bytes = 0;
         while changes.len() < ROWS_PER_PAGE && bytes < BATCH_FULL_BYTES {
             let Some(id) = self.differing.pop_front() else { break };
@@ -122,7 +122,7 @@ impl RecordFeed {
                         Some(_) => changes.push(FeedChange::Changed(record)),
                         None => changes.push(FeedChange::Created(record)),
                     }
-                    digests.insert(id, Some(digest));
+                    told.insert(id, Told::Shown(digest));
                     bytes += encoded.len();
                     continue;
                 }
@@ -132,13 +132,14 @@ impl RecordFeed {
                 Err(error) => return Err(error),
             };
             // INVARIANT: only a record that the follower was shown is said to be gone.
-            if had.is_some() {
+            let is_late_recall = reason == GoneReason::Recalled && self.mirror.unexplained().contains(&id);
+            if had.is_some() || is_late_recall {
                 changes.push(FeedChange::Gone(id, reason));
-                digests.insert(id, None);
+                told.insert(id, if reason == GoneReason::NotStated { Told::GoneWithoutReason } else { Told::Gone });
             }
         }
         self.mirror.ensure_same_clearance()?;
-        let cursor = self.mirror.advance(digests).await?;
+        let cursor = self.mirror.advance(told).await?;
         Ok(FeedBatch { changes, cursor, is_current: self.differing.is_empty() })
     }
 
@@ -197,6 +198,11 @@ impl RecordFeed {
                 }
             }
         }
+        for id in self.mirror.unexplained() {
+            if self.is_recalled(*id).await? {
+                gone.insert(*id);
+            }
+        }
         self.differing = gone.into_iter().chain(newest_first.into_iter().rev()).collect();
         self.pause_until = Instant::now() + PAUSE_FACTOR * began.elapsed();
         Ok(())
@@ -218,10 +224,14 @@ impl RecordFeed {
         if is_erased && self.records.may_know(&self.person, id).await? {
             return Ok(GoneReason::Erased);
         }
-        let mut recalls = store.received_recalls().list(Some(id), 1).await.map_err(InternalError::Store)?;
+        Ok(if self.is_recalled(id).await? { GoneReason::Recalled } else { GoneReason::NotStated })
+    }
+
+    async fn is_recalled(&self, id: RecordId) -> Result<bool, AppError> {
+        let mut recalls =
+            self.records.store.received_recalls().list(Some(id), 1).await.map_err(InternalError::Store)?;
         recalls.retain(|recall| recall.record == id);
-        let known = self.records.known_recalls(&self.person, recalls).await?;
-        Ok(if known.is_empty() { GoneReason::NotStated } else { GoneReason::Recalled })
+        Ok(!self.records.known_recalls(&self.person, recalls).await?.is_empty())
     }
 }
 

@@ -3,7 +3,7 @@
 //! Each answer is stored as a step that names the one before it. So an older cursor stays exact, for a follower that
 //! has crashed before it stored a newer one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::reason::Reason;
 use comity_core::{RecordId, SpiffeId, Timestamp, canonical};
@@ -19,13 +19,23 @@ const DAY_MICROS: i64 = 86_400_000_000;
 const CHAIN_STEPS: usize = if cfg!(test) { 3 } else { 1_000 };
 const CURSOR_PURPOSE: &str = "feed";
 
-/// Each record's new digest, or `None` if it is gone.
-pub(super) type Digests = BTreeMap<RecordId, Option<u64>>;
+/// What an answer says about a record.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub(super) enum Told {
+    /// With its digest.
+    Shown(u64),
+    Gone,
+    GoneWithoutReason,
+}
+
+pub(super) type Changes = BTreeMap<RecordId, Told>;
 
 pub(super) struct Mirror {
     records: Records,
     basis: Basis,
     shown: BTreeMap<RecordId, u64>,
+    /// Gone without a reason. A recall can arrive after its retraction.
+    unexplained: BTreeSet<RecordId>,
     /// `None` before the first answer.
     place: Option<Place>,
     /// The day on which the store last noted that the chain is in use.
@@ -56,10 +66,11 @@ enum Step {
         basis: Basis,
         day: i64,
         shown: BTreeMap<RecordId, u64>,
+        unexplained: BTreeSet<RecordId>,
     },
     Next {
         after: u64,
-        changes: Digests,
+        changes: Changes,
     },
 }
 
@@ -67,7 +78,14 @@ impl Mirror {
     /// An empty cursor stands for an empty mirror.
     pub(super) async fn at(records: &Records, person: &SpiffeId, log: String, cursor: &str) -> Result<Self, AppError> {
         let basis = Basis { person: person.clone(), clearance: clearance_of(records, person), log };
-        let mut mirror = Self { records: records.clone(), basis, shown: BTreeMap::new(), place: None, kept_on: None };
+        let mut mirror = Self {
+            records: records.clone(),
+            basis,
+            shown: BTreeMap::new(),
+            unexplained: BTreeSet::new(),
+            place: None,
+            kept_on: None,
+        };
         if !cursor.is_empty() {
             let step = records.tokens.open(CURSOR_PURPOSE, &person.to_string(), cursor);
             let unknown = || start_again("the cursor was not made for you, or this node's keys were replaced");
@@ -87,9 +105,10 @@ impl Mirror {
                     newest_first.push(changes);
                     place.chain = after;
                 }
-                Some(Step::First { basis, shown, .. }) if basis.log == self.basis.log => {
+                Some(Step::First { basis, shown, unexplained, .. }) if basis.log == self.basis.log => {
                     self.basis = basis;
                     self.shown = shown;
+                    self.unexplained = unexplained;
                     break;
                 }
                 Some(Step::First { .. }) => return Err(start_again("the node was restored")),
@@ -108,6 +127,10 @@ impl Mirror {
         &self.shown
     }
 
+    pub(super) fn unexplained(&self) -> &BTreeSet<RecordId> {
+        &self.unexplained
+    }
+
     pub(super) fn ensure_same_clearance(&self) -> Result<(), AppError> {
         if clearance_of(&self.records, &self.basis.person) == self.basis.clearance {
             Ok(())
@@ -119,7 +142,7 @@ impl Mirror {
     /// Stores what an answer shows, and returns the cursor after it.
     ///
     /// INVARIANT: a cursor follows from what its follower was shown, so nothing hidden moves it.
-    pub(super) async fn advance(&mut self, changes: Digests) -> Result<String, AppError> {
+    pub(super) async fn advance(&mut self, changes: Changes) -> Result<String, AppError> {
         let place = match self.place {
             Some(place) if changes.is_empty() => place,
             _ => self.add_step(changes).await?,
@@ -133,12 +156,17 @@ impl Mirror {
         Ok(self.records.tokens.seal(CURSOR_PURPOSE, &self.basis.person.to_string(), place.step))
     }
 
-    async fn add_step(&mut self, changes: Digests) -> Result<Place, AppError> {
+    async fn add_step(&mut self, changes: Changes) -> Result<Place, AppError> {
         self.apply(&changes);
         let last = self.place.filter(|place| place.steps_in_chain < CHAIN_STEPS);
         let bytes = canonical::to_vec(&match last {
             Some(last) => Step::Next { after: last.step, changes },
-            None => Step::First { basis: self.basis.clone(), day: today(), shown: self.shown.clone() },
+            None => Step::First {
+                basis: self.basis.clone(),
+                day: today(),
+                shown: self.shown.clone(),
+                unexplained: self.unexplained.clone(),
+            },
         });
         let step = self.records.tokens.digest(&bytes);
         let chain = last.map_or(step, |last| last.chain);
@@ -147,12 +175,15 @@ impl Mirror {
         Ok(Place { chain, step, steps_in_chain: last.map_or(0, |last| last.steps_in_chain) + 1 })
     }
 
-    fn apply(&mut self, changes: &Digests) {
-        for (id, digest) in changes {
-            match digest {
-                Some(digest) => self.shown.insert(*id, *digest),
-                None => self.shown.remove(id),
-            };
+    fn apply(&mut self, changes: &Changes) {
+        for (id, told) in changes {
+            self.shown.remove(id);
+            self.unexplained.remove(id);
+            match told {
+                Told::Shown(digest) => _ = self.shown.insert(*id, *digest),
+                Told::GoneWithoutReason => _ = self.unexplained.insert(*id),
+                Told::Gone => {}
+            }
         }
     }
 }

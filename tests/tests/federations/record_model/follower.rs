@@ -31,9 +31,10 @@ impl Follower {
             if has_moved && (is_hidden_step || answer.events.is_empty()) {
                 return Err(format!("something hidden moved the cursor: {answer:?}"));
             }
-            for v1::RecordEvent { id, change, record, .. } in answer.events {
+            for v1::RecordEvent { id, change, record, reason, .. } in answer.events {
                 match (change.as_str(), self.mirror.remove(&id), &record) {
                     ("created", None, Some(_)) | ("gone", Some(_), None) => {}
+                    ("gone", None, None) if reason == "recalled" => {}
                     ("changed", Some(had), Some(new)) if had != *new => {}
                     (_, had, _) => return Err(format!("{id} is {change}, and the mirror had {had:?}")),
                 }
