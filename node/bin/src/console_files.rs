@@ -1,5 +1,7 @@
 //! The files that `[console]` names.
 
+use std::path::PathBuf;
+
 use comity_console::{Emblem, read_emblem};
 use comity_core::MemberId;
 use comity_core::warning::Warning;
@@ -31,6 +33,10 @@ pub enum ConsoleFileError {
     Emblem(#[source] std::io::Error),
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("{}: this revocation list is older than the one in force: fetch it again before the node restarts", .0.display())]
+pub(crate) struct OlderCardList(PathBuf);
+
 impl ConsoleFiles {
     /// `None` without `[console]`.
     pub(crate) fn load(config: &Config) -> Result<Option<Self>, ConsoleFileError> {
@@ -58,10 +64,16 @@ impl ConsoleFiles {
     }
 
     /// Returns what was read. [`Self::card_warning`] reports a wrong file.
-    pub(crate) fn reload_cards(&self, member: MemberId) -> Option<String> {
-        let in_force = self.cards.as_ref()?;
-        in_force.replace(cards(&self.settings, member));
-        Some("the files of the smart cards".to_owned())
+    pub(crate) fn reload_cards(&self, member: MemberId) -> Result<Option<String>, OlderCardList> {
+        let Some(in_force) = &self.cards else { return Ok(None) };
+        let new = cards(&self.settings, member);
+        if let (Ok(new), Ok(old)) = (&new, &*in_force.load())
+            && let Some(path) = new.older_list_than(old)
+        {
+            return Err(OlderCardList(path.to_owned()));
+        }
+        in_force.replace(new);
+        Ok(Some("the files of the smart cards".to_owned()))
     }
 
     /// Returns what has changed.

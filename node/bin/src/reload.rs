@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 use crate::bootstrap::Bootstrap;
 use crate::certificate_files;
 use crate::config::{Config, Console};
-use crate::console_files::ConsoleFiles;
+use crate::console_files::{ConsoleFiles, OlderCardList};
 use crate::start_error::StartError;
 
 /// How often the files are checked. A changed file is read when it was the same in two checks, because it may be half copied.
@@ -51,7 +51,7 @@ impl Part {
             Self::Certificate => "tls",
             Self::DnsCertificate => "operator.dns",
             Self::ConsoleCertificate => "console.certificate",
-            Self::Cards => "console.card_roots",
+            Self::Cards => "console.card_revocation_lists",
             Self::Roster => "bootstrap",
             Self::Policies => "policy_dir",
         }
@@ -73,6 +73,8 @@ enum NotReloaded {
     Certificate { path: PathBuf, source: ChainError },
     #[error(transparent)]
     ConsoleCertificate(#[from] PortCertificateError),
+    #[error(transparent)]
+    Cards(#[from] OlderCardList),
     #[error(transparent)]
     File(#[from] StartError),
     #[error("{}: {source}", path.display())]
@@ -142,7 +144,7 @@ impl InForce {
             Part::ConsoleCertificate if self.console.is_none() => return None,
             Part::ConsoleCertificate => self.reading(Self::console_certificate).await,
             Part::Cards if self.console.as_ref().is_none_or(|console| console.cards.is_none()) => return None,
-            Part::Cards => self.reading(|in_force| Ok(in_force.cards())).await,
+            Part::Cards => self.reading(Self::cards).await,
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
@@ -223,8 +225,9 @@ impl InForce {
         Ok(console.reload_certificate(&self.trust, self.config.member)?)
     }
 
-    fn cards(&self) -> Option<String> {
-        self.console.as_ref()?.reload_cards(self.config.member)
+    fn cards(&self) -> Result<Option<String>, NotReloaded> {
+        let Some(console) = &self.console else { return Ok(None) };
+        Ok(console.reload_cards(self.config.member)?)
     }
 
     /// The certificate in force can be revoked, or become valid, while its file stays as it is.

@@ -3,12 +3,10 @@
 use std::fmt;
 use std::sync::Arc;
 
-use axum::http::HeaderMap;
 use comity_client::{Context, Node};
 use comity_core::Role;
 use comity_core::canonical::Hex32;
 
-use crate::guard::{ROLE, cookie};
 use crate::person::Person;
 
 /// The node adds one to the extensions of each request. Nothing that a browser sends can make one.
@@ -57,11 +55,6 @@ impl Admission {
         let session_id = format!("{} {id}", hex::encode(certificate_sha256));
         let person = Person { id, member: node.member(), role, name, context: Context::default(), state_folder: None };
         Self(Ok(Admitted { person, node: Arc::new(node), session_id, other_roles }))
-    }
-
-    /// The role that the holder of a card has chosen. It is a wish, which the node compares with the pinned keys.
-    pub fn chosen_role(headers: &HeaderMap) -> Option<Role> {
-        cookie(headers, ROLE)?.parse().ok()
     }
 
     /// The browser gets a page with the reason.

@@ -11,6 +11,7 @@ use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
 use axum::http::{Method, StatusCode};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse as _, Response};
+use comity_core::Role;
 
 use crate::admission::{Admission, Admitted, NotAdmitted};
 use crate::fields::{Fields, is_own};
@@ -144,8 +145,13 @@ async fn read_form(body: Body, language: Language) -> Result<Fields, Response> {
     }
 }
 
+/// The role that the holder of a card has chosen. It is a wish, which the node compares with the pinned keys.
+pub fn chosen_role(headers: &HeaderMap) -> Option<Role> {
+    cookie(headers, ROLE)?.parse().ok()
+}
+
 /// The value of a cookie.
-pub(crate) fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     let lines = headers.get_all(header::COOKIE).iter().filter_map(|line| line.to_str().ok());
     let mut cookies = lines.flat_map(|line| line.split(';')).filter_map(|cookie| cookie.trim().split_once('='));
     cookies.find(|(known, _)| *known == name).map(|(_, value)| value)

@@ -94,6 +94,7 @@ pub use comity_design::Emblem;
 pub use crate::admission::{Admission, NotAdmitted};
 pub use crate::console::{Console, ConsoleSettings, Links, pages_for_node};
 pub use crate::emblem_file::read_emblem;
+pub use crate::guard::chosen_role;
 pub use crate::language::Language;
 pub use crate::link_file::Link;
 pub use crate::page::Page;

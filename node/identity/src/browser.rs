@@ -1,9 +1,11 @@
 //! Says who is behind a browser's certificate, on the console's port only.
 
 mod address;
-mod cards;
+mod card_files;
+mod card_trust;
 mod fault;
 mod tls;
+mod verdict;
 
 use std::sync::Arc;
 
@@ -13,50 +15,20 @@ use rustls_pki_types::CertificateDer;
 use webpki::KeyUsage;
 
 pub use self::address::{ConsoleAddress, InvalidConsoleAddress};
-pub use self::cards::{Card, CardAuthority, CardFileError, CardFiles, CardTrust};
+pub use self::card_files::{CardFileError, CardFiles};
+pub use self::card_trust::{CardAuthority, CardTrust};
 pub use self::fault::CertificateFault;
 pub use self::tls::{PortCertificate, PortCertificateError, port_config};
+pub use self::verdict::{BrowserPeer, Card, RefusedBrowser};
 use crate::anchors::SharedTrust;
 use crate::certificate::Leaf;
 use crate::credentials::Credentials;
-use crate::peer::Peer;
 use crate::provider::crypto_provider;
-use crate::refusal::{Presented, RefusedCertificate};
 use crate::verifier::{Expectation, MemberVerifier, unix_time};
 
 /// The certificates of a finished handshake, the leaf first. Empty if the browser showed none.
 #[derive(Debug, Clone)]
 pub struct PresentedChain(Arc<[CertificateDer<'static>]>);
-
-/// A person of this member.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BrowserPeer {
-    pub peer: Peer,
-    /// The beginning of the certificate's validity.
-    pub not_before: Timestamp,
-}
-
-/// Why a browser is not admitted.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum RefusedBrowser {
-    NoCertificate,
-    /// No trusted authority issued it, or it is not for a client.
-    Untrusted,
-    OtherMember,
-    /// It is a node's.
-    NotAPerson,
-    Expired,
-    NotYetValid,
-    Revoked(Box<Presented>),
-    CardExpired(Box<Presented>),
-    /// Its key is not pinned, or pinning is off.
-    CardNotPinned {
-        card: Box<Card>,
-        is_pinning_on: bool,
-    },
-    /// It may be a card, but a file about the cards cannot be used.
-    CardsDisabled,
-}
 
 impl PresentedChain {
     pub(crate) fn of(session: &CommonState) -> Self {
@@ -83,45 +55,6 @@ impl PresentedChain {
             (MemberVerifier::new(trust.clone(), Expectation::people_of(member), &crypto_provider()), leaf.not_before);
         let peer = verifier.check_leaf(leaf, der, intermediates, unix_time(now), KeyUsage::client_auth())?;
         Ok(BrowserPeer { peer, not_before })
-    }
-}
-
-impl From<RefusedCertificate> for RefusedBrowser {
-    fn from(refused: RefusedCertificate) -> Self {
-        match refused {
-            RefusedCertificate::WrongMember { .. } => Self::OtherMember,
-            RefusedCertificate::WrongRole { .. } => Self::NotAPerson,
-            RefusedCertificate::Expired { .. } => Self::Expired,
-            RefusedCertificate::NotYetValid { .. } => Self::NotYetValid,
-            RefusedCertificate::Revoked(presented) => Self::Revoked(presented),
-            _ => Self::Untrusted,
-        }
-    }
-}
-
-impl RefusedBrowser {
-    /// A short name that never changes, for access records.
-    pub fn reason(&self) -> &'static str {
-        match self {
-            Self::NoCertificate => "no_certificate",
-            Self::Untrusted => "certificate_wrong_issuer",
-            Self::OtherMember => "certificate_wrong_member",
-            Self::NotAPerson => "certificate_wrong_role",
-            Self::Expired | Self::CardExpired(_) => "certificate_expired",
-            Self::NotYetValid => "certificate_not_yet_valid",
-            Self::Revoked(_) => "certificate_revoked",
-            Self::CardNotPinned { .. } => "card_not_pinned",
-            Self::CardsDisabled => "cards_disabled",
-        }
-    }
-
-    /// What the access log names, if a trusted authority has issued it.
-    pub fn presented(&self) -> Option<Box<Presented>> {
-        match self {
-            Self::Revoked(presented) | Self::CardExpired(presented) => Some(presented.clone()),
-            Self::CardNotPinned { card, .. } => Some(card.presented()),
-            _ => None,
-        }
     }
 }
 

@@ -132,7 +132,7 @@ where
     }
 
     fn call(&mut self, mut request: Request<B>) -> Self::Future {
-        let admission = self.admission(Admission::chosen_role(request.headers()));
+        let admission = self.admission(comity_console::chosen_role(request.headers()));
         request.extensions_mut().insert(admission);
         self.pages.call(request)
     }

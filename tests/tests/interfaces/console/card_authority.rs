@@ -54,7 +54,7 @@ fn list(issuer: &Issuer, serials: Range<u64>, due_year: i32) -> Vec<u8> {
     let params = CertificateRevocationListParams {
         this_update,
         next_update: date_time_ymd(due_year, 1, 1),
-        crl_number: 1.into(),
+        crl_number: (serials.end + 1).into(),
         issuing_distribution_point: None,
         revoked_certs: serials.map(entry).collect(),
         key_identifier_method: KeyIdMethod::Sha256,
@@ -139,8 +139,7 @@ fn only_a_current_certificate_for_authentication_under_the_roots_is_a_card() {
 
     let only_roots = own.load(&[], &[]).unwrap();
     let sent = [own.card(7).der(), own.issuing.der().clone()];
-    assert!(only_roots.verify(&sent, comity_system::now()).is_ok());
-    assert!(only_roots.verify(&sent[..1], comity_system::now()).is_err());
+    assert!(only_roots.verify(&sent, comity_system::now()).is_err(), "its issuer's list could not be checked");
 }
 
 #[test]
@@ -158,6 +157,10 @@ fn a_list_of_any_usual_size_revokes_what_its_own_signer_has_issued() {
     assert!(trust.overdue_since(comity_system::now()).is_some());
     let is_valid = |serial| trust.verify(&[own.card(serial).der()], comity_system::now()).is_ok();
     assert_eq!([6, 7, 109_999].map(is_valid), [true, false, false]);
+
+    own.revoke(0..0, FUTURE);
+    let stale = own.load(&["issuing.cer"], &["issuing.crl"]).unwrap();
+    assert!(stale.older_list_than(&trust).is_some() && trust.older_list_than(&stale).is_none());
 }
 
 #[test]

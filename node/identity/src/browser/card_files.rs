@@ -9,7 +9,7 @@ use comity_core::MemberId;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 
-use super::{CardAuthority, CardTrust};
+use crate::browser::card_trust::{CardAuthority, CardTrust};
 use crate::certificate;
 use crate::revocation::{CrlFile, InvalidCrl, IssuerId, RevocationList};
 
@@ -57,12 +57,14 @@ impl CardFiles<'_> {
             roots: authorities(self.roots)?,
             intermediates: authorities(self.intermediates)?,
             revoked: BTreeMap::new(),
+            lists: BTreeMap::new(),
             next_due: None,
         };
         for path in self.revocation_lists {
             let mut list = revocation_list(path, &trust, member).map_err(at(path))?;
             trust.revoked.entry(list.issuer).or_default().append(&mut list.serials);
             trust.next_due = trust.next_due.into_iter().chain(list.next_due).min();
+            trust.lists.insert(list.id(), (list.number, path.clone()));
         }
         Ok(trust)
     }
