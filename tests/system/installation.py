@@ -137,7 +137,7 @@ def check_serves(reader, member):
     wait_until(f"the node of {member}", lambda: reader.person(member, "operator", "comity list status"))
     machine.run("systemctl is-enabled --quiet comity-node && systemctl is-active --quiet comity-backup.timer")
     wrong = machine.run(f"""
-        find /etc/comity ! -user root -o ! -group comity -o -name '*.key'
+        find /etc/comity ! -user root -o ! -group comity ! -name sealed -o -name '*.key'
         find /var/lib/comity /var/backups/comity ! -user comity
         find {NODE_FOLDERS} /media/safe -name '*.key' -perm /077""")
     check(not wrong, f"{member}: in the wrong place, or with the wrong owner or mode:\n{wrong}")

@@ -11,6 +11,8 @@ use comity_identity::token::TokenKey;
 use crate::failure::Failure;
 use crate::pki::DECISION_KEY_FILE;
 
+pub(super) const SAY_WHERE: &str = "say where the new decision key is made: --token URI, or --token none for a file";
+
 /// Looks under the file names that `comity pki init` and `comity member rotate-keys` use.
 pub(super) fn find(folder: &Path, wanted: PublicKey) -> Result<Option<DecisionKey>, Failure> {
     for name in [DECISION_KEY_FILE.to_owned(), format!("signing-decision-{}.key", KeyId::of(&wanted.0))] {
@@ -28,8 +30,8 @@ pub(super) fn find(folder: &Path, wanted: PublicKey) -> Result<Option<DecisionKe
 /// Where the key after `present` belongs if nobody says so.
 ///
 /// INVARIANT: if the folder knows of a token, only a present key in a file leads to another file.
-pub(super) fn usual_place(folder: &Path, present: Option<PublicKey>) -> Result<KeyPlace, Failure> {
-    if let Some(key) = present.and_then(|present| find(folder, present).ok()?) {
+pub(super) fn usual_place(folder: &Path, present: PublicKey) -> Result<KeyPlace, Failure> {
+    if let Ok(Some(key)) = find(folder, present) {
         return Ok(key.place());
     }
     let files = std::fs::read_dir(folder).into_iter().flatten().flatten();
@@ -38,7 +40,7 @@ pub(super) fn usual_place(folder: &Path, present: Option<PublicKey>) -> Result<K
         None => Ok(KeyPlace::File),
         Some(file) => {
             Err(Failure::usage(format!("{} names a key in a token; nothing was written", file.path().display()))
-                .next("say where the new decision key is made: --token URI, or --token none for a file"))
+                .next(SAY_WHERE))
         }
     }
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use comity_client::answer::Member;
+use comity_client::answer::{Member, Roster};
 use comity_client::{Node, signing};
 use comity_core::Role;
 use comity_core::dsse::{EnvelopeSignature, PublicKey};
@@ -94,6 +94,9 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     }
     let node = session.node().await?;
     let roots_pem = crate::pki::read_roots(&options.root)?;
+    if options.decision && options.token.is_none() {
+        ensure_no_token(&node).await?;
+    }
     let decision = options.decision.then(|| new_decision_key(session, &options)).transpose()?;
     let node_key = options.node.then(|| new_node_key(session, &options.dir)).transpose()?;
     let command = Command::RotateKeys(RotateKeys {
@@ -129,6 +132,15 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     Ok(())
 }
 
+/// INVARIANT: the decision key leaves its token only if somebody says so.
+async fn ensure_no_token(node: &Node) -> Result<(), Failure> {
+    let asked = Asked::about("members", "comity node status");
+    if Roster::is_own_key_in_token(node).await.map_err(|error| asked.refused(error))? {
+        return Err(Failure::usage("the decision key is in a token; nothing was written").next(decision_key::SAY_WHERE));
+    }
+    Ok(())
+}
+
 /// Makes a key in a file that is named after its id, so that it never overwrites the key of an earlier request.
 fn new_node_key(session: &mut Session<'_>, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
     let key = SigningKeyFile::generate().map_err(Failure::error)?;
@@ -139,7 +151,7 @@ fn new_node_key(session: &mut Session<'_>, dir: &Path) -> Result<(SigningKeyFile
 }
 
 fn new_decision_key(session: &mut Session<'_>, options: &RotateOptions) -> Result<(DecisionKey, PathBuf), Failure> {
-    let place = options.token.clone().map_or_else(|| decision_key::usual_place(&options.dir, None), Ok)?;
+    let place = options.token.clone().unwrap_or(KeyPlace::File);
     let key = decision_key::generate(&place)?;
     let path = options.dir.join(key.file_name());
     key.save(&path).map_err(|e| Failure::error(e).next("comity member rotate-keys --dir DIR"))?;

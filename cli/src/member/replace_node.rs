@@ -109,7 +109,7 @@ fn new_decision_key(options: &ReplaceNodeOptions, standing: &Standing) -> Result
         Some(keys) => keys_folder::of(keys, options.member),
         None => comity_system::file::folder_of(&recovery_file(options)).to_owned(),
     };
-    let usual = || decision_key::usual_place(&folder, Some(standing.row.decision_key));
+    let usual = || decision_key::usual_place(&folder, standing.row.decision_key);
     decision_key::generate(&options.token.clone().map_or_else(usual, Ok)?)
 }
 

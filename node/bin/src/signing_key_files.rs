@@ -42,6 +42,10 @@ pub(crate) fn load(config: &Config, row: &RosterMember, knows: Knows<'_>) -> Res
 fn choose<K: StoredKey>(config: &Config, wanted: PublicKey, is_awaited: Knows<'_>) -> Result<K, SigningKeyError> {
     match configured::<K>(config) {
         Ok(key) if is_awaited(key.public()) => Ok(key),
+        // The configured file was destroyed, so the error names the one that is needed now.
+        Err(SigningKeyError::File(KeyFileError::Missing { .. })) if has_rotated::<K>(config) => {
+            K::read(&beside::<K>(config, wanted))
+        }
         loaded => find(config, wanted)?.map_or(loaded, |(_, key)| Ok(key)),
     }
 }
@@ -157,6 +161,11 @@ fn find<K: StoredKey>(config: &Config, wanted: PublicKey) -> Result<Option<(Path
         Err(SigningKeyError::File(KeyFileError::Missing { .. })) => Ok(None),
         found => found,
     }
+}
+
+fn has_rotated<K: StoredKey>(config: &Config) -> bool {
+    let mut names = names_in(folder_of(K::path(config))).into_iter().chain(config.sealed.names());
+    names.any(|name| name.starts_with(&format!("signing-{}-", K::PURPOSE)))
 }
 
 fn beside<K: StoredKey>(config: &Config, key: PublicKey) -> PathBuf {

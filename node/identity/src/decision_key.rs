@@ -93,6 +93,15 @@ impl DecisionKey {
         }
     }
 
+    /// Whether it was made there.
+    pub fn is_in(&self, place: &KeyPlace) -> bool {
+        match (self, place) {
+            (Self::File(_), KeyPlace::File) => true,
+            (Self::Token(key), KeyPlace::Token(uri)) => key.uri().is_same_but_for_id(uri),
+            _ => false,
+        }
+    }
+
     /// The proof that a key which was just made exists.
     ///
     /// # Errors

@@ -16091,6 +16091,9 @@ pub struct ListMembersResponse {
     /// Empty after the last page.
     #[prost(string, tag = "6")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// Whether the node that answers has its own decision key in a PKCS#11 token.
+    #[prost(bool, tag = "7")]
+    pub decision_key_in_token: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct KindRule {

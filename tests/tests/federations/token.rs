@@ -100,7 +100,7 @@ async fn until_status_says(setup: &Setup, words: &str) {
 }
 
 async fn attested(setup: &Setup, member: &str) -> String {
-    setup.ok("DE", Operator, &["member", "show", member]).await["attested"].as_str().unwrap_or_default().to_owned()
+    setup.ok("DE", Operator, &["member", "show", member]).await["attest_time"].as_str().unwrap_or_default().to_owned()
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -115,7 +115,8 @@ async fn a_state_whose_token_is_gone_is_not_heard_during_a_silence_and_objects_w
 
     hsm.plug(false);
     until_status_says(&setup, "TOKEN_UNAVAILABLE").await;
-    let asked = setup.ok("FR", Operator, &["ballot", "object", &ballot, "--reason", &"No. ".repeat(200)]).await;
+    let asked =
+        setup.ok("FR", Operator, &["ballot", "object", &ballot, "--reason", &"No. ".repeat(200), "--yes"]).await;
     let approve = ["approve", "yes", asked["id"].as_str().unwrap()];
     setup.refused(Exit::Conflict, "FR", Approver, &approve, &["KEY_NOT_HERE"]).await;
 
@@ -145,6 +146,7 @@ async fn a_restore_keeps_the_tokens_key_or_makes_another_there_although_the_keys
     hsm.comity_node("backup --config fr/node.toml");
     let backup = hsm.run(Command::new("sh").args(["-c", "ls fr/backups/*.age"]));
     let named = hsm.run(Command::new("sh").args(["-c", "cat fr/signing-decision-*.key"]));
+    setup.refused(Exit::Usage, "FR", Admin, &["member", "rotate-keys", "--decision"], &["--token none"]).await;
     setup.federation.kill(setup.host_of("FR"));
 
     let path = |name: &str| hsm.folder.join(name).display().to_string();
@@ -157,6 +159,8 @@ async fn a_restore_keeps_the_tokens_key_or_makes_another_there_although_the_keys
     let another = fs::read_to_string(Path::new(&replacement).join("signing-decision.key")).unwrap();
     assert!(another.contains("pkcs11:token=comity"));
     assert_ne!(another, named);
+    let elsewhere = format!("! {} {NODE_PROCESS} {restore} --stolen --token none 2>&1", program().display());
+    assert!(hsm.run(Command::new("sh").args(["-c", &elsewhere.replace('\n', "")])).contains("not where --token says"));
 
     fs::remove_dir_all(&replacement).unwrap();
     hsm.comity_node(&restore);

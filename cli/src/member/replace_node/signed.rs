@@ -6,7 +6,7 @@ use comity_client::invitation::Invitation;
 use comity_client::{read_bounded, read_row, signing};
 use comity_core::list::{Command, check_accepted};
 use comity_core::roster::Standing;
-use comity_identity::decision_key::{DecisionKey, KeyPlace};
+use comity_identity::decision_key::DecisionKey;
 use serde::Serialize;
 
 use super::options::ReplaceNodeOptions;
@@ -66,10 +66,10 @@ impl Signed {
             format!("the members have accepted another node {} since", standing.incarnation)
         } else if (options.new_keys || options.token.is_some()) && self.decision_key != NEW {
             "it keeps the decision key".to_owned()
-        } else if matches!(options.token, Some(KeyPlace::Token(_)))
-            && matches!(DecisionKey::load(&Path::new(&self.folder).join(DECISION_KEY_FILE)), Ok(DecisionKey::File(_)))
+        } else if let Some(place) = &options.token
+            && DecisionKey::load(&Path::new(&self.folder).join(DECISION_KEY_FILE)).is_ok_and(|key| !key.is_in(place))
         {
-            "its decision key is a file".to_owned()
+            "its decision key is not where --token says".to_owned()
         } else if options.endpoint.as_ref().is_some_and(|endpoint| *endpoint != self.endpoint) {
             format!("it has the endpoint {}", self.endpoint)
         } else {

@@ -9,7 +9,7 @@ use comity_proto::v1;
 
 use crate::convert::fields::time;
 
-pub(crate) fn members(view: MembersView) -> v1::ListMembersResponse {
+pub(crate) fn members(view: MembersView, decision_key_in_token: bool) -> v1::ListMembersResponse {
     let rule = |kind: BallotKind| v1::KindRule { kind: kind.to_string(), rule: view.rules.of(kind).to_string() };
     v1::ListMembersResponse {
         members: view.members.into_iter().map(member).collect(),
@@ -18,6 +18,7 @@ pub(crate) fn members(view: MembersView) -> v1::ListMembersResponse {
         review_months: view.rules.review_months,
         rules_version: view.rules_version,
         next_page_token: String::new(),
+        decision_key_in_token,
     }
 }
 

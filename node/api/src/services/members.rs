@@ -28,7 +28,7 @@ impl v1::member_service_server::MemberService for Members {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource("roster"));
         let v1::ListMembersRequest { page_size, page_token } = request.into_inner();
-        let mut answer = convert::members(self.node.members.members());
+        let mut answer = convert::members(self.node.members.members(), self.node.members.keys().decision.is_in_token());
         let key = |member: &v1::Member| member.member.clone();
         (answer.members, answer.next_page_token) = page(answer.members, (page_size, &page_token), key)?;
         Ok(Response::new(answer))

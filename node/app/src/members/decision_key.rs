@@ -54,7 +54,11 @@ impl DecisionSigner {
         }
     }
 
-    /// For a token: whether its last probe has succeeded.
+    pub fn is_in_token(&self) -> bool {
+        matches!(*self.0, Held::InToken { .. })
+    }
+
+    /// For a token: whether its last probe has succeeded, and every signature since.
     pub fn is_ready(&self) -> bool {
         match &*self.0 {
             Held::InMemory(_) => true,
@@ -74,7 +78,16 @@ impl DecisionSigner {
     pub(crate) async fn sign(&self, message: Vec<u8>) -> Result<[u8; 64], String> {
         match &*self.0 {
             Held::InMemory(key) => Ok(key.sign(&message).to_bytes()),
-            Held::InToken { token, .. } => ask(token, move |token| token.sign(&message)).await,
+            Held::InToken { token, has_worked, .. } => {
+                let signed = ask(token, move |token| token.sign(&message)).await;
+                // It may be back before the next probe, and then no warning says why a batch has stopped.
+                if let Err(cause) = &signed
+                    && has_worked.swap(false, Ordering::Relaxed)
+                {
+                    tracing::error!("the token has not signed: {cause}");
+                }
+                signed
+            }
         }
     }
 }

@@ -1,7 +1,10 @@
 //! Checks the files that the configuration names, as the start does: genesis, certificate with its chain, and signing keys.
 
-use comity_core::counted;
+use std::path::Path;
+
+use comity_core::dsse::PublicKey;
 use comity_core::warning::WARNED_DAYS;
+use comity_core::{KeyId, counted};
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{ChainError, RefusedCertificate, with_causes};
 use comity_system::now;
@@ -93,19 +96,26 @@ fn refused(installation: &Installation<'_>, error: &StartError) -> Finding {
             Finding::failed("keys", message, "less /usr/share/doc/comity/docs/sealed-keys.md")
         }
         StartError::SigningKey(_) | StartError::UnfitKey(_) => {
-            let (member, user) = (config.member.to_lowercase(), &installation.user);
-            // After a rotation, the keys folder may have an older key than the node.
-            let install = |name, path| {
-                format!(
-                    "install --backup=numbered -m 600 -o {user} KEYS_FOLDER/{member}/signing-{name}.key {}",
-                    quoted(path)
-                )
-            };
-            let fix =
-                format!("{} && {}", install("node", &config.keys.node), install("decision", &config.keys.decision));
+            let row = crate::signing_key_files::last_row(config);
+            let node = install_key(installation, "node", row.as_ref().map(|row| row.node_key), &config.keys.node);
+            let decision =
+                install_key(installation, "decision", row.map(|row| row.decision_key), &config.keys.decision);
+            let fix = format!("{node} && {decision}");
             Finding::failed("keys", message, fix)
         }
         _ => Finding::failed("configuration", message, installation.edit()),
+    }
+}
+
+/// The command that copies a signing key from the keys folder, where a rotation has named it after its id.
+fn install_key(installation: &Installation<'_>, purpose: &str, wanted: Option<PublicKey>, to: &Path) -> String {
+    let from = format!("KEYS_FOLDER/{}/signing-{purpose}", installation.config.member.to_lowercase());
+    // The keys folder may have an older key than the node.
+    let install =
+        |id: &str| format!("install --backup=numbered -m 600 -o {} {from}{id}.key {}", installation.user, quoted(to));
+    match wanted {
+        Some(key) => format!("{{ {} 2>/dev/null || {}; }}", install(&format!("-{}", KeyId::of(&key.0))), install("")),
+        None => install(""),
     }
 }
 

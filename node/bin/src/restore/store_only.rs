@@ -15,9 +15,9 @@ use crate::node_user::NodeUser;
 pub(super) fn restore(args: &Args, backup: &BackupFile, newer: NewerFiles) -> Result<(), RestoreError> {
     let config = Config::load(&args.config.path, std::env::vars())?;
     ensure_stopped(&config)?;
-    // The data folder may be lost, too.
-    let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.tls.key));
-    let user = user.map_err(at(&config.tls.key))?;
+    // The data folder may be lost, too, and the signing key may be sealed.
+    let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.keys.node));
+    let user = user.or_else(|_| NodeUser::owner_of(&config.tls.key)).map_err(at(&config.tls.key))?;
     user.run(|| ensure_fits(args, &config, backup)).map_err(RestoreError::User)??;
     if let Some(path) = &args.dump_to {
         return backup.extract_dump(path).map(|()| report::dump_written(path));

@@ -34,6 +34,11 @@ pub struct KindRule {
 }
 
 impl Roster {
+    /// Whether this node has its own decision key in a token.
+    pub async fn is_own_key_in_token(node: &Node) -> Result<bool, CallError> {
+        Ok(node.members().list_members(v1::ListMembersRequest::default()).await?.into_inner().decision_key_in_token)
+    }
+
     pub async fn get(node: &Node) -> Result<Self, CallError> {
         let answer = node.members().list_members(v1::ListMembersRequest::default()).await?.into_inner();
         Ok(Self {

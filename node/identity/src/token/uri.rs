@@ -38,6 +38,11 @@ impl TokenUri {
         self.path("module-path")
     }
 
+    /// The id names one key of a token.
+    pub(crate) fn is_same_but_for_id(&self, other: &Self) -> bool {
+        self.with_id(&[]).attributes == other.with_id(&[]).attributes
+    }
+
     pub fn pin_file(&self) -> &Path {
         self.path("pin-source")
     }
