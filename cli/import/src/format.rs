@@ -9,13 +9,14 @@ use comity_core::MemberId;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
+use comity_system::fs;
 
 use crate::error::ImportError;
 use crate::hints::Hints;
-use crate::input::Progress;
+use crate::input::{Input, Progress};
 use crate::sink::{Sink, Stopped};
 use crate::source::{Source, Spec};
-use crate::workbook::Sheet;
+use crate::workbook::{self, Sheet};
 use crate::{
     au_xlsx, ca_xml, ch_xml, eu_fsf, fr_json, ftm, ofac, ofac_advanced, ofac_csv, ofac_enhanced, ofac_xml, uk_ofsi_csv,
     uk_xml, un_xml, us_csl,
@@ -49,6 +50,9 @@ pub struct Format(pub(crate) &'static Spec);
 pub struct UnknownFormat;
 
 impl Format {
+    /// The only format whose list is several files.
+    pub const OFAC_CSV: Self = Self(&ofac_csv::SPEC);
+
     /// All supported formats.
     pub fn all() -> impl Iterator<Item = Self> {
         FORMATS.iter().map(Self)
@@ -105,7 +109,7 @@ impl Format {
         const SAMPLE_RECORDS: usize = 200;
         /// The non-SDN list has a few MiB in its largest format.
         const NON_SDN_MAX_BYTES: u64 = 20 * 1024 * 1024;
-        if files.iter().any(|file| file.metadata().is_ok_and(|file| file.len() > NON_SDN_MAX_BYTES)) {
+        if files.iter().any(|file| fs::metadata(file).is_ok_and(|file| file.len() > NON_SDN_MAX_BYTES)) {
             return Some(ofac::SDN);
         }
         let mut lists = Vec::new();
@@ -148,6 +152,16 @@ impl Format {
     /// The format of a file, by its first bytes.
     pub fn of(start: &[u8]) -> Option<Self> {
         recognise(start).map(Self)
+    }
+
+    /// The format of a file, which may be compressed or a workbook. `None` if it is no official list.
+    ///
+    /// # Errors
+    /// It cannot be read.
+    pub fn of_file(file: &Path) -> Result<Option<Self>, ImportError> {
+        let mut input = Input::open(file, &Progress::default())?;
+        let start = input.peek()?;
+        Ok(if workbook::looks_like(start) { recognise_workbook(file) } else { recognise(start) }.map(Self))
     }
 
     /// The measure that this list imposes on everybody on it.

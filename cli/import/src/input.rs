@@ -5,10 +5,10 @@ mod counted;
 mod size;
 mod utf_8;
 
-use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
+use comity_system::fs::File;
 use comity_system::gzip::is_gzip;
 use encoding_rs_io::DecodeReaderBytesBuilder;
 

@@ -50,7 +50,7 @@ pub(crate) fn list_of(subject: &Subject) -> Option<&'static str> {
 /// Which of the two lists a file or folder is named for: `cons_prim.csv`, `CONSOLIDATED.XML`, `CONS_ADVANCED.ZIP`.
 pub(crate) fn list_named(file: &Path) -> &'static str {
     let is_of_rest = |name: &OsStr| name.to_string_lossy().to_ascii_lowercase().starts_with("cons");
-    let holds_rest = match std::fs::read_dir(file) {
+    let holds_rest = match comity_system::fs::read_dir(file) {
         Ok(items) => {
             let names: Vec<OsString> = items.flatten().map(|item| item.file_name()).collect();
             names.iter().any(|name| is_of_rest(name)) && !names.iter().any(|name| name.eq_ignore_ascii_case("sdn.csv"))

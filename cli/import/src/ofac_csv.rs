@@ -13,6 +13,7 @@ use comity_core::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRe
 
 use self::files::Files;
 pub(crate) use self::files::files_at;
+pub use self::files::main_name;
 use self::table::Table;
 use crate::error::ImportError;
 use crate::ofac::{self, Listed, Profile};

@@ -19,6 +19,7 @@ use std::io::{self, Seek as _};
 use std::path::Path;
 
 use comity_core::edtf::PartialDate;
+use comity_system::fs::temporary_file;
 
 pub(crate) use self::cells::Cell;
 pub use self::cells::Unclear;
@@ -55,7 +56,7 @@ pub(crate) fn as_table(
 ) -> Result<Option<(Input, TakenOut)>, ImportError> {
     let failed = |source| ImportError::Read { file: path.to_owned(), source };
     let Ok((mut sheet, header)) = Sheet::find(path, progress, columns)? else { return Ok(None) };
-    let mut table = csv::WriterBuilder::new().flexible(true).from_writer(tempfile::tempfile().map_err(failed)?);
+    let mut table = csv::WriterBuilder::new().flexible(true).from_writer(temporary_file().map_err(failed)?);
     // A workbook leaves empty cells out, at the end of a row, too.
     let width = header.cells.iter().map(|(column, _)| column + 1).max().unwrap_or_default().min(COLUMNS_MAX);
     let mut bytes = 0;

@@ -1,5 +1,7 @@
 //! Reads the tag files of a bag (RFC 8493, and its drafts 0.96 and 0.97).
 
+use comity_system::fs::is_dir;
+
 use crate::error::IntakeError;
 use crate::folder::Folder;
 use crate::hashing::{Algorithm, Hash};
@@ -20,7 +22,7 @@ struct Declaration {
 /// Also if it has lost its declaration.
 pub(crate) fn is_bag(folder: &Folder) -> bool {
     let is_manifest = |name| manifest_of(name).is_some_and(|(_, algorithm)| algorithm.parse::<Algorithm>().is_ok());
-    folder.files.contains_key(DECLARATION) || (folder.top().any(is_manifest) && folder.path.join(PAYLOAD).is_dir())
+    folder.files.contains_key(DECLARATION) || (folder.top().any(is_manifest) && is_dir(&folder.path.join(PAYLOAD)))
 }
 
 /// The beginning of a manifest's paths, and its algorithm.
@@ -32,7 +34,7 @@ fn manifest_of(name: &str) -> Option<(&'static str, &str)> {
 pub(crate) fn read(listing: &mut Listing) -> Result<(), IntakeError> {
     listing.tags = listing.folder.files.keys().filter(|name| !name.starts_with(PAYLOAD)).cloned().collect();
     let declaration = Declaration::read(listing)?;
-    if !listing.folder.path.join(PAYLOAD).is_dir() {
+    if !is_dir(&listing.folder.path.join(PAYLOAD)) {
         listing.report.problem(Problem::Missing, PAYLOAD);
     }
     let algorithms = read_manifests(listing, declaration)?;

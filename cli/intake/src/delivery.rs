@@ -7,6 +7,7 @@ use std::path::Path;
 use comity_core::bag::PayloadFile;
 use comity_core::canonical::Hex32;
 use comity_system::file::folder_of;
+use comity_system::fs::symlink_metadata;
 use comity_system::parallel::map_in_parallel;
 
 use crate::bag::PAYLOAD;
@@ -47,7 +48,8 @@ impl Delivery {
     }
 
     pub(crate) fn of_file(path: &Path) -> Result<Self, IntakeError> {
-        let (name, found) = (path.file_name().unwrap_or_default(), path.symlink_metadata().map_err(unreadable(path))?);
+        let name = path.file_name().unwrap_or_default();
+        let found = symlink_metadata(path).map_err(unreadable(path))?;
         let folder = Folder {
             path: folder_of(path).to_owned(),
             files: [(name.display().to_string(), Stamp::of(&found))].into(),
@@ -139,13 +141,13 @@ impl Delivery {
         let failed = |error| unreadable(&folder.path.join(on_disk))(error);
         let name = listed.get(on_disk).and_then(|listed| listed.name.as_deref()).unwrap_or(on_disk);
         let name = name.strip_prefix(PAYLOAD).filter(|_| self.format == Format::Bag).unwrap_or(name).to_owned();
-        let file = folder.open(on_disk)?;
+        let mut file = folder.open(on_disk)?;
         let copy = copy.and_then(|(bag, place)| Some((bag, place(&name, !tags.contains(on_disk))?)));
         let mut copy = copy.map(|(bag, path)| bag.file(&path).map(|file| (bag, file))).transpose()?;
         let expected = listed.get(on_disk).map_or(&[][..], |listed| &listed.hashes);
         let algorithms: BTreeSet<_> = expected.iter().map(|hash| hash.algorithm).chain([Algorithm::Sha256]).collect();
         let mut hashers: Vec<Hasher> = algorithms.into_iter().map(Hasher::new).collect();
-        let (mut reader, mut bytes) = (BufReader::with_capacity(STEP_BYTES, (&file).take(stamp.bytes)), 0);
+        let (mut reader, mut bytes) = (BufReader::with_capacity(STEP_BYTES, (&mut file).take(stamp.bytes)), 0);
         while let piece @ [_, ..] = reader.fill_buf().map_err(failed)? {
             hashers.iter_mut().for_each(|hasher| hasher.update(piece));
             if let Some((bag, copy)) = &mut copy {

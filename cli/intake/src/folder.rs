@@ -3,12 +3,10 @@
 //! INVARIANT: only files that were found here are opened, never a path from a manifest.
 
 use std::collections::BTreeMap;
-use std::fs::{File, Metadata};
 use std::io::Read as _;
-use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
-use rustix::fs::OFlags;
+use comity_system::fs::{self, File, Metadata};
 
 use crate::error::{FILES_MAX, IntakeError, unreadable};
 use crate::report::{Problem, Report};
@@ -24,7 +22,7 @@ pub(crate) struct Stamp {
 
 impl Stamp {
     pub(crate) fn of(file: &Metadata) -> Self {
-        Self { bytes: file.len(), times: [file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()] }
+        Self { bytes: file.len(), times: fs::change_times(file) }
     }
 }
 
@@ -36,13 +34,13 @@ pub(crate) struct Folder {
 
 impl Folder {
     pub(crate) fn scan(path: &Path, report: &mut Report) -> Result<Self, IntakeError> {
-        if !path.metadata().map_err(unreadable(path))?.is_dir() {
+        if !fs::metadata(path).map_err(unreadable(path))?.is_dir() {
             return Err(IntakeError::NotAFolder(path.to_owned()));
         }
         let (mut files, mut open, mut count) = (Vec::new(), vec![String::new()], 0);
         while let Some(prefix) = open.pop() {
             let folder = path.join(&prefix);
-            for entry in folder.read_dir().map_err(unreadable(&folder))? {
+            for entry in fs::read_dir(&folder).map_err(unreadable(&folder))? {
                 count += 1;
                 if count > FILES_MAX {
                     return Err(IntakeError::TooLarge(path.to_owned()));
@@ -71,8 +69,8 @@ impl Folder {
 
     /// It may have become a link or a pipe since the scan.
     pub(crate) fn open(&self, name: &str) -> Result<File, IntakeError> {
-        let (path, flags) = (self.path.join(name), OFlags::NOFOLLOW | OFlags::NONBLOCK);
-        File::options().read(true).custom_flags(flags.bits().cast_signed()).open(&path).map_err(unreadable(&path))
+        let path = self.path.join(name);
+        fs::open_regular(&path).map_err(unreadable(&path))
     }
 
     pub(crate) fn beginning(&self, name: &str, max_bytes: u64) -> Result<Vec<u8>, IntakeError> {

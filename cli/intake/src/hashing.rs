@@ -1,7 +1,9 @@
 //! The hash functions that manifests use.
 
-use aws_lc_rs::digest::{self, Context};
-use md5::{Digest as _, Md5};
+use md5::Md5;
+use sha1::Sha1;
+use sha2::digest::DynDigest;
+use sha2::{Sha224, Sha256, Sha384, Sha512};
 
 comity_core::words! {
     /// The weakest first.
@@ -18,7 +20,7 @@ impl Hash {
     /// The number of digits says which algorithm it is.
     pub(crate) fn parse(digits: &str) -> Option<Self> {
         let bytes = hex::decode(digits).ok()?;
-        let algorithm = *Algorithm::ALL.iter().find(|it| it.sha().map_or(16, |sha| sha.output_len()) == bytes.len())?;
+        let algorithm = *Algorithm::ALL.iter().find(|it| it.digest().output_size() == bytes.len())?;
         Some(Self { algorithm, bytes })
     }
 }
@@ -28,40 +30,33 @@ impl Algorithm {
         self <= Self::Sha1
     }
 
-    /// aws-lc has assembly also for processors without SHA instructions.
-    fn sha(self) -> Option<&'static digest::Algorithm> {
+    fn digest(self) -> Box<dyn DynDigest> {
         match self {
-            Self::Md5 => None,
-            Self::Sha1 => Some(&digest::SHA1_FOR_LEGACY_USE_ONLY),
-            Self::Sha224 => Some(&digest::SHA224),
-            Self::Sha256 => Some(&digest::SHA256),
-            Self::Sha384 => Some(&digest::SHA384),
-            Self::Sha512 => Some(&digest::SHA512),
+            Self::Md5 => Box::<Md5>::default(),
+            Self::Sha1 => Box::<Sha1>::default(),
+            Self::Sha224 => Box::<Sha224>::default(),
+            Self::Sha256 => Box::<Sha256>::default(),
+            Self::Sha384 => Box::<Sha384>::default(),
+            Self::Sha512 => Box::<Sha512>::default(),
         }
     }
 }
 
-pub(crate) enum Hasher {
-    Md5(Md5),
-    Sha(Algorithm, Context),
+pub(crate) struct Hasher {
+    algorithm: Algorithm,
+    digest: Box<dyn DynDigest>,
 }
 
 impl Hasher {
     pub(crate) fn new(algorithm: Algorithm) -> Self {
-        algorithm.sha().map_or_else(|| Self::Md5(Md5::new()), |sha| Self::Sha(algorithm, Context::new(sha)))
+        Self { algorithm, digest: algorithm.digest() }
     }
 
     pub(crate) fn update(&mut self, bytes: &[u8]) {
-        match self {
-            Self::Md5(hasher) => hasher.update(bytes),
-            Self::Sha(_, hasher) => hasher.update(bytes),
-        }
+        self.digest.update(bytes);
     }
 
     pub(crate) fn finish(self) -> Hash {
-        match self {
-            Self::Md5(hasher) => Hash { algorithm: Algorithm::Md5, bytes: hasher.finalize().to_vec() },
-            Self::Sha(algorithm, hasher) => Hash { algorithm, bytes: hasher.finish().as_ref().to_vec() },
-        }
+        Hash { algorithm: self.algorithm, bytes: self.digest.finalize().into() }
     }
 }

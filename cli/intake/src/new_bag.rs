@@ -1,13 +1,13 @@
 //! Writes a bag completely or not at all.
 
 use std::collections::HashSet;
-use std::fs::{self, File, Permissions};
+use std::fs::{self, File};
 use std::io::{self, Write as _};
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_core::bag::{PayloadFile, in_one_line, tag_files};
 use comity_system::file::{folder_of, rename};
+use comity_system::fs::sync_file_system;
 use tempfile::TempDir;
 
 use crate::bag::PAYLOAD;
@@ -30,10 +30,10 @@ impl NewBag {
         {
             return Err(IntakeError::Exists(path.to_owned()));
         }
-        let part = tempfile::Builder::new()
-            .prefix("unfinished-bag-")
-            .permissions(Permissions::from_mode(0o700))
-            .tempdir_in(folder_of(path));
+        let mut builder = tempfile::Builder::new();
+        #[cfg(unix)]
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o700));
+        let part = builder.prefix("unfinished-bag-").tempdir_in(folder_of(path));
         let part = part.map_err(|error| IntakeError::Write { path: path.to_owned(), source: error.kind().into() })?;
         Ok(Self { path: path.to_owned(), part })
     }
@@ -57,7 +57,7 @@ impl NewBag {
             self.write(name, text.as_bytes())?;
         }
         // One call for all files: there can be a million.
-        let synced = File::open(self.part.path()).and_then(|folder| Ok(rustix::fs::syncfs(folder)?));
+        let synced = sync_file_system(self.part.path());
         synced.and_then(|()| rename(self.part.path(), &self.path)).map_err(|error| self.failed(error))
     }
 

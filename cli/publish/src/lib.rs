@@ -5,59 +5,77 @@
 //! Of an older edition, the data files are proven, and the pages are only compared with their hashes.
 //!
 //! May use `comity-core` and files, but no node and no network.
+#![cfg_attr(not(unix), allow(dead_code, unused_imports, reason = "a browser proves the list, and makes no files"))]
 
-mod access;
 mod agreement;
-mod before;
 mod contacts;
 mod csv;
 mod delta;
 mod edges;
 mod edition;
-mod edition_choice;
 mod error;
-mod exchange;
 mod feed;
 mod files;
-mod folder;
-mod followed;
 mod ftm;
 mod index;
-mod known;
 mod lines;
 mod link_history;
 mod measured;
 mod names;
 mod newer;
 mod pages;
-mod part;
 mod pieces;
 mod proven;
-mod replaced;
-mod second_folder;
 mod site;
 mod text_workbook;
-mod verify;
 mod workbook;
-mod writer;
 mod xlsx;
 mod xml;
 mod zip;
 
-pub use self::before::INDEX_MAX_BYTES;
+// What reads or writes a folder.
+#[cfg(unix)]
+mod access;
+#[cfg(unix)]
+mod before;
+#[cfg(unix)]
+mod edition_choice;
+#[cfg(unix)]
+mod exchange;
+#[cfg(unix)]
+mod folder;
+#[cfg(unix)]
+mod followed;
+#[cfg(unix)]
+mod known;
+#[cfg(unix)]
+mod part;
+#[cfg(unix)]
+mod replaced;
+#[cfg(unix)]
+mod second_folder;
+#[cfg(unix)]
+mod verify;
+#[cfg(unix)]
+mod writer;
+
 pub use self::delta::{Tally, write_delta};
 pub use self::edition::Edition;
-pub use self::edition_choice::EditionChoice;
 pub use self::error::PublishError;
 pub use self::files::INDEX;
-pub use self::folder::{How, Made, Pages, Published, publish, publish_after};
-pub use self::followed::{FollowedFolder, FollowedList};
 pub use self::index::{Counts, Delta, Index, IndexedFile};
-pub use self::known::KnownFolder;
 pub use self::pages::InvalidPages;
-pub use self::part::stable_path;
 pub use self::proven::Proven;
 pub use self::site::duty;
 pub use self::text_workbook::{TextSheet, text_workbook};
-pub use self::verify::{UnprovenFolder, VerifiedFolder, verify, verify_proof};
 pub use self::workbook::CELL_MAX_UNITS;
+#[cfg(unix)]
+pub use self::{
+    before::INDEX_MAX_BYTES,
+    edition_choice::EditionChoice,
+    folder::{How, Made, Pages, Published, publish, publish_after},
+    followed::{FollowedFolder, FollowedList},
+    known::KnownFolder,
+    part::stable_path,
+    verify::{UnprovenFolder, VerifiedFolder, verify, verify_proof},
+};

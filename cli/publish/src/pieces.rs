@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
-use std::io::{self, Write};
-use std::os::unix::fs::FileExt as _;
+use std::io::{self, Read as _, Seek as _, SeekFrom, Write};
 use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -234,8 +233,9 @@ impl Out<'_> {
             Part::Kept(piece) => {
                 let mut bytes = std::mem::take(&mut self.copied);
                 bytes.resize(usize::try_from(piece.size).map_err(io::Error::other)?, 0);
-                if let Some(earlier) = &self.earlier {
-                    earlier.file.read_exact_at(&mut bytes, piece.at)?;
+                if let Some(earlier) = &mut self.earlier {
+                    earlier.file.seek(SeekFrom::Start(piece.at))?;
+                    earlier.file.read_exact(&mut bytes)?;
                 }
                 if let Some(renew) = renew {
                     renew(&mut bytes);

@@ -3,7 +3,6 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
-use std::thread;
 
 use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
@@ -15,6 +14,7 @@ use comity_core::list::{EntryId, EntryTexts, Publication, PublishedEvent, Statem
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};
+use comity_system::parallel::both;
 
 use crate::edition::{Edition, MemberMeasure};
 use crate::link_history::LinkHistory;
@@ -84,11 +84,7 @@ impl Proven {
         // INVARIANT: only the public depth is published. Commands are only for members: they contain rejected
         // proposals, the members that objected, and people's pseudonyms.
         export.commands = None;
-        let (list, bytes) = thread::scope(|scope| {
-            let bytes = scope.spawn(|| export.to_bytes());
-            let list = export.prove_after(genesis, known, before);
-            (list, bytes.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-        });
+        let (list, bytes) = both(|| export.prove_after(genesis, known, before), || export.to_bytes());
         let (list, genesis, log) = (list?, Arc::clone(genesis), MerkleLog::default());
         let mut proven =
             Self { export, bytes, log, list, genesis, edition: Edition::NEWEST, link_history: OnceLock::new() };

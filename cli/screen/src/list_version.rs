@@ -2,7 +2,6 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::fs::File;
 use std::path::PathBuf;
 use std::time::SystemTime;
 use std::{fmt, io};
@@ -11,6 +10,7 @@ use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_import::ImportError;
+use comity_system::fs::{self, File};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
@@ -42,7 +42,7 @@ impl Content {
             read.map(|_| Hex32(hasher.finalize().into()))
                 .map_err(|source| ImportError::Read { file: file.clone(), source })
         };
-        let sha256 = files.iter().filter(|file| file.is_file()).map(digest).collect::<Result<_, _>>()?;
+        let sha256 = files.iter().filter(|file| fs::is_file(file)).map(digest).collect::<Result<_, _>>()?;
         if let Some(file) = files.first().filter(|_| FileTimes::of(files) != *before) {
             let source = io::Error::other("it changed while it was read");
             return Err(ImportError::Read { file: file.clone(), source });
@@ -73,7 +73,7 @@ pub struct FileTimes(Vec<(u64, Option<SystemTime>, Option<SystemTime>)>);
 
 impl FileTimes {
     pub fn of(files: &[PathBuf]) -> Self {
-        let found = files.iter().filter_map(|file| file.metadata().ok()).filter(|file| file.is_file());
+        let found = files.iter().filter_map(|file| fs::metadata(file).ok()).filter(|file| file.is_file());
         Self(found.map(|file| (file.len(), file.modified().ok(), file.created().ok())).collect())
     }
 }

@@ -12,9 +12,10 @@ use comity_core::violation::Violations;
 use comity_proto::v1;
 use comity_proto::v1::invite_response::Part;
 use comity_system::file::folder_of;
+use comity_system::gzip::text_of;
 
 use crate::connection::Node;
-use crate::list_file::{ListWriter, temporary_file, text_of};
+use crate::list_file::{ListWriter, temporary_file};
 use crate::refusal::CallError;
 
 /// Why no invitation was written.

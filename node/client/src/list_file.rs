@@ -1,13 +1,12 @@
 //! Files with an export or an invitation. They have no size limit, and may be compressed with gzip.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufWriter, Read as _, Write};
+use std::io::{self, BufRead, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_core::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
-use comity_core::unicode::in_utf_8;
 use comity_system::file::{NewFile, ORDINARY};
 use comity_system::gzip;
 use flate2::Compression;
@@ -16,33 +15,10 @@ use flate2::write::GzEncoder;
 use crate::file::Unreadable;
 
 const BUFFER_BYTES: usize = 64 * 1024;
-/// The largest file in UTF-16, as some shells write it. It is converted in memory.
-const UTF_16_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 
 /// The text of a file.
 pub fn open(path: &Path) -> Result<Box<dyn BufRead>, Unreadable> {
-    File::open(path).and_then(text_of).map_err(|source| Unreadable { path: path.to_owned(), source })
-}
-
-/// The first byte says whether a text has a byte order mark. JSON begins with none.
-pub(crate) fn text_of(file: File) -> io::Result<Box<dyn BufRead>> {
-    let mut file = gzip::unpacked(file)?;
-    Ok(match file.fill_buf()? {
-        [0xef, 0xbb, 0xbf, ..] => {
-            file.consume(3);
-            file
-        }
-        [0xfe | 0xff, ..] => {
-            let mut bytes = Vec::new();
-            if file.take(UTF_16_MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > UTF_16_MAX_BYTES {
-                return Err(io::Error::other(format!(
-                    "it is in UTF-16 and larger than {UTF_16_MAX_BYTES} bytes: convert it to UTF-8"
-                )));
-            }
-            Box::new(io::Cursor::new(in_utf_8(bytes)))
-        }
-        _ => file,
-    })
+    File::open(path).and_then(gzip::text_of).map_err(|source| Unreadable { path: path.to_owned(), source })
 }
 
 /// Verifies an export while it is read.

@@ -2,9 +2,10 @@
 
 use std::fs::{self, File};
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+
+use crate::fs::{create_new, sync_file_system};
 
 /// The mode of a file that only its owner may read.
 pub const PRIVATE: u32 = 0o600;
@@ -22,7 +23,7 @@ impl NewFile {
     /// For a file that has one writer. It replaces what a crash has left at `part`. Under a random name, old secrets would stay there.
     pub fn at(part: PathBuf, mode: u32) -> io::Result<Self> {
         fs::remove_file(&part).ok();
-        Ok(Self { file: File::options().write(true).create_new(true).mode(mode).open(&part)?, part })
+        Ok(Self { file: create_new(&part, mode)?, part })
     }
 
     /// For a file that several programs or threads may write at the same time.
@@ -85,7 +86,7 @@ pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
 pub fn sync_folder_of(path: &Path) -> io::Result<()> {
     match File::open(folder_of(path)) {
         // A folder that can be written but not read is synced with the file system of `path`, if that exists.
-        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(rustix::fs::syncfs(File::open(path)?)?),
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => sync_file_system(path),
         folder => folder?.sync_all(),
     }
 }

@@ -1,13 +1,14 @@
 //! What the core must not touch, and most other crates need: the clock, files and threads. It uses only the core. All functions block.
 
 pub mod credential;
+pub mod dropped;
 pub mod file;
+pub mod fs;
 pub mod gzip;
 pub mod parallel;
 
-use comity_core::Timestamp;
-
-/// By this machine's clock.
-pub fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
+/// By this machine's clock. In a browser there is none: the page passes the time.
+#[cfg(unix)]
+pub fn now() -> comity_core::Timestamp {
+    comity_core::Timestamp::from_jiff(jiff::Timestamp::now())
 }

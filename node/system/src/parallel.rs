@@ -11,7 +11,23 @@ pub fn map_in_parallel<I: Sync, T: Send, E: Send>(
     pieces: &[I],
     work: impl Fn(&I) -> Result<T, E> + Sync,
 ) -> Result<Vec<T>, E> {
-    on_threads(thread::available_parallelism().map_or(1, usize::from), pieces, work)
+    on_threads(processors(), pieces, work)
+}
+
+/// One in a browser, where no thread can be started.
+fn processors() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
+/// Runs two tasks, at the same time if there are processors for both.
+pub fn both<A, B: Send>(first: impl FnOnce() -> A, second: impl FnOnce() -> B + Send) -> (A, B) {
+    if processors() == 1 {
+        return (first(), second());
+    }
+    thread::scope(|scope| {
+        let second = scope.spawn(second);
+        (first(), second.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })
 }
 
 /// The same with a given number of threads, for work that waits for the disk.
@@ -20,6 +36,9 @@ pub fn on_threads<I: Sync, T: Send, E: Send>(
     pieces: &[I],
     work: impl Fn(&I) -> Result<T, E> + Sync,
 ) -> Result<Vec<T>, E> {
+    if threads <= 1 {
+        return pieces.iter().map(work).collect();
+    }
     let next = AtomicUsize::new(0);
     let worker = || {
         let mut done = Vec::new();

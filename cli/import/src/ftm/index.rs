@@ -2,12 +2,12 @@
 
 use std::collections::hash_map::RandomState;
 use std::collections::{HashMap, HashSet};
-use std::fs::File;
 use std::hash::BuildHasher as _;
 use std::io::{self, BufRead, BufReader, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use comity_core::ftm::{self, Entity};
+use comity_system::fs::{File, temporary_file};
 
 use super::referents;
 use crate::error::ImportError;
@@ -56,7 +56,7 @@ impl Index {
         let (file, begins, reader) = match input.text_begins() {
             Some(begins) => (File::open(&path).map_err(read)?, begins, input.into_reader()),
             None => {
-                let mut file = tempfile::tempfile().map_err(read)?;
+                let mut file = temporary_file().map_err(read)?;
                 io::copy(&mut input.into_reader(), &mut file).map_err(read)?;
                 file.rewind().map_err(read)?;
                 let reader = Box::new(BufReader::new(file.try_clone().map_err(read)?));

@@ -1,8 +1,9 @@
 //! Reads ZIP archives: packed lists and workbooks. The table of contents and the unpacked parts have a size limit.
 
-use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
+
+use comity_system::fs::{self, File};
 
 use super::counted::{CHUNK_BYTES, Counted, Progress, read_start};
 use super::size;
@@ -44,7 +45,7 @@ impl Archive {
         let failed = |source| ImportError::Read { file: path.to_owned(), source };
         let parts = contents(path).map_err(failed)?;
         let unpacked_bytes = parts.iter().map(|part| part.unpacked_bytes).fold(0, u64::saturating_add);
-        size::check(path, std::fs::metadata(path).map_err(failed)?.len(), unpacked_bytes)?;
+        size::check(path, fs::metadata(path).map_err(failed)?.len(), unpacked_bytes)?;
         Ok(Self { path: path.to_owned(), progress: progress.clone(), parts })
     }
 

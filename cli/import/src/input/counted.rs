@@ -1,9 +1,10 @@
 //! Reads files from the disk, and counts the bytes.
 
-use std::fs::File;
 use std::io::{self, Read};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+
+use comity_system::fs::File;
 
 /// How many bytes of the files were read so far, for a progress display.
 #[derive(Debug, Clone, Default)]

@@ -1,9 +1,9 @@
 //! The limit for what a packed file unpacks to. It is checked before the file is read, because parsing takes far longer than unpacking.
 
-use std::fs::File;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 
+use comity_system::fs::File;
 use flate2::read::MultiGzDecoder;
 
 use super::counted::{CHUNK_BYTES, Counted, Progress};

@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use comity_system::fs;
+
 use super::table::separator;
 use crate::error::ImportError;
 use crate::input::{Input, Progress};
@@ -67,11 +69,17 @@ pub(crate) fn files_at(path: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
+/// If a file has the name of one of a set: the name of that set's file of subjects, in lower case.
+pub fn main_name(file: &Path) -> Option<&'static str> {
+    let [main, ..] = [SDN, CONSOLIDATED].into_iter().find(|set| set.iter().any(|name| is_named(file, name)))?;
+    Some(main)
+}
+
 fn listed(given: &[PathBuf]) -> Result<Vec<PathBuf>, ImportError> {
     match given {
-        [folder] if folder.is_dir() => in_folder(folder),
+        [folder] if fs::is_dir(folder) => in_folder(folder),
         // If one file of the set is given, look for the others beside it.
-        [file] if file.is_file() && SDN.iter().chain(&CONSOLIDATED).any(|name| is_named(file, name)) => {
+        [file] if fs::is_file(file) && main_name(file).is_some() => {
             let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
             in_folder(folder.unwrap_or(Path::new(".")))
         }
@@ -111,7 +119,7 @@ pub(super) fn looks_like(start: &[u8]) -> bool {
 
 fn in_folder(folder: &Path) -> Result<Vec<PathBuf>, ImportError> {
     let failed = |source| ImportError::Read { file: folder.to_owned(), source };
-    std::fs::read_dir(folder).map_err(failed)?.map(|item| item.map(|item| item.path()).map_err(failed)).collect()
+    fs::read_dir(folder).map_err(failed)?.map(|item| item.map(|item| item.path()).map_err(failed)).collect()
 }
 
 fn is_named(file: &Path, name: &str) -> bool {
